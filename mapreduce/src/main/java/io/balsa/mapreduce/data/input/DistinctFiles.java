@@ -41,14 +41,13 @@ final class DistinctFiles {
         if (replaces) {
             byRealName.put(realName, file);
         }
-        final List<String> kept = replaces ? links : earlierLinks;
-        final List<String> dropped = replaces ? earlierLinks : links;
-        dropped.stream().filter(link -> !kept.contains(link)).findFirst().ifPresent(repeatingLinks::add);
+        noteRepeat(replaces ? file : earlier, replaces ? earlier : file);
     }
 
-    /** Notes the link by which a search has come back to a folder that it is in. */
-    void noteLoop(Status folder) throws IOException {
-        linksIn(folder).reversed().stream().findFirst().ifPresent(repeatingLinks::add);
+    /** Notes the link that gives a file or folder its second name. */
+    void noteRepeat(Status kept, Status dropped) throws IOException {
+        final List<String> keptLinks = linksIn(kept);
+        linksIn(dropped).stream().filter(link -> !keptLinks.contains(link)).findFirst().ifPresent(repeatingLinks::add);
     }
 
     /** Returns the files in the order in which they were first added. */

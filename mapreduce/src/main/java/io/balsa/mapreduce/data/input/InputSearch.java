@@ -6,10 +6,15 @@ import java.nio.file.InvalidPathException;
 import java.nio.file.Path;
 import java.nio.file.PathMatcher;
 import java.util.ArrayList;
-import java.util.HashSet;
+import java.util.Comparator;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
+import java.util.NavigableSet;
 import java.util.Optional;
-import java.util.Set;
+import java.util.PriorityQueue;
+import java.util.Queue;
+import java.util.TreeSet;
 import java.util.regex.PatternSyntaxException;
 
 import io.balsa.mapreduce.InvalidJobException;
@@ -21,19 +26,27 @@ import io.balsa.mapreduce.task.JobFiles;
 final class InputSearch {
     private static final String GLOB_CHARACTERS = "*?[{";
     private static final String ANY_DEPTH = "**";
+    /** The order in which {@link DistinctFiles} prefers the files of these folders. A folder precedes its entries. */
+    private static final Comparator<Place> BEST_NAME_FIRST =
+        Comparator.comparingInt(Place::links).thenComparing(folder -> folder.status.name() + "/", Names::compare);
 
     private final String input;
     private final InputFiles files;
     private final OwnFiles own;
     private final DistinctFiles distinct;
     private final List<Place> found = new ArrayList<>();
+    private final List<Repeat> repeats = new ArrayList<>();
     private boolean metOwn;
 
-    /** A file or folder, with its real name. */
-    private record Place(Status status, String real) {
+    /** A file or folder, with its real name and the number of symbolic links that the search followed to it. */
+    private record Place(Status status, String real, int links) {
         boolean isFolder() {
             return status.kind() == Kind.FOLDER;
         }
+    }
+
+    /** Two names of one folder. */
+    private record Repeat(Status walked, Status skipped) {
     }
 
     private InputSearch(String input, InputFiles files, OwnFiles own, DistinctFiles distinct) {
@@ -49,21 +62,39 @@ final class InputSearch {
      * @throws InvalidJobException if the input stands for no file
      */
     static void find(String input, InputFiles files, OwnFiles own, DistinctFiles distinct) throws IOException {
-        for (final Place file : new InputSearch(input, files, own, distinct).find()) {
+        final InputSearch search = new InputSearch(input, files, own, distinct);
+        for (final Place file : search.find()) {
             distinct.add(file.status, file.real);
+        }
+        search.noteRepeats();
+    }
+
+    /** A second name of a folder deserves a warning only if the job reads a file there. */
+    private void noteRepeats() throws IOException {
+        if (repeats.isEmpty()) {
+            return;
+        }
+        final NavigableSet<String> names = new TreeSet<>();
+        found.forEach(file -> names.add(file.status.name()));
+        for (final Repeat repeat : repeats) {
+            final String prefix = Names.child(repeat.walked.name(), "");
+            final String next = names.ceiling(prefix);
+            if (next != null && next.startsWith(prefix)) {
+                distinct.noteRepeat(repeat.walked, repeat.skipped);
+            }
         }
     }
 
     private List<Place> find() throws IOException {
         final Optional<Status> plain = files.status(input);
         if (plain.isPresent() && plain.get().kind() == Kind.STREAM) {
-            return List.of(resolve(plain.get()));
+            return List.of(resolve(plain.get(), 0));
         }
         if (plain.isPresent() && isMarker(plain.get())) {
             return List.of(); // a shell has expanded out/*
         }
         if (plain.isPresent()) {
-            add(resolve(plain.get()));
+            add(List.of(resolve(plain.get(), 0)));
         } else if (isGlob(input)) {
             expand();
         }
@@ -100,19 +131,20 @@ final class InputSearch {
         if (first.isEmpty()) {
             return;
         }
-        List<Place> places = List.of(resolve(first.get()));
+        List<Place> places = List.of(resolve(first.get(), 0));
         for (final String part : parts) {
             final List<Place> deeper = new ArrayList<>();
-            for (final Place place : places) {
-                if (place.isFolder()) {
+            final List<Place> folders = places.stream().filter(Place::isFolder).toList();
+            if (part.equals(ANY_DEPTH)) {
+                walk(folders, deeper, new ArrayList<>());
+            } else {
+                for (final Place place : folders) {
                     descend(place, part, deeper);
                 }
             }
             places = deeper;
         }
-        for (final Place place : places) {
-            add(place);
-        }
+        add(places);
     }
 
     /** Spells {@code **.log} out as {@code **} and {@code *.log}; a last {@code **} is the same as {@code *}. */
@@ -136,13 +168,9 @@ final class InputSearch {
     }
 
     private void descend(Place folder, String part, List<Place> deeper) throws IOException {
-        if (part.equals(ANY_DEPTH)) {
-            walk(folder, new HashSet<>(), deeper, new ArrayList<>());
-            return;
-        }
         final Optional<Status> literal = literal(folder.status.name(), part);
         if (literal.isPresent()) {
-            deeper.add(resolve(literal.get()));
+            deeper.add(resolve(literal.get(), folder.links));
         } else if (isGlob(part)) {
             final PathMatcher matcher = matcher(part);
             for (final Status entry : files.list(folder.status.name())) {
@@ -185,26 +213,30 @@ final class InputSearch {
     }
 
     private Place place(Place folder, Status entry) throws IOException {
-        return entry.link() ? resolve(entry) : new Place(entry, Names.child(folder.real, Names.last(entry.name())));
+        return entry.link() ? resolve(entry, folder.links)
+            : new Place(entry, Names.child(folder.real, Names.last(entry.name())), folder.links);
     }
 
-    private Place resolve(Status status) throws IOException {
+    private Place resolve(Status status, int linksAbove) throws IOException {
+        final int links = linksAbove + (status.link() ? 1 : 0);
         try {
-            return new Place(status, files.realName(status.name()));
+            final String real = files.realName(status.name());
+            return new Place(status, real, real.equals(status.name()) ? 0 : links); // .. drops the links before it
         } catch (final IOException e) {
             if (status.kind() != Kind.STREAM) {
                 throw e;
             }
-            return new Place(status, status.name()); // the real name of a pipe may be no path
+            return new Place(status, status.name(), links); // the real name of a pipe may be no path
         }
     }
 
-    private void add(Place place) throws IOException {
-        if (place.isFolder()) {
-            walk(place, new HashSet<>(), new ArrayList<>(), found);
-        } else if (!isMarker(place.status) && !isOwn(place)) {
-            found.add(place);
+    private void add(List<Place> places) throws IOException {
+        for (final Place place : places) {
+            if (!place.isFolder() && !isMarker(place.status) && !isOwn(place)) {
+                found.add(place);
+            }
         }
+        walk(places.stream().filter(Place::isFolder).toList(), new ArrayList<>(), found);
     }
 
     private boolean isOwn(Place place) {
@@ -213,26 +245,31 @@ final class InputSearch {
         return isOwn;
     }
 
-    /** Collects a folder and all below it. A link to a folder that is being walked brings nothing new. */
-    private void walk(Place folder, Set<String> above, List<Place> folders, List<Place> others) throws IOException {
-        if (isOwn(folder)) {
-            return;
+    /** Collects the roots and all below them. It lists each real folder once, under the best of its names. */
+    private void walk(List<Place> roots, List<Place> folders, List<Place> others) throws IOException {
+        final Map<String, Status> walkedByRealName = new HashMap<>();
+        final Queue<Place> waiting = new PriorityQueue<>(BEST_NAME_FIRST);
+        roots.stream().filter(root -> !isOwn(root)).forEach(waiting::add);
+        while (!waiting.isEmpty()) {
+            final Place folder = waiting.remove();
+            final Status walked = walkedByRealName.putIfAbsent(folder.real, folder.status);
+            if (walked == null) {
+                folders.add(folder);
+                list(folder, waiting, others);
+            } else if (!walked.name().equals(folder.status.name())) {
+                repeats.add(new Repeat(walked, folder.status));
+            }
         }
-        if (!above.add(folder.real)) {
-            distinct.noteLoop(folder.status);
-            return;
-        }
-        folders.add(folder);
+    }
+
+    private void list(Place folder, Queue<Place> folders, List<Place> others) throws IOException {
         for (final Status entry : files.list(folder.status.name())) {
             if (!isHidden(Names.last(entry.name()))) {
                 final Place place = place(folder, entry);
-                if (place.isFolder()) {
-                    walk(place, above, folders, others);
-                } else if (!isOwn(place)) {
-                    others.add(place);
+                if (!isOwn(place)) {
+                    (place.isFolder() ? folders : others).add(place);
                 }
             }
         }
-        above.remove(folder.real);
     }
 }

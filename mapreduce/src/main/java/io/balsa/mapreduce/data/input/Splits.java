@@ -47,8 +47,7 @@ public final class Splits {
             switch (found.kind()) {
                 case FILE -> stored.add(found);
                 case STREAM -> streams.add(found.name());
-                case FOLDER, UNREADABLE -> throw new InvalidJobException(
-                    "input " + found.name() + " cannot be read; give a file that can");
+                case FOLDER, UNREADABLE -> throw unreadableEntry(found.name(), files);
                 case MISNAMED -> throw new InvalidJobException("the name of input " + found.name()
                     + " is not text in " + System.getProperty("sun.jnu.encoding")
                     + ", the encoding of this process; give the file a name in UTF-8, and run Java with"
@@ -161,6 +160,17 @@ public final class Splits {
         for (long part = 0; part < parts; part++) {
             splits.add(new Split(file.name(), size / parts * part + Math.min(part, size % parts),
                 size / parts * (part + 1) + Math.min(part + 1, size % parts), stamp));
+        }
+    }
+
+    /** A listing keeps no cause, so this asks for the entry again. */
+    private static InvalidJobException unreadableEntry(String name, InputFiles files) {
+        try {
+            return new InvalidJobException("input " + name + " cannot be read" + (files.status(name).isPresent()
+                ? "; give a file that can"
+                : ": it is a symbolic link to nothing, or was just deleted; correct or remove the link"));
+        } catch (final IOException e) {
+            return unreadable(name, e);
         }
     }
 

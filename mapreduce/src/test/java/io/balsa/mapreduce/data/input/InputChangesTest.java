@@ -197,7 +197,7 @@ final class InputChangesTest {
     }
 
     /** This machine's files, for tests that change one answer. */
-    private static class Local implements InputFiles {
+    static class Local implements InputFiles {
         @Override
         public Optional<Status> status(String name) throws IOException {
             return LOCAL.status(name);

@@ -7,12 +7,14 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
 import java.util.stream.Collectors;
 
 import io.balsa.mapreduce.InvalidJobException;
 import io.balsa.mapreduce.Job;
+import io.balsa.mapreduce.data.input.InputFiles.Status;
 import io.balsa.mapreduce.samples.WordCount;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -115,6 +117,7 @@ final class InputSearchTest {
         l/**/b              | l/mon/b               | l/latest
         l/latest/a l/mon/a  | l/mon/a               | l/latest
         l/mon/a l/latest    | l/latest/b l/mon/a    | l/latest
+        l/**/x              | l/x                   | ''
         l/y l/x             | l/x                   | l/y
         via/*/a             | via/mon/a             | via/latest
         l/latest l/latest/a | l/latest/a l/latest/b | ''
@@ -138,6 +141,25 @@ final class InputSearchTest {
             .collect(Collectors.joining(" ")));
     }
 
+    @ParameterizedTest
+    @CsvSource({"me,13", "me/*,13", "me/**/f,13", "me/**/**/f,26"})
+    void foldersThatLinkToEachOtherAreListedOnceInEachWalk(String input, int listings) throws IOException {
+        final List<String> names = List.of("a", "b", "c", "d", "e", "g", "h", "i", "j", "k", "l", "m");
+        for (final String name : names) {
+            write("me/" + name + "/f");
+            for (final String other : names) {
+                Files.createSymbolicLink(dir.resolve("me/" + name + "/" + other), Path.of("..", other));
+            }
+        }
+        final Comparator<Status> byName = Comparator.comparing(Status::name);
+        for (final Comparator<Status> order : List.of(byName, byName.reversed())) {
+            final DistinctFiles found = Splits.find(job(input, "out").spec(), new Listings(order, listings));
+            assertEquals(names.stream().map(name -> dir + "/me/" + name + "/f").toList(),
+                found.all().stream().map(Status::name).sorted().toList());
+            assertTrue(found.warnings().getLast().startsWith("144 symbolic links"), found.warnings()::toString);
+        }
+    }
+
     @Test
     void manyLinksAreCounted() throws IOException {
         write("d/a");
@@ -156,7 +178,7 @@ final class InputSearchTest {
         assertEquals("d/sub/a", found(job("d/**/a", "out")));
         Files.createSymbolicLink(dir.resolve("d/broken"), dir.resolve("nothing"));
         assertEquals("d/sub/a", found(job("d/**/a", "out")));
-        assertRefused("d/broken cannot be read", job("d", "out"));
+        assertRefused("d/broken cannot be read: it is a symbolic link to nothing", job("d", "out"));
     }
 
     @Test
@@ -166,5 +188,23 @@ final class InputSearchTest {
         assertRefused("is no glob", job("d/[a", "out"));
         assertRefused("no file matches", job("d/a/b/*", "out"));
         assertEquals("d/a", found(job("d/{" + "other,".repeat(50) + "a}", "out")));
+    }
+
+    /** Lists local folders in a given order, and fails after a given number of listings. */
+    private static final class Listings extends InputChangesTest.Local {
+        private final Comparator<Status> order;
+        private int left;
+
+        Listings(Comparator<Status> order, int allowed) {
+            this.order = order;
+            left = allowed;
+        }
+
+        @Override
+        public List<Status> list(String folder) throws IOException {
+            left--;
+            assertTrue(left >= 0, "one listing too many: " + folder);
+            return LOCAL.list(folder).stream().sorted(order).toList();
+        }
     }
 }
