@@ -1,12 +1,15 @@
 package io.balsa.kv.cli;
 
 import java.io.IOException;
+import java.io.InputStream;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.Arrays;
 import java.util.Set;
 
 import io.balsa.cli.UsageException;
+import io.balsa.kv.data.Limits;
 import io.balsa.raft.spi.Causes;
 import io.balsa.raft.spi.RaftException;
 
@@ -41,7 +44,7 @@ final class Arguments {
             return key(argument);
         }
         try {
-            return System.in.readAllBytes();
+            return read(System.in, "standard input");
         } catch (final IOException e) {
             throw new RaftException("standard input cannot be read: " + Causes.of(e), e);
         }
@@ -49,10 +52,23 @@ final class Arguments {
 
     /** Returns all bytes of a file or pipe. */
     static byte[] valueIn(Path file) {
-        try {
-            return isStdin(file) ? value(FROM_STDIN) : Files.readAllBytes(file);
+        if (isStdin(file)) {
+            return value(FROM_STDIN);
+        }
+        try (InputStream in = Files.newInputStream(file)) {
+            return read(in, file.toString());
         } catch (final IOException e) {
             throw new UsageException(file + " cannot be read: " + Causes.of(e));
         }
+    }
+
+    private static byte[] read(InputStream in, String source) throws IOException {
+        final byte[] bytes = new byte[Limits.VALUE_BYTES + 1];
+        final int length = in.readNBytes(bytes, 0, bytes.length);
+        if (length > Limits.VALUE_BYTES) {
+            throw new UsageException(
+                source + " is too long for a value, the limit is " + Limits.VALUE_BYTES + " bytes");
+        }
+        return Arrays.copyOf(bytes, length);
     }
 }

@@ -2,6 +2,7 @@ package io.balsa.kv.cli;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertThrows;
 
 import java.io.IOException;
 import java.nio.file.Files;
@@ -10,15 +11,18 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 
+import io.balsa.cli.UsageException;
 import io.balsa.harness.Jvm;
 import io.balsa.harness.Launch;
 import io.balsa.harness.Poll;
 import io.balsa.kv.KvClient;
 import io.balsa.kv.KvNode;
+import io.balsa.kv.data.Limits;
 import io.balsa.raft.testkit.FreePorts;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -78,6 +82,17 @@ final class ScriptFormsTest {
         client.set(key, value);
         assertEquals(0, Main.commandLine(cas).execute(cas));
         assertEquals(Optional.of("new"), stored(key));
+    }
+
+    @Test
+    void theLongestValueIsReadAndAnEndlessOneIsRefused() throws Exception {
+        final Path longest = Files.write(dir.resolve("longest"), new byte[Limits.VALUE_BYTES]);
+        assertEquals(Limits.VALUE_BYTES, Arguments.valueIn(longest).length);
+        final Path endless = Path.of("/dev/zero");
+        assertThrows(UsageException.class, () -> Arguments.valueIn(endless));
+        assertEquals("balsa: standard input is too long for a value, the limit is 1048576 bytes\n",
+            Jvm.withFlags(Main.class).with(List.of("put", "--cluster", node.respAddress(), "k", "-"))
+                .withoutSettings().inputFrom(endless).run().expect(2).output());
     }
 
     private static Optional<String> stored(byte[] key) {
