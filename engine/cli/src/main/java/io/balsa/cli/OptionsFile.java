@@ -15,7 +15,7 @@ import java.util.function.Consumer;
 
 /**
  * Reads a file of options in picocli's syntax: blanks part words, quotes join them, and {@code #} begins a comment. It
- * warns where that syntax changes text that a shell would keep. Warnings never repeat the text, which may be a secret.
+ * warns where that syntax gives other words than a shell does. Warnings never repeat the text, which may be a secret.
  */
 final class OptionsFile {
     private static final int MAX_BYTES = 16 << 20;
@@ -75,6 +75,8 @@ final class OptionsFile {
                 checkComment(isWithinWord);
             } else if (next == '\'' || next == '"') {
                 checkQuoted(next, isWithinWord);
+            } else if (next == '~' && !isWithinWord && peek() == '/') {
+                warn("~/ names a folder called ~ here; write the home folder in full, or ./~/ to keep this place");
             }
         }
         return warnings;

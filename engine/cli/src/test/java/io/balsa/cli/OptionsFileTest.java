@@ -36,6 +36,7 @@ final class OptionsFileTest {
         k='secret'       | k=,secret    | a quote within
         'secret'/x       | secret,/x    | a quote within
         secret's x       | secret,s x   | a quote is not closed
+        --dir ~/secret   | --dir,~/secret | ~/ names a folder
         """)
     void changedTextKeepsItsMeaningAndDrawsOneWarning(String line, String words, String warning) throws IOException {
         for (final String end : List.of("\n", "\r\n", "\r")) {
@@ -53,6 +54,7 @@ final class OptionsFileTest {
         'disk#2' #a#'\\d' | disk#2
         "it's" 'it\\'s'   | it's,it's
         a '' b            | a,,b
+        ./~/a '~/b' ~c ~  | ./~/a,~/b,~c,~
         """)
     void theAdvisedFormsDrawNoWarning(String line, String words) throws IOException {
         assertEquals(words, read(line));
