@@ -83,6 +83,9 @@ public final class StatusReport {
         } else {
             StatusTable.lines(answers).forEach(System.out::println);
         }
+        if (!check && nodes.isEmpty() && choice.id().isPresent()) {
+            messages.accept(choice.silence());
+        }
         return nodes.isEmpty() ? ExitStatus.UNAVAILABLE : ExitStatus.OK;
     }
 

@@ -143,6 +143,8 @@ class LockedClusterTest {
         assertSays(ExitStatus.FAILED, named, "backup save DIR/backup" + both);
         assertSays(ExitStatus.FAILED, named, "backup save DIR/backup --at " + first + both);
         assertSays(ExitStatus.UNAVAILABLE, "no node of cluster f ", "status --check --cluster-id F" + both);
+        assertSays(ExitStatus.UNAVAILABLE, "no node of cluster f ", "status --cluster-id f" + both);
+        assertSays(ExitStatus.UNAVAILABLE, "no node of cluster f ", "status --json --cluster-id f" + both);
         assertSays(ExitStatus.UNAVAILABLE, named, "backup save DIR/backup --cluster-id f" + both);
 
         final String selected = both + " --cluster-id " + id;

@@ -17,6 +17,10 @@ final class ServiceOptions {
     @Mixin
     private ClusterKeyOptions key;
 
+    boolean hasSeveralAddresses() {
+        return coordinators.size() > 1;
+    }
+
     RemoteCoordination connect(Duration timeout) {
         return connect(coordinators, timeout);
     }

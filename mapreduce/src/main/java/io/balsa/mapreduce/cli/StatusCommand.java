@@ -85,6 +85,9 @@ final class StatusCommand implements Callable<Integer> {
                 }
                 return status;
             }
+            if (job == null && (workers || report.isJson()) && service.hasSeveralAddresses()) {
+                warnOfTwoServices(coordination);
+            }
             if (workers) {
                 return printWorkers(new JobClient(coordination).lookAtService().workers());
             }
@@ -118,6 +121,10 @@ final class StatusCommand implements Callable<Integer> {
 
     private List<StatusAnswer> statusesSoon(RemoteCoordination coordination) throws InterruptedException {
         return coordination.statuses(Collections.min(List.of(timeout, SHORT_TIMEOUT)));
+    }
+
+    private void warnOfTwoServices(RemoteCoordination coordination) throws InterruptedException {
+        Clusters.of(statusesSoon(coordination)).conflict().ifPresent(line -> Main.say("warning: " + line));
     }
 
     private void printJobs(JobClient client) {
@@ -162,7 +169,7 @@ final class StatusCommand implements Callable<Integer> {
     private int printKeys(RemoteCoordination coordination) throws InterruptedException {
         final Map<Endpoint, Optional<String>> reports = coordination.keyReports();
         if (reports.values().stream().filter(Optional::isPresent).count() > 1) {
-            Clusters.of(statusesSoon(coordination)).conflict().ifPresent(line -> Main.say("warning: " + line));
+            warnOfTwoServices(coordination);
         }
         reports.forEach((address, report) -> System.out.println(
             address + ": " + report.orElse("no answer; is it running, and with the same cluster key?")));

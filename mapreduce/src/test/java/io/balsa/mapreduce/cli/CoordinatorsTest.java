@@ -187,6 +187,8 @@ final class CoordinatorsTest {
             return said.status() == ExitStatus.NEGATIVE && said.out().contains(id + " at " + link(0))
                 && said.out().contains(" at " + link(1));
         });
+        Poll.await("the list of jobs warns of both services",
+            () -> mr("status", "--json").err().contains("warning: the addresses belong to 2 clusters"));
         assertTrue(ok("status", "--check", "--all", "--cluster-id", id).startsWith("ok: node 0 leads"));
         assertTrue(ok("status", "--cluster-id", id).contains(job));
         assertEquals(ExitStatus.UNAVAILABLE, mr("status", "--cluster-id", "f").status());
