@@ -90,10 +90,7 @@ final class LocalFiles implements InputFiles {
     /** A bad entry matters only to a job that asks for it. */
     private static Status entry(Path entry) throws IOException {
         try {
-            return Path.of(entry.toString()).equals(entry) ? status(entry)
-                : new Status(entry.toString(), Kind.MISNAMED, 0, 0);
-        } catch (final InvalidPathException e) {
-            return new Status(entry.toString(), Kind.MISNAMED, 0, 0);
+            return isText(entry) ? status(entry) : new Status(entry.toString(), Kind.MISNAMED, 0, 0);
         } catch (final IOException e) {
             if (FileFailures.isOfProcess(e)) {
                 throw e;
@@ -121,7 +118,27 @@ final class LocalFiles implements InputFiles {
         while (there.getParent() != null && !Files.exists(there)) {
             there = there.getParent();
         }
-        return there.toRealPath().resolve(there.relativize(path)).toString();
+        return distinctName(there.toRealPath().resolve(there.relativize(path)));
+    }
+
+    /** Spells out the bytes of each part that is no text, since two such parts may decode to the same string. */
+    private static String distinctName(Path path) {
+        final Path folder = path.getParent();
+        if (folder == null || isText(path)) {
+            return path.toString();
+        }
+        final Path last = path.getFileName();
+        // No other name contains a zero byte.
+        return Names.child(distinctName(folder),
+            isText(last) ? last.toString() : path.toUri().getRawPath().replace('/', '\0'));
+    }
+
+    private static boolean isText(Path path) {
+        try {
+            return Path.of(path.toString()).equals(path);
+        } catch (final InvalidPathException e) {
+            return false;
+        }
     }
 
     private static Path simplified(Path path) throws IOException {

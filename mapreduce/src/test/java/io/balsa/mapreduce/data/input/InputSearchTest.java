@@ -5,6 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import java.io.IOException;
+import java.net.URI;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Comparator;
@@ -158,6 +159,18 @@ final class InputSearchTest {
                 found.all().stream().map(Status::name).sorted().toList());
             assertTrue(found.warnings().getLast().startsWith("144 symbolic links"), found.warnings()::toString);
         }
+    }
+
+    @Test
+    void linksToNamesThatAreNoTextLoseNoFile() throws IOException {
+        Files.createDirectory(dir.resolve("in"));
+        for (final String hex : List.of("FE", "FF")) {
+            final Path folder = Files.createDirectory(Path.of(URI.create(dir.toUri() + "%" + hex)));
+            Files.writeString(folder.resolve("a"), "x\n");
+            Files.createSymbolicLink(dir.resolve("in/" + hex), folder);
+            Files.createSymbolicLink(dir.resolve("in/again" + hex), folder.resolve("a"));
+        }
+        assertEquals("in/FE/a in/FF/a", found(job("in", "out")));
     }
 
     @Test
