@@ -352,8 +352,8 @@ public final class BalsaNode {
                     + " is new");
             } else if (bootstrap && node.storage().identity().standing() == Storage.Standing.FOLLOWER) {
                 warn("directory " + dir + " was first started without bootstrap: node " + id + " still does not vote;"
-                    + " if the group has never had a leader, delete all its directories and start it again; else"
-                    + " start this node with rebuild(true)");
+                    + " start this node with rebuild(true). Only if the whole group is new and has never stored data,"
+                    + " start each member on a new directory with bootstrap(true)");
             }
             return runAfterStart(node.start(machine));
         }

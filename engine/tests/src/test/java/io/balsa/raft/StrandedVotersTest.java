@@ -123,6 +123,16 @@ class StrandedVotersTest {
     }
 
     @Test
+    void aWipedVoterThatHearsNobodyAdvisesKeepingTheOtherDirectories() {
+        found();
+        group.network.cut(1, 3);
+        group.network.cut(2, 3);
+        wipeThird(Standing.FOLLOWER);
+        awaitTrouble(3, CURE + ". Keep the other members' directories");
+        assertFalse(group.agent(3).status().quorumTrouble().orElseThrow().contains("delete"));
+    }
+
+    @Test
     void aRepeatedReplacementIsRefusedWhileTheSuccessorIsStranded() {
         found();
         final Change repeated = Change.replace(9, 3, "at3");

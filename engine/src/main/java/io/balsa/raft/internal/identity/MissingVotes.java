@@ -140,9 +140,11 @@ public final class MissingVotes {
             + adviceForNewGroup());
     }
 
+    /** A wiped member of a healthy group has an empty log too, so this advice must never cost data. */
     private String adviceForNewGroup() {
-        return core.lastIndex() > 0 ? "" : ". If the group has never had a leader, delete all its directories instead,"
-            + " and start each member with BalsaNode.bootstrap(true)";
+        return core.lastIndex() > 0 ? "" : ". Keep the other members' directories, which may hold data. Only if the"
+            + " whole group is new and has never stored any, start each member on a new directory with"
+            + " BalsaNode.bootstrap(true)";
     }
 
     private Members newest() {
