@@ -1,7 +1,6 @@
 package io.balsa.aeron.internal.driver;
 
 import java.io.IOException;
-import java.net.NoRouteToHostException;
 import java.net.PortUnreachableException;
 import java.nio.ByteBuffer;
 import java.util.concurrent.TimeUnit;
@@ -24,7 +23,7 @@ import org.agrona.concurrent.NanoClock;
  *
  * <p>The kernel can refuse any write while the option is set, even a short one: {@code EIO} for a device or a tunnel,
  * {@code EINVAL} or {@code EMSGSIZE} for the route's MTU. Java gives only a translated text for these. So a failure
- * counts as a refusal if the next write passes without the option.
+ * counts as a refusal if it repeats with the option, and the next write passes without it.
  */
 final class RunWriter {
     static final int MAX_DATAGRAMS = 64;
@@ -160,12 +159,12 @@ final class RunWriter {
     }
 
     /**
-     * Writes once, and passes a failure to {@code onFailure}. A success confirms a {@code suspectedRefusal}, and so
-     * suspends the offload.
+     * Writes, and passes a failure to {@code onFailure}. A success confirms a {@code suspectedRefusal}, and so suspends
+     * the offload.
      */
     private Result write(ByteBuffer bytes) {
         try {
-            if (socket.write(bytes) == 0) {
+            if (writePastIcmpError(bytes) == 0) {
                 return Result.FULL;
             }
         } catch (IOException e) {
@@ -179,15 +178,32 @@ final class RunWriter {
     }
 
     /**
-     * Ignores an unreachable port. While the option is set, any other failure except a missing route is a suspected
-     * refusal, and clears the option. The rest go to {@code onError}.
+     * Writes, and repeats a write that fails with the option set. An ICMP error for an earlier datagram, as from a
+     * peer's firewall, fails just one write, whereas a refusal fails each.
+     */
+    private int writePastIcmpError(ByteBuffer bytes) throws IOException {
+        try {
+            return socket.write(bytes);
+        } catch (IOException e) {
+            if (!isSegmenting || e instanceof PortUnreachableException) {
+                throw e;
+            }
+            final int written = socket.write(bytes);
+            onError.accept(e);
+            return written;
+        }
+    }
+
+    /**
+     * Ignores an unreachable port. While the option is set, any other failure is a suspected refusal, and clears the
+     * option. The rest go to {@code onError}.
      */
     private void onFailure(IOException failure) {
         suspectedRefusal = null;
         if (failure instanceof PortUnreachableException) {
             return; // the peer is down, which Raft notices
         }
-        if (isSegmenting && !(failure instanceof NoRouteToHostException)) {
+        if (isSegmenting) {
             suspectedRefusal = failure;
             clearOption();
         } else {

@@ -6,7 +6,6 @@ import static org.junit.jupiter.api.Assertions.assertSame;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import java.io.IOException;
-import java.net.NoRouteToHostException;
 import java.net.PortUnreachableException;
 import java.nio.ByteBuffer;
 import java.util.ArrayDeque;
@@ -78,9 +77,9 @@ class RunWriterTest {
 
     @Test
     void afterARefusalDatagramsGoSinglyForAMinute() {
-        kernel.refusedPercent = 100;
+        kernel.refuses = true;
         send(FULL, FULL, 64);
-        kernel.refusedPercent = 0;
+        kernel.refuses = false;
         nowNs += RunWriter.PAUSE_NS - 1;
         send(FULL, 32);
         assertEquals(List.of(FULL, 0), kernel.options);
@@ -93,7 +92,7 @@ class RunWriterTest {
     @Test
     void aLoneDatagramThatIsRefusedGoesWithoutTheOption() {
         send(FULL, 64);
-        kernel.refusedPercent = 100;
+        kernel.refuses = true;
         send(32);
         assertWritten(FULL + 64, 32);
         assertEquals(1, refusals.size());
@@ -111,7 +110,7 @@ class RunWriterTest {
     void aFirewallIsAnErrorAndRunsGoOnAfterIt() {
         send(FULL, 64);
         final IOException forbidden = new IOException("Operation not permitted");
-        kernel.failures.addAll(List.of(forbidden, forbidden));
+        kernel.failures.addAll(List.of(forbidden, forbidden, forbidden));
         assertFalse(offer(32));
         send(FULL, 32);
         assertWritten(FULL + 64, FULL + 32);
@@ -121,11 +120,11 @@ class RunWriterTest {
 
     @Test
     void aPeerThatIsAwayIsNoRefusal() {
-        for (final IOException away : List.of(new PortUnreachableException(), new NoRouteToHostException())) {
+        for (final IOException away : List.of(new PortUnreachableException(), new IOException("No route to host"))) {
             kernel.failures.add(away);
             send(FULL, 64);
         }
-        assertWritten(FULL, 64, FULL, 64);
+        assertWritten(FULL, 64, FULL + 64);
         assertEquals(List.of(FULL), kernel.options);
         assertEquals(List.of(), refusals);
         assertEquals(1, errors.size());
@@ -134,8 +133,8 @@ class RunWriterTest {
     @Test
     void eachAcceptedDatagramLeavesOnceAndInOrderAmongRefusalsAndFullSockets() {
         kernel.fullPercent = 30;
-        kernel.refusedPercent = 20;
         for (int i = 0; i < 10_000; i++) {
+            kernel.refuses = random.nextInt(5) == 0;
             offer(random.nextInt(8) == 0 ? random.nextInt(1, FULL) : FULL);
             if (random.nextInt(8) == 0) {
                 nowNs += RunWriter.PAUSE_NS / 2;
@@ -178,7 +177,7 @@ class RunWriterTest {
         ByteBuffer lastBuffer;
         boolean hasOption = true;
         int fullPercent;
-        int refusedPercent;
+        boolean refuses;
 
         @Override
         public void setSegmentLength(int length) throws IOException {
@@ -194,11 +193,11 @@ class RunWriterTest {
             if (!failures.isEmpty()) {
                 throw failures.remove();
             }
+            if (segment > 0 && refuses) {
+                throw new IOException("Input/output error");
+            }
             if (random.nextInt(100) < fullPercent) {
                 return 0;
-            }
-            if (segment > 0 && random.nextInt(100) < refusedPercent) {
-                throw new IOException("Input/output error");
             }
             lastBuffer = bytes;
             writes.add(bytes.remaining());
