@@ -2,6 +2,7 @@ package io.balsa.aeron;
 
 import static org.junit.jupiter.api.Assertions.assertArrayEquals;
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
@@ -16,6 +17,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Random;
 import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.function.IntPredicate;
 import java.util.function.UnaryOperator;
 import java.util.logging.Logger;
 
@@ -30,6 +32,7 @@ import org.agrona.concurrent.UnsafeBuffer;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.condition.DisabledIfSystemProperty;
 import org.junit.jupiter.api.condition.EnabledOnOs;
 import org.junit.jupiter.api.condition.OS;
 import org.junit.jupiter.api.io.TempDir;
@@ -39,8 +42,10 @@ import org.junit.jupiter.params.provider.CsvSource;
 /** Sends runs of datagrams from node 0 to node 1 through the real kernel, on a clock that the test steps. */
 @Tag("system")
 @EnabledOnOs(OS.LINUX)
+@DisabledIfSystemProperty(named = "os.version", matches = "([34]|5\\.[0-3])\\..*")
 class UdpOffloadTest {
-    private static final long TURN_NS = 100_000;
+    private static final long SECOND_NS = 1_000_000_000;
+    private static final long LONG_TURN_NS = 5_000_000;
     private static final int FRAME = 10_000;
 
     private final Logger logger = Logger.getLogger(AeronTransport.class.getName());
@@ -54,6 +59,9 @@ class UdpOffloadTest {
     private Path directory;
     private long nowNs = System.nanoTime();
     private String refusal = "";
+    private long turnNs = 100_000;
+    /** Tells by its length whether a write with the option is lost without an error. */
+    private IntPredicate isLost = length -> false;
 
     @AfterEach
     void close() {
@@ -91,6 +99,32 @@ class UdpOffloadTest {
         assertEquals(1, lines.size(), lines::toString);
         assertTrue(lines.getFirst().contains("refuses UDP offload") && lines.getFirst().contains(error));
         assertEquals(0, nodes.getFirst().counters().errors());
+    }
+
+    @ParameterizedTest(name = "runs are lost: {0}, single datagrams are lost: {1}, sealed: {2}")
+    @CsvSource({"true, false, true", "false, true, false", "true, true, true"})
+    void silentLossEndsTheOffloadAndIsLoggedOnce(boolean losesRuns, boolean losesSingles, boolean sealed) {
+        final ClusterKey key = ClusterKey.generate();
+        start("127.0.0.1", config -> sealed ? config.clusterKey(key) : config);
+        isLost = length -> length > 1280 ? losesRuns : losesSingles;
+        transferFor(8);
+        assertEquals(1, lines.size(), lines::toString);
+        assertTrue(lines.getFirst().contains("with UDP offload"), lines::toString);
+        assertFalse(sendsRuns());
+    }
+
+    @Test
+    void aPeerThatPausedGetsRunsAgainWithoutAWarning() {
+        start("127.0.0.1", config -> config);
+        assertTrue(sendsRuns());
+        for (int i = 0; i < 8; i++) {
+            nowNs += SECOND_NS / 10;
+            nodes.getFirst().doWork();
+        }
+        assertFalse(sendsRuns());
+        transferFor(1);
+        assertTrue(sendsRuns());
+        assertEquals(List.of(), lines);
     }
 
     @Test
@@ -134,6 +168,23 @@ class UdpOffloadTest {
         transfer(64);
     }
 
+    private boolean sendsRuns() {
+        transfer(FRAME);
+        return writes.stream().anyMatch(length -> length > 1280);
+    }
+
+    private void transferFor(int seconds) {
+        turnNs = LONG_TURN_NS;
+        final long endNs = nowNs + seconds * SECOND_NS;
+        while (nowNs - endNs < 0) {
+            transfer(FRAME);
+            transfer(64);
+            for (int idle = 0; idle < 10; idle++) {
+                turn();
+            }
+        }
+    }
+
     private int transfer(int length) {
         return transfer(Transport.APPEND, length);
     }
@@ -156,7 +207,7 @@ class UdpOffloadTest {
     }
 
     private void turn() {
-        nowNs += TURN_NS;
+        nowNs += turnNs;
         nodes.forEach(AeronTransport::doWork);
         nodes.getLast().poll((buffer, offset, length) -> {
             received.add(new byte[length]);
@@ -190,7 +241,7 @@ class UdpOffloadTest {
                     if (bytes.remaining() > 256) {
                         writes.add(bytes.remaining());
                     }
-                    return socket.write(bytes);
+                    return isSegmenting && isLost.test(bytes.remaining()) ? bytes.remaining() : socket.write(bytes);
                 }
             };
         }

@@ -2,9 +2,12 @@ package io.balsa.aeron.internal.driver;
 
 import java.io.FileDescriptor;
 import java.io.IOException;
+import java.lang.module.ModuleDescriptor.Version;
 import java.lang.reflect.Method;
 import java.nio.ByteBuffer;
 import java.nio.channels.DatagramChannel;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
 
 /**
  * Sets Linux's {@code UDP_SEGMENT} on a connected channel. The JDK has no such socket option, and JDK 21 has native
@@ -14,9 +17,19 @@ record LinuxSocket(DatagramChannel channel) implements SegmentingSocket {
     private static final String JDK_PACKAGE = "sun.nio.ch";
     private static final int SOL_UDP = 17;
     private static final int UDP_SEGMENT = 103;
+    private static final Pattern RELEASE = Pattern.compile("\\d+\\.\\d+");
+    /** Older kernels may silently lose a write of one datagram while the option is set. */
+    private static final Version OLDEST_KERNEL = Version.parse("5.4");
 
-    static boolean isLinux() {
-        return "Linux".equals(System.getProperty("os.name"));
+    /** Returns whether this system is a Linux on which the option is safe. */
+    static boolean isSupported() {
+        return isSupported(System.getProperty("os.name", ""), System.getProperty("os.version", ""));
+    }
+
+    static boolean isSupported(String system, String release) {
+        final Matcher numbers = RELEASE.matcher(release);
+        return system.equals("Linux") && numbers.lookingAt()
+            && Version.parse(numbers.group()).compareTo(OLDEST_KERNEL) >= 0;
     }
 
     /** Returns whether the JVM has opened {@code sun.nio.ch} to this module. */

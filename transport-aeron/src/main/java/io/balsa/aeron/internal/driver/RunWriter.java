@@ -23,7 +23,8 @@ import org.agrona.concurrent.NanoClock;
  *
  * <p>The kernel can refuse any write while the option is set, even a short one: {@code EIO} for a device or a tunnel,
  * {@code EINVAL} or {@code EMSGSIZE} for the route's MTU. Java gives only a translated text for these. So a failure
- * counts as a refusal if it repeats with the option, and the next write passes without it.
+ * counts as a refusal if it repeats with the option, and the next write passes without it. Losses without an error
+ * are left to an {@link OffloadTrial}.
  */
 final class RunWriter {
     static final int MAX_DATAGRAMS = 64;
@@ -36,6 +37,7 @@ final class RunWriter {
 
     private final SegmentingSocket socket;
     private final NanoClock clock;
+    private final OffloadTrial trial;
     private final Consumer<IOException> onRefusal;
     private final Consumer<IOException> onError;
     /** The length of a run's datagrams. It grows when {@link #send} is given a longer one. */
@@ -57,11 +59,12 @@ final class RunWriter {
      * @param onRefusal takes the kernel's refusal each time the offload is suspended
      * @param onError takes the other failures, except an unreachable port
      */
-    RunWriter(SegmentingSocket socket, int fullLength, NanoClock clock, Consumer<IOException> onRefusal,
-              Consumer<IOException> onError) {
+    RunWriter(SegmentingSocket socket, int fullLength, NanoClock clock, OffloadTrial trial,
+              Consumer<IOException> onRefusal, Consumer<IOException> onError) {
         this.socket = socket;
         this.fullLength = fullLength;
         this.clock = clock;
+        this.trial = trial;
         this.onRefusal = onRefusal;
         this.onError = onError;
         resumesNs = clock.nanoTime();
@@ -106,6 +109,7 @@ final class RunWriter {
                 return false;
             }
             if (result == Result.SENT) {
+                trial.onRun((end - start) / fullLength, clock.nanoTime());
                 start = end;
             }
         }
@@ -121,6 +125,26 @@ final class RunWriter {
         return true;
     }
 
+    /** Tells the trial of a datagram with data, whose {@code length} is without the seal. */
+    void onData(int length, boolean isRepeat) {
+        if (length > fullLength / 2) {
+            trial.onLongDatagram(isRepeat);
+        }
+    }
+
+    /** Tells the trial that the peer hears this socket. */
+    void onAnswer() {
+        trial.onAnswer(clock.nanoTime());
+    }
+
+    /** Advances the trial, and clears the option while it forbids runs, since the option alone can lose datagrams. */
+    void followTrial() {
+        trial.advance(clock.nanoTime());
+        if (!trial.allowsRuns()) {
+            clearOption();
+        }
+    }
+
     boolean isEmpty() {
         return end == 0;
     }
@@ -130,9 +154,9 @@ final class RunWriter {
         return end % fullLength != 0 || end == MAX_DATAGRAMS * fullLength || end + fullLength > MAX_BYTES;
     }
 
-    /** Returns whether datagrams must be sent singly, because of a suspected or recent refusal. */
+    /** Returns whether datagrams must be sent singly, because of the trial or a suspected or recent refusal. */
     private boolean isOffloadSuspended() {
-        return suspectedRefusal != null || clock.nanoTime() - resumesNs < 0;
+        return !trial.allowsRuns() || suspectedRefusal != null || clock.nanoTime() - resumesNs < 0;
     }
 
     /**

@@ -47,6 +47,8 @@ sealed class SendingSocket extends SendChannelEndpoint permits AskingSocket, Ret
     private boolean leavesHost;
     /** Batches datagrams for UDP offload. It is null if each datagram takes a system call of its own. */
     private RunWriter runs;
+    /** The flow that last sent a datagram again through {@code runs}, or null. */
+    private SendFlow repeating;
     private int port;
 
     SendingSocket(DriverSockets sockets, UdpChannel channel, AtomicCounter status, MediaDriver.Context driver) {
@@ -177,6 +179,10 @@ sealed class SendingSocket extends SendChannelEndpoint permits AskingSocket, Ret
         final InetSocketAddress source = read(buffer);
         if (source != null) {
             onReply();
+            // A receiver that hears nothing goes on sending status messages for seconds.
+            if (runs != null && (repeating == null || !repeating.isStalled())) {
+                runs.onAnswer();
+            }
         }
         return source;
     }
@@ -229,6 +235,13 @@ sealed class SendingSocket extends SendChannelEndpoint permits AskingSocket, Ret
         final long nowNs = context.nanoClock().nanoTime();
         final int sent = flow.tryBeginSend(header, nowNs) ? transmit(buffer) : 0;
         if (sent > 0) {
+            if (runs != null) {
+                final boolean isRepeat = flow.hasSent(header);
+                runs.onData(sent, isRepeat);
+                if (isRepeat) {
+                    repeating = flow;
+                }
+            }
             flow.onSent(header, sent, nowNs);
             sockets.expectMore();
         }

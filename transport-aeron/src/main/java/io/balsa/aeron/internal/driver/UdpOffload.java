@@ -4,8 +4,10 @@ import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.nio.channels.DatagramChannel;
 import java.util.ArrayList;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Optional;
+import java.util.SequencedMap;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 import java.util.function.UnaryOperator;
@@ -22,8 +24,11 @@ import org.agrona.concurrent.NanoClock;
 public final class UdpOffload {
     /** The interval between retries on a full socket, which does not wake the loop when it has room again. */
     private static final long FULL_SOCKET_REST_NS = TimeUnit.MILLISECONDS.toNanos(1);
+    private static final int MAX_TRIALS = 1024;
 
     private final List<RunWriter> writers = new ArrayList<>();
+    /** Holds what is known of each address, in the order in which their last sockets were opened. */
+    private final SequencedMap<InetSocketAddress, OffloadTrial> trials = new LinkedHashMap<>();
     private UnaryOperator<SegmentingSocket> faults = UnaryOperator.identity();
     private Consumer<String> operator = line -> {};
     private int fullLength;
@@ -32,12 +37,13 @@ public final class UdpOffload {
 
     /** Returns the JVM flag that the offload needs, if that is all it lacks. */
     public static Optional<String> missingFlag() {
-        return LinuxSocket.isLinux() && !LinuxSocket.hasAccess() ? Optional.of(LinuxSocket.flag()) : Optional.empty();
+        return LinuxSocket.isSupported() && !LinuxSocket.hasAccess() ? Optional.of(LinuxSocket.flag())
+            : Optional.empty();
     }
 
     /**
      * Lets later sockets send runs, where the system and the JVM's flags allow it. Tests wrap each socket with
-     * {@code faults}. The first refusal of the offload is reported to {@code operator}.
+     * {@code faults}. The first failure of the offload is reported to {@code operator}.
      *
      * @param fullLength the length of the longest datagram to another host, with its seal
      */
@@ -45,7 +51,7 @@ public final class UdpOffload {
         this.fullLength = fullLength;
         this.faults = faults;
         this.operator = operator;
-        isEnabled = LinuxSocket.isLinux() && LinuxSocket.hasAccess();
+        isEnabled = LinuxSocket.isSupported() && LinuxSocket.hasAccess();
     }
 
     boolean isEnabled() {
@@ -54,8 +60,14 @@ public final class UdpOffload {
 
     /** Creates and registers a writer for {@code channel}, which is connected to {@code to}. */
     RunWriter add(DatagramChannel channel, InetSocketAddress to, NanoClock clock, ErrorHandler errors) {
-        final RunWriter writer = new RunWriter(faults.apply(new LinuxSocket(channel)), fullLength, clock,
-            refusal -> warnOnce(to, refusal), error -> UdpChannelTransport.onSendError(error, to, errors));
+        final OffloadTrial trial = trials.getOrDefault(to, new OffloadTrial(symptom -> onBlame(to, symptom)));
+        trials.putLast(to, trial);
+        if (trials.size() > MAX_TRIALS) {
+            trials.pollFirstEntry();
+        }
+        trial.onNewSocket(clock.nanoTime());
+        final RunWriter writer = new RunWriter(faults.apply(new LinuxSocket(channel)), fullLength, clock, trial,
+            refusal -> onRefusal(to, refusal), error -> UdpChannelTransport.onSendError(error, to, errors));
         writers.add(writer);
         return writer;
     }
@@ -65,10 +77,15 @@ public final class UdpOffload {
         writers.remove(writer);
     }
 
-    /** Sends the datagrams that the writers hold. Those that meet a full socket wait for a later call. */
+    /**
+     * Sends the datagrams that the writers hold, and advances their trials. Datagrams that meet a full socket wait for
+     * a later call.
+     */
     void flush() {
         for (int i = 0; i < writers.size(); i++) {
-            writers.get(i).flush();
+            final RunWriter writer = writers.get(i);
+            writer.flush();
+            writer.followTrial();
         }
     }
 
@@ -82,13 +99,26 @@ public final class UdpOffload {
         return Long.MAX_VALUE;
     }
 
-    /** Tells the operator that the system has refused the offload, only once for the whole driver. */
-    private void warnOnce(InetSocketAddress to, IOException refusal) {
+    private void onRefusal(InetSocketAddress to, IOException refusal) {
+        warnOnce("this machine refuses UDP offload to " + to.getHostString() + ", port " + to.getPort() + " ("
+            + refusal.getMessage() + ")", "that the route carries AeronConfig.mtu");
+    }
+
+    private void onBlame(InetSocketAddress to, OffloadTrial.Symptom symptom) {
+        final String trouble = switch (symptom) {
+            case SILENCE -> "falls silent with UDP offload, and answers without it";
+            case LOSS -> "misses datagrams with UDP offload, and gets them without it";
+        };
+        warnOnce("the peer at " + to.getHostString() + ", port " + to.getPort() + ", " + trouble,
+            "the network cards, tunnels and policers on the path");
+    }
+
+    /** Tells the operator that the offload has failed, only once for the whole driver. */
+    private void warnOnce(String event, String check) {
         if (!hasWarned) {
             hasWarned = true;
-            operator.accept("this machine refuses UDP offload to " + to.getHostString() + ", port " + to.getPort()
-                + " (" + refusal.getMessage() + "); datagrams go singly, which takes more processor time. Check that "
-                + "the route carries AeronConfig.mtu, or set AeronConfig.Builder.udpOffload(false)");
+            operator.accept(event + "; datagrams go singly, which takes more processor time. Check " + check
+                + ", or set AeronConfig.Builder.udpOffload(false)");
         }
     }
 }

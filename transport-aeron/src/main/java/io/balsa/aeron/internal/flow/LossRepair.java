@@ -15,6 +15,7 @@ final class LossRepair {
     /** The pause between probes doubles up to this, or up to one retransmission timeout where that is longer. */
     private static final long MAX_PAUSE_NS = TimeUnit.MILLISECONDS.toNanos(200);
     private static final int MAX_DOUBLINGS = 8;
+    private static final int STALLED_PROBES = 4;
     private static final int MAX_RESENDS_PER_CALL = 64;
     /** An element of {@code lost} packs a datagram's position and length, both in units of 32 bytes. */
     private static final int ALIGNMENT_BITS = 5;
@@ -153,6 +154,11 @@ final class LossRepair {
     /** Returns whether no datagram is in flight or waits for retransmission. */
     boolean isSettled() {
         return sent.isEmpty() && lost.isEmpty();
+    }
+
+    /** Returns whether data is outstanding, and the last {@code STALLED_PROBES} probes are unreported. */
+    boolean isStalled() {
+        return doublings >= STALLED_PROBES && !isSettled();
     }
 
     /** Forgets all datagrams, and gives their part of the window back. */

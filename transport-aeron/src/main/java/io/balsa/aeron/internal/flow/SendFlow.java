@@ -104,6 +104,16 @@ public final class SendFlow extends UnicastFlowControl {
         return true;
     }
 
+    /** Returns whether {@link #onSent} has recorded the data of {@code datagram} before. */
+    public boolean hasSent(DataHeaderFlyweight datagram) {
+        return position(datagram.termId(), datagram.termOffset()) < sentPosition;
+    }
+
+    /** Returns whether several probes in a row have failed to reach a receiver that sends reports. */
+    public boolean isStalled() {
+        return repair.isStalled();
+    }
+
     /**
      * Records a datagram that the socket took, new or repeated. It counts as in flight only if the receiver sends
      * reports.

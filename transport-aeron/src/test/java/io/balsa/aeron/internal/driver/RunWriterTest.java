@@ -148,7 +148,8 @@ class RunWriterTest {
     }
 
     private RunWriter writer(int fullLength) {
-        return new RunWriter(kernel, fullLength, () -> nowNs, refusals::add, errors::add);
+        return new RunWriter(kernel, fullLength, () -> nowNs, new OffloadTrial(symptom -> {}), refusals::add,
+            errors::add);
     }
 
     private void send(int... lengths) {
