@@ -1,10 +1,13 @@
 package io.balsa.mmap.internal.disk;
 
+import java.io.FileDescriptor;
 import java.io.IOException;
 import java.lang.ref.Reference;
 import java.nio.ByteBuffer;
 import java.nio.MappedByteBuffer;
+import java.nio.channels.FileChannel;
 import java.nio.file.Path;
+import java.nio.file.StandardOpenOption;
 import java.util.List;
 
 import jnr.ffi.LibraryLoader;
@@ -26,7 +29,6 @@ import org.agrona.BufferUtil;
  * are byte offsets.
  */
 public final class ChronicleLibrary {
-    private static final int O_RDWR = 2;
     private static final int POSIX_FADV_DONTNEED = 4;
     private static final int MADV_POPULATE_WRITE = 23;
     private static final int EFAULT = 14;
@@ -161,16 +163,10 @@ public final class ChronicleLibrary {
 
     /** Drops the clean, unmapped pages of a range of {@code file} from the page cache, as a best effort. */
     static void dropCache(Path file, long from, long length) {
-        final PosixAPI posix = PosixAPI.posix();
-        final int descriptor = posix.open(file.toString(), O_RDWR, 0);
-        if (descriptor >= 0) {
-            try {
-                FileAdvice.LIBC.posix_fadvise(descriptor, from, length, POSIX_FADV_DONTNEED);
-            } catch (LinkageError absent) {
-                // forces then write more than they need to
-            } finally {
-                posix.close(descriptor);
-            }
+        try (FileChannel channel = open(file)) {
+            FileAdvice.LIBC.posix_fadvise(descriptorOf(channel), from, length, POSIX_FADV_DONTNEED);
+        } catch (IOException | LinkageError unavailable) {
+            // forces then write more than they need to
         }
     }
 
@@ -181,17 +177,26 @@ public final class ChronicleLibrary {
      * @throws IOException when the file cannot be opened
      */
     static boolean fallocate(Path file, int mode, long from, long length) throws IOException {
-        final PosixAPI posix = PosixAPI.posix();
-        final int descriptor = posix.open(file.toString(), O_RDWR, 0);
-        if (descriptor < 0) {
-            throw new IOException(file + ": " + posix.lastErrorStr());
-        }
-        try {
-            return posix.fallocate(descriptor, mode, from, length) == 0;
+        try (FileChannel channel = open(file)) {
+            final int descriptor = descriptorOf(channel);
+            return PosixAPI.posix().fallocate(descriptor, mode, from, length) == 0;
         } catch (UnsatisfiedLinkError absent) {
             return false;
-        } finally {
-            posix.close(descriptor);
         }
+    }
+
+    /**
+     * Opens a file for native calls. A native {@code open} would encode the path by {@code file.encoding}, whereas the
+     * JDK uses the locale. A file system that wraps the default one is bypassed, since its channels hide their
+     * descriptors.
+     */
+    private static FileChannel open(Path file) throws IOException {
+        return FileChannel.open(Path.of(file.toString()), StandardOpenOption.READ, StandardOpenOption.WRITE);
+    }
+
+    private static int descriptorOf(FileChannel channel) {
+        ChronicleStart.start();
+        final FileDescriptor descriptor = Jvm.getValue(channel, "fd");
+        return Jvm.<Integer>getValue(descriptor, "fd");
     }
 }
