@@ -139,6 +139,7 @@ public final class RequestLink implements AutoCloseable {
      */
     static RequestLink open(String host, int port, Path base, LinkRole role, AddressLookup.NameService names,
                             EmbeddedAeron.Tuning tuning) {
+        LibraryVersions.require();
         return NetworkStart.run(port == ANY_PORT ? host : host + ":" + port,
             () -> bind(host, port, base, role, names, tuning));
     }
