@@ -20,6 +20,7 @@ import io.balsa.mmap.internal.directory.StoreMarker;
 import io.balsa.mmap.internal.directory.VolumeMarkers;
 import io.balsa.mmap.internal.directory.VoteFile;
 import io.balsa.mmap.internal.directory.WatchedDisk;
+import io.balsa.mmap.internal.disk.ChronicleVersions;
 import io.balsa.mmap.internal.disk.Disk;
 import io.balsa.mmap.internal.disk.JvmFlags;
 import io.balsa.mmap.internal.disk.Platform;
@@ -284,6 +285,11 @@ public final class MmapStorage implements Storage {
     static MmapStorage open(Path dir, MmapConfig config, String group, ThreadOptions logThread,
                             Optional<LogPools> pools, Disk real, LogTiming timing) {
         JvmFlags.check();
+        return ChronicleVersions.checked(() -> openFiles(dir, config, group, logThread, pools, real, timing));
+    }
+
+    private static MmapStorage openFiles(Path dir, MmapConfig config, String group, ThreadOptions logThread,
+                                         Optional<LogPools> pools, Disk real, LogTiming timing) {
         DataFolder.requireVolumes(dir);
         if (!Presence.exists(VoteFile.path(dir))) {
             if (isEmpty(dir)) {

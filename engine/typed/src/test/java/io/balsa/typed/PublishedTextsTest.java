@@ -59,7 +59,7 @@ class PublishedTextsTest {
         final String root = read("pom.xml");
         final String bom = read("engine/bom/pom.xml");
         for (final String regex : List.of("(?m)^<version>(.*)</version>\n<packaging>", "<aeron.version>(.*?)<",
-            "<agrona.version>(.*?)<", "<balsa.repository>(.*?)<")) {
+            "<agrona.version>(.*?)<", "<chronicle-queue.version>(.*?)<", "<balsa.repository>(.*?)<")) {
             assertEquals(all(regex, root), all(regex, bom));
         }
         all("<dependency><groupId>io.balsa</groupId>(<artifactId>.*?<)", root)

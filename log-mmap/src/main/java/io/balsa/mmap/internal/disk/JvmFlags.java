@@ -37,7 +37,7 @@ public final class JvmFlags {
         // A class literal loads the class without initialising it, which would fail without the flags.
         final Module base = Object.class.getModule();
         final Module agrona = UnsafeBuffer.class.getModule();
-        final Module chronicle = ChronicleLibrary.modules().getFirst();
+        final Module chronicle = ChronicleVersions.checked(ChronicleLibrary::modules).getFirst();
         final Set<Module> libraries = new LinkedHashSet<>(List.of(agrona));
         libraries.addAll(ChronicleLibrary.modules());
         final String to = namesOf(libraries);
