@@ -148,6 +148,32 @@ class HealingTest {
     }
 
     @Test
+    void aSlowHandshakeKeepsItsSocket() throws IOException {
+        try (Group group = start(true); Relay relay = new Relay(group.members.get(1))) {
+            relay.delayTurns = (int) (TimeUnit.MILLISECONDS.toNanos(1_800) / STEP_NS);
+            group.node(0).locate(1, relay.address());
+            assertHeals(group, Transport.CONTROL, relay::turn);
+            assertEquals(1, relay.sources.size());
+        }
+    }
+
+    @ParameterizedTest
+    @ValueSource(ints = {11, 16})
+    void aPeerThatWasPausedAnswersTheNewSocketAtOnce(int seconds) {
+        try (Group group = start(false)) {
+            assertHeals(group, Transport.CONTROL, () -> {});
+            pass(seconds, group.node(0)::doWork);
+            for (int i = 0; i < 1_000; i++) {
+                group.node(1).doWork(); // its backlog begins with requests from the former socket
+            }
+            final long resumedNs = network.nanoTime();
+            Group.awaitHeard(group.node(0), group.node(1), Transport.CONTROL, network::step);
+            final long waitedMs = TimeUnit.NANOSECONDS.toMillis(network.nanoTime() - resumedNs);
+            assertTrue(waitedMs < 400, waitedMs + " ms");
+        }
+    }
+
+    @Test
     void aNameThatNeverAnsweredIsResolvedAgain() {
         final Map<Integer, Endpoint> members = Loopback.members(2);
         final AtomicReference<String> meaning = new AtomicReference<>("127.0.0.3");

@@ -5,6 +5,7 @@ import java.io.UncheckedIOException;
 import java.net.InetSocketAddress;
 import java.nio.ByteBuffer;
 import java.nio.channels.DatagramChannel;
+import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.HashSet;
@@ -18,12 +19,19 @@ final class Relay implements AutoCloseable {
     final List<byte[]> recorded = new ArrayList<>();
     /** Every address from which the sender has sent. */
     final Set<InetSocketAddress> sources = new HashSet<>();
+    /** The turns for which each datagram of the sender is held. */
+    int delayTurns;
+    private final ArrayDeque<Held> held = new ArrayDeque<>();
     private final Set<InetSocketAddress> stranded = new HashSet<>();
     private final DatagramChannel socket = DatagramChannel.open();
     private final ByteBuffer buffer = ByteBuffer.allocate(Envelopes.MAX_LENGTH);
     private final Endpoint address;
     private final InetSocketAddress target;
     private InetSocketAddress sender;
+    private long turns;
+
+    private record Held(ByteBuffer datagram, InetSocketAddress source, long dueTurn) {
+    }
 
     Relay(Endpoint target) throws IOException {
         this(Loopback.members(1).get(0), target);
@@ -45,15 +53,22 @@ final class Relay implements AutoCloseable {
     }
 
     void turn() {
+        turns++;
         try {
             while (socket.receive(buffer.clear()) instanceof InetSocketAddress source) {
                 if (!source.equals(target)) {
-                    sender = source;
                     sources.add(source);
                     recorded.add(Arrays.copyOf(buffer.array(), buffer.position()));
+                    held.add(new Held(ByteBuffer.wrap(recorded.getLast()), source, turns + delayTurns));
+                } else if (!stranded.contains(sender)) {
+                    socket.send(buffer.flip(), sender);
                 }
+            }
+            while (!held.isEmpty() && held.element().dueTurn() <= turns) {
+                final Held next = held.remove();
+                sender = next.source();
                 if (!stranded.contains(sender)) {
-                    socket.send(buffer.flip(), source.equals(target) ? sender : target);
+                    socket.send(next.datagram(), target);
                 }
             }
         } catch (IOException e) {

@@ -128,12 +128,19 @@ sealed class ListeningSocket extends ReceiveChannelEndpoint permits LinkSocket {
         return true;
     }
 
-    /** Passes a request for a connection to Aeron, or drops it without an answer if the connection limit refuses it. */
+    /**
+     * Passes a request for a connection to Aeron, or drops it without an answer if the connection limit refuses it. The
+     * replies go to the latest request's source, since a sender that has waited long asks from a new socket.
+     */
     @Override
     public void onSetupMessage(SetupFlyweight setup, UnsafeBuffer buffer, int length, InetSocketAddress source,
                                int transportIndex) {
         if (sockets.tryAdmit(setup)) {
             super.onSetupMessage(setup, buffer, length, source, transportIndex);
+            final ReceiveFlow flow = sockets.flows.receiving(setup.sessionId(), setup.streamId());
+            if (flow != null && source.getPort() != 0) {
+                flow.follow(source);
+            }
         }
     }
 

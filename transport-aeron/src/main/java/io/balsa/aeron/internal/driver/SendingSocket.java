@@ -89,6 +89,9 @@ sealed class SendingSocket extends SendChannelEndpoint permits AskingSocket, Ret
 
     /** Replaces the system's socket if a new one is due and can be had. It must be called between the turns. */
     final void renewIfDue(long nowNs) {
+        if (gate.takeProgress()) {
+            renewal.onReply(); // a session is bound to its source port, so a new socket would start over
+        }
         final DatagramChannel former = receiveDatagramChannel;
         // The system may give out the port of a peer that is down on this host. That socket would hear itself.
         if ((renewal.isDue(nowNs) || port == connectAddress.getPort()) && tryConnect()) {

@@ -31,6 +31,14 @@ public interface Gate {
         return false;
     }
 
+    /**
+     * Returns whether the expected port has answered a handshake of this gate since the last call. The default is
+     * false, for gates that begin none.
+     */
+    default boolean takeProgress() {
+        return false;
+    }
+
     /** Writes to the socket. */
     @FunctionalInterface
     interface Wire {

@@ -50,6 +50,8 @@ final class Initiator implements Gate {
     /** Whether {@code send} was called since the last authentic reply, first at {@code awaitedSinceNs}. */
     private boolean awaitsReply;
     private long awaitedSinceNs;
+    /** Whether a challenge was accepted since the last {@code takeProgress}. */
+    private boolean hasProgress;
 
     /**
      * Makes a gate that uses only the first key of {@code context}. It accepts a challenge only from a port whose name
@@ -108,6 +110,13 @@ final class Initiator implements Gate {
         return false;
     }
 
+    @Override
+    public boolean takeProgress() {
+        final boolean had = hasProgress;
+        hasProgress = false;
+        return had;
+    }
+
     /** Returns whether a handshake or a session of this end has this id. */
     boolean has(int session) {
         return (hello != null && hello.session() == session) || (next != null && next.handshake().session() == session)
@@ -154,6 +163,7 @@ final class Initiator implements Gate {
             hello = null; // a second session from the same challenge would repeat keys and nonces
             next = context.newSession(key, challenge, Envelope.DATA);
             confirmedNs = context.clock().nanoTime();
+            hasProgress = true;
             sendHandshake(from, confirmedNs);
         }
     }

@@ -61,4 +61,13 @@ final class KeyedInitiators implements Gate {
         context.drops().add(DropReason.STALE, from);
         return false;
     }
+
+    @Override
+    public boolean takeProgress() {
+        boolean any = false;
+        for (final Initiator initiator : byStream.values()) {
+            any |= initiator.takeProgress();
+        }
+        return any;
+    }
 }

@@ -3,6 +3,7 @@ package io.balsa.aeron.internal.seal;
 import static io.balsa.aeron.internal.seal.GatePair.PORT;
 import static io.balsa.aeron.internal.seal.GatePair.SENDER;
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
 
 import java.net.InetSocketAddress;
 import java.nio.ByteBuffer;
@@ -125,6 +126,7 @@ final class ClientGatesTest {
         send(ADA);
         assertEquals(List.of(), delivered);
         assertEquals(1, port.status().misdirected());
+        assertFalse(sender.takeProgress());
     }
 
     private Gates gates(PortName.Directory role, int... keys) {
