@@ -148,13 +148,12 @@ class GroupDirectoriesTest {
         final StepDisk counter = new StepDisk();
         on(Directories.copy(machine, machine.resolveSibling("counted")), counter).delete("g", 1);
         for (int step = 0; step < counter.calls().size(); step++) {
-            if (counter.calls().get(step).equals("read vote")) {
-                continue; // The other slot has the identity too.
-            }
             final Path copy = Directories.copy(machine, machine.resolveSibling("step-" + step));
             final StepDisk disk = new StepDisk();
             disk.fail(step, StepDisk.Failure.AFTER);
-            assertRefused("planted", () -> on(copy, disk).delete("g", 1));
+            if (!counter.calls().get(step).equals("read vote")) { // there the other slot lets the first call succeed
+                assertRefused("planted", () -> on(copy, disk).delete("g", 1));
+            }
             on(copy, disk).delete("g", 1);
             assertEquals(TOMBSTONE, files(copy));
         }

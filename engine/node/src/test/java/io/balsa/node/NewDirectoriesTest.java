@@ -93,11 +93,12 @@ class NewDirectoriesTest {
     void aFailureLeavesAVolumeLinkedAndEmpty(@TempDir Path home) throws IOException {
         final Path link = Files.createSymbolicLink(home.resolve("log"), dir);
         try (NewDirectories made = NewDirectories.begin(List.of(home))) {
+            final Path hidden = dir.resolve(made.unfinished(home).resolve("log").toRealPath().getFileName());
             Files.createFile(made.unfinished(home).resolve("log/file"));
             Files.createFile(made.unfinished(home).resolve("vote"));
             Files.createDirectory(home.resolve("vote"));
             assertThrows(IOException.class, made::publish);
-            assertTrue(Files.exists(dir.resolve("file")), "the vote comes last");
+            assertEquals(List.of(hidden, dir.resolve("file")), found(), "the vote comes last");
         }
         assertEquals(List.of(), found());
         assertTrue(Files.isSymbolicLink(link));
