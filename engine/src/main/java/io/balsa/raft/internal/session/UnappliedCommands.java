@@ -1,5 +1,6 @@
 package io.balsa.raft.internal.session;
 
+import java.util.ArrayDeque;
 import java.util.Arrays;
 
 import io.balsa.raft.CommandId;
@@ -11,7 +12,7 @@ import org.agrona.collections.LongArrayQueue;
  * Remembers the ids of the commands that this leader has appended in its term and not applied yet, so that it appends
  * no copy of them. It keeps hashes: a command that is taken for a copy by mistake is sent again, like a lost one.
  *
- * <p>A command whose sequence exceeds all that wait in its session is an original. Such commands only join a queue, and
+ * <p>A command whose sequence exceeds all that wait in its session is an original. Such commands are noted as runs, and
  * enter the hash table when a possible copy has to be looked up.
  */
 final class UnappliedCommands {
@@ -24,14 +25,35 @@ final class UnappliedCommands {
     private final Long2LongHashMap indexByKey = new Long2LongHashMap(ABSENT);
     /** The keys of {@link #indexByKey}, by rising index. */
     private final LongArrayQueue keys = new LongArrayQueue();
-    /**
-     * Holds pairs of index and key for the commands that are newer than {@link #keys} and not in the hash table yet.
-     */
-    private final LongArrayQueue unhashed = new LongArrayQueue();
+    /** Holds the commands that are newer than {@link #keys} and not in the hash table yet. */
+    private final ArrayDeque<Run> unhashed = new ArrayDeque<>();
     /** These two arrays bound the sequences and indexes of the unapplied commands of each slot's sessions. */
     private final long[] highestSequences = new long[SLOTS];
     private final long[] highestIndexes = new long[SLOTS];
     private long term;
+
+    /** Stands for commands of one session with consecutive sequences at consecutive indexes. */
+    private static final class Run {
+        private final long session;
+        private final long firstSequence;
+        private final long firstIndex;
+        private long lastIndex;
+
+        Run(long session, long sequence, long index) {
+            this.session = session;
+            firstSequence = sequence;
+            firstIndex = index;
+            lastIndex = index;
+        }
+
+        long sequenceAt(long index) {
+            return firstSequence + (index - firstIndex);
+        }
+
+        boolean goesOnWith(long itsSession, long sequence, long index) {
+            return itsSession == session && index == lastIndex + 1 && sequence == sequenceAt(index);
+        }
+    }
 
     /** Returns the hash of a command's session and sequence. It is odd, unlike the empty value of Agrona's queue. */
     static long keyOf(CommandId id) {
@@ -44,8 +66,8 @@ final class UnappliedCommands {
 
     /**
      * Records a command that is about to be appended at {@code index}, and returns true. Returns false instead if a
-     * command with the same key is still unapplied. It first forgets the commands up to {@code appliedIndex}, or all
-     * commands if {@code itsTerm} differs from the term of the last call.
+     * command with the same key is still unapplied. Commands up to {@code appliedIndex} count as applied, and all
+     * are forgotten if {@code itsTerm} differs from the term of the last call.
      */
     boolean add(long session, long sequence, long index, long itsTerm, long appliedIndex) {
         if (itsTerm != term) { // another leader may have replaced the entries
@@ -55,19 +77,25 @@ final class UnappliedCommands {
             unhashed.clear();
             Arrays.fill(highestIndexes, 0);
         }
-        forgetUpTo(appliedIndex);
         final int slot = (int) (session >>> 1) & (SLOTS - 1); // nearly all ids are odd
         final boolean isHighest = highestIndexes[slot] <= appliedIndex || sequence > highestSequences[slot];
         highestIndexes[slot] = index;
         if (isHighest) {
             highestSequences[slot] = sequence;
-            unhashed.addLong(index);
-            unhashed.addLong(keyOf(session, sequence));
+            final Run newest = unhashed.peekLast();
+            if (newest != null && newest.goesOnWith(session, sequence, index)) {
+                newest.lastIndex = index;
+            } else {
+                forgetUpTo(appliedIndex);
+                unhashed.add(new Run(session, sequence, index));
+            }
             return true;
         }
-        while (!unhashed.isEmpty()) {
-            final long itsIndex = unhashed.removeLong();
-            putIfAbsent(unhashed.removeLong(), itsIndex);
+        forgetUpTo(appliedIndex);
+        for (Run run = unhashed.poll(); run != null; run = unhashed.poll()) {
+            for (long at = Math.max(run.firstIndex, appliedIndex + 1); at <= run.lastIndex; at++) {
+                putIfAbsent(keyOf(run.session, run.sequenceAt(at)), at);
+            }
         }
         return putIfAbsent(keyOf(session, sequence), index);
     }
@@ -76,9 +104,8 @@ final class UnappliedCommands {
         while (!keys.isEmpty() && indexByKey.get(keys.peekLong()) <= appliedIndex) {
             indexByKey.remove(keys.removeLong());
         }
-        while (!unhashed.isEmpty() && unhashed.peekLong() <= appliedIndex) {
-            unhashed.removeLong();
-            unhashed.removeLong();
+        while (!unhashed.isEmpty() && unhashed.element().lastIndex <= appliedIndex) {
+            unhashed.remove();
         }
     }
 

@@ -20,6 +20,7 @@ class UnappliedCommandsTest {
         long term = 1;
         long last = 0;
         long applied = 0;
+        int client = 0;
         for (int step = 0; step < 50_000; step++) {
             if (random.nextInt(500) == 0) {
                 term++;
@@ -27,8 +28,10 @@ class UnappliedCommandsTest {
                 model.clear();
             } else if (random.nextInt(10) == 0) {
                 applied = random.nextLong(applied, last + 1);
+            } else if (random.nextInt(20) == 0) {
+                last++; // an entry of another kind
             }
-            final int client = random.nextInt(sessions.length);
+            client = random.nextInt(4) == 0 ? random.nextInt(sessions.length) : client;
             final long sequence = random.nextInt(8) == 0 ? highest[client] - random.nextInt(10) : ++highest[client];
             final CommandId id = new CommandId(sessions[client], sequence);
             final boolean isOriginal = model.getOrDefault(id, 0L) <= applied;
