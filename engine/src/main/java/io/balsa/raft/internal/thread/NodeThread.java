@@ -27,8 +27,10 @@ public final class NodeThread {
     /** True while a call of {@code interrupt} holds {@code interruptLock}. */
     private volatile boolean interrupting;
     private volatile Thread thread;
-    // These three belong to the thread itself.
+    // These four belong to the thread itself.
     private boolean isInRun;
+    private boolean isGathering;
+    /** Stays set between the entries of a run, which spares each the collector's write barrier. */
     private @Nullable Wakeups gathering;
     private @Nullable Runnable leaveLoopStep;
 
@@ -172,7 +174,10 @@ public final class NodeThread {
     public static void gatherIn(@Nullable Wakeups wakeups) {
         final NodeThread own = current();
         if (own != null) {
-            own.gathering = wakeups;
+            own.isGathering = wakeups != null;
+            if (wakeups != null && wakeups != own.gathering) {
+                own.gathering = wakeups;
+            }
         }
     }
 
@@ -211,7 +216,7 @@ public final class NodeThread {
      */
     private static @Nullable Wakeups deferredWakeups() {
         final NodeThread own = current();
-        return own == null ? null : own.gathering;
+        return own == null || !own.isGathering ? null : own.gathering;
     }
 
     /** Returns whether this thread is in user code. Any thread may call it. */
