@@ -18,6 +18,7 @@ import com.tngtech.archunit.core.importer.ClassFileImporter;
 import io.balsa.aeron.internal.seal.Gate;
 import io.balsa.aeron.internal.seal.Gates;
 import io.balsa.aeron.internal.seal.PortName;
+import io.balsa.aeron.internal.seal.SealedRuns;
 import io.balsa.raft.spi.GuardedLogger;
 import org.junit.jupiter.api.Test;
 
@@ -86,6 +87,6 @@ class ArchitectureTest {
     @Test
     void keysAndSessionsStayInsideTheSeal() {
         classes().that().resideInAPackage(SEAL).and().areTopLevelClasses().and().arePublic()
-            .should(be(belongToAnyOf(Gate.class, Gates.class, PortName.class))).check(MODULE);
+            .should(be(belongToAnyOf(Gate.class, Gates.class, PortName.class, SealedRuns.class))).check(MODULE);
     }
 }

@@ -79,9 +79,9 @@ final class LinkSocket extends ListeningSocket {
     }
 
     @Override
-    public InetSocketAddress receive(ByteBuffer buffer) {
+    InetSocketAddress nextAdmitted(ByteBuffer buffer) {
         for (int i = 0; i < REPLIES_PER_TURN; i++) {
-            final InetSocketAddress source = super.receive(buffer);
+            final InetSocketAddress source = super.nextAdmitted(buffer);
             if (source != null && needsProof(source)) {
                 proofs.onReceived(source, buffer.position(), nowNs());
             }

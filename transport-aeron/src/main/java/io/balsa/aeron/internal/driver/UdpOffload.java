@@ -42,8 +42,8 @@ public final class UdpOffload {
     }
 
     /**
-     * Lets later sockets send runs, where the system and the JVM's flags allow it. Tests wrap each socket with
-     * {@code faults}. The first failure of the offload is reported to {@code operator}.
+     * Lets later sockets send and read runs, where the system and the JVM's flags allow it. Tests wrap each sending
+     * socket with {@code faults}. The first failure of the offload is reported to {@code operator}.
      *
      * @param fullLength the length of the longest datagram to another host, with its seal
      */
@@ -77,15 +77,17 @@ public final class UdpOffload {
         writers.remove(writer);
     }
 
-    /**
-     * Sends the datagrams that the writers hold, and advances their trials. Datagrams that meet a full socket wait for
-     * a later call.
-     */
+    /** Sends the datagrams that the writers hold. Datagrams that meet a full socket wait for a later call. */
     void flush() {
         for (int i = 0; i < writers.size(); i++) {
-            final RunWriter writer = writers.get(i);
-            writer.flush();
-            writer.followTrial();
+            writers.get(i).flush();
+        }
+    }
+
+    /** Advances the trials. The replies must have been read, or a pause of this thread would look like silence. */
+    void followTrials() {
+        for (int i = 0; i < writers.size(); i++) {
+            writers.get(i).followTrial();
         }
     }
 

@@ -49,10 +49,12 @@ final class Envelope {
      * lacks the mark. The datagram lies between 0 and the position of {@code received}.
      */
     static int kind(ByteBuffer received) {
-        if (received.position() < PREFIX) {
-            return UNSEALED;
-        }
-        final int word = received.getInt(Integer.BYTES);
+        return received.position() < PREFIX ? UNSEALED : kindAt(received, 0);
+    }
+
+    /** Returns what {@link #kind} does, for the {@code PREFIX} bytes at the index {@code at}. */
+    static int kindAt(ByteBuffer bytes, int at) {
+        final int word = bytes.getInt(at + Integer.BYTES);
         return (word & ~KIND_BITS) == MARK ? word & KIND_BITS : UNSEALED;
     }
 
