@@ -97,7 +97,7 @@ public final class RaftAgent<R> {
      * the future completes at once, or within {@link #doWork} or {@link #close}.
      */
     public CompletableFuture<SubmitOutcome<R>> submit(byte[] command, Duration timeout) {
-        return parts.submissions().offer(Submission.<R>of(command, timeout)).outcome;
+        return queue(Submission.<R>of(command, timeout));
     }
 
     /**
@@ -105,7 +105,12 @@ public final class RaftAgent<R> {
      * {@link RaftNode#submitAsync(CommandId, byte[], Duration)}. Any thread.
      */
     public CompletableFuture<SubmitOutcome<R>> submit(CommandId id, byte[] command, Duration timeout) {
-        return parts.submissions().offer(Submission.<R>of(id, command, timeout)).outcome;
+        return queue(Submission.<R>of(id, command, timeout));
+    }
+
+    private <T> Submission<T> queue(Submission<T> submission) {
+        parts.submissions().offer(submission);
+        return submission;
     }
 
     /**
@@ -144,7 +149,7 @@ public final class RaftAgent<R> {
      * @hidden
      */
     public CompletableFuture<SubmitOutcome<R>> submitInOrder(CommandId id, byte[] command, Duration timeout) {
-        return parts.submissions().offer(Submission.<R>inOrder(id, command, timeout)).outcome;
+        return queue(Submission.<R>inOrder(id, command, timeout));
     }
 
     /**
@@ -161,7 +166,7 @@ public final class RaftAgent<R> {
      * commands had no effect. See {@link RaftNode#enableFeed}. Any thread.
      */
     public CompletableFuture<SubmitOutcome<Long>> enableFeed(Duration timeout) {
-        return parts.submissions().offer(Submission.ofFeed(timeout)).outcome;
+        return queue(Submission.ofFeed(timeout));
     }
 
     /**
@@ -174,12 +179,12 @@ public final class RaftAgent<R> {
 
     /** Opens a session for a client. See {@link RaftNode#openSession}. Any thread. */
     public CompletableFuture<SubmitOutcome<Long>> openSession(Duration timeout) {
-        return parts.submissions().offer(Submission.ofSession(timeout)).outcome;
+        return queue(Submission.ofSession(timeout));
     }
 
     /** Closes a session and frees its replies. See {@link RaftNode#closeSession}. Any thread. */
     public CompletableFuture<SubmitOutcome<Long>> closeSession(long session, Duration timeout) {
-        return parts.submissions().offer(Submission.ofClose(session, timeout)).outcome;
+        return queue(Submission.ofClose(session, timeout));
     }
 
     /**

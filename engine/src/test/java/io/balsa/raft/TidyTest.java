@@ -49,7 +49,8 @@ final class TidyTest {
         INTERNAL + ".identity", INTERNAL + ".call", INTERNAL + ".session", INTERNAL + ".snapshot", INTERNAL + ".apply",
         INTERNAL + ".host", INTERNAL, INTERNAL + ".scratch");
     private static final Pattern FACADES = Pattern.compile(
-        API + "\\.(RaftNode|RaftHost|RaftAgent|ExactlyOnce|GuardedNode|FuturePool|WarmUp|ScratchGroup)\\b.*");
+        API + "\\.(RaftNode|RaftHost|RaftAgent|ExactlyOnce|GuardedNode|FuturePool|StreamAgent|WarmUp|"
+            + "ScratchGroup)\\b.*");
     private static final JavaClasses ENGINE = new ClassFileImporter()
         .importUrl(RaftNode.class.getProtectionDomain().getCodeSource().getLocation());
     private static final Set<String> IMPURE_TYPES = Set.of(

@@ -12,7 +12,6 @@ import io.balsa.raft.OpenSnapshot;
 import io.balsa.raft.RaftConfig;
 import io.balsa.raft.RaftEvent;
 import io.balsa.raft.Reading;
-import io.balsa.raft.StreamAgent;
 import io.balsa.raft.core.Configurations;
 import io.balsa.raft.core.RaftCore;
 import io.balsa.raft.internal.apply.ClusterTime;
@@ -26,6 +25,7 @@ import io.balsa.raft.internal.call.Proposals;
 import io.balsa.raft.internal.call.Reads;
 import io.balsa.raft.internal.peer.Attendance;
 import io.balsa.raft.internal.peer.PublishedLeadership;
+import io.balsa.raft.internal.session.OrderedStream;
 import io.balsa.raft.internal.session.SessionMachine;
 import io.balsa.raft.internal.session.Submissions;
 import io.balsa.raft.internal.snapshot.SnapshotReceiver;
@@ -201,7 +201,7 @@ public final class Wiring<R> {
      * Opens a stream of ordered commands. Any thread may call it. Throws {@code IllegalStateException} if the state
      * machine has no sessions.
      */
-    public StreamAgent<R> openStream() {
+    public OrderedStream<R> openStream() {
         submissions(); // refuses a machine without sessions
         return sessions.streams.open();
     }

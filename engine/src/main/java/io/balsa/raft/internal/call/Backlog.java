@@ -43,7 +43,7 @@ public final class Backlog {
     private int members = 1;
     /** The maximum number of entries that this member may have in flight. */
     private int window = FIRST_WINDOW;
-    /** Whether {@code requestRoom} has returned false since {@code onCaughtUp} last grew the window. */
+    /** Whether {@code requestRoom} has returned 0 since {@code onCaughtUp} last grew the window. */
     private boolean wasFull;
     /** Whether the window has kept an entry back since the last {@link #poll}. */
     private boolean isHoldingBack;
@@ -159,16 +159,16 @@ public final class Backlog {
     }
 
     /**
-     * Returns whether a member with {@code sent} entries in flight may send another. If not, it records that the window
+     * Returns how many more entries a member with {@code sent} in flight may send. With 0 it records that the window
      * was full, so that the window can grow.
      */
-    public boolean requestRoom(int sent) {
+    public int requestRoom(int sent) {
         if (sent < window) {
-            return true;
+            return window - sent;
         }
         wasFull = true;
         isHoldingBack = true;
-        return false;
+        return 0;
     }
 
     /**

@@ -1,58 +1,75 @@
 package io.balsa.raft.internal.session;
 
-import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicLong;
 
 import io.balsa.raft.RaftConfig;
 import io.balsa.raft.SubmitOutcome;
 import io.balsa.raft.internal.call.CallMeters;
-import io.balsa.raft.internal.thread.Mailbox;
 
 /** Carries submissions from any thread to the loop, and bounds the number and bytes of those without an outcome. */
 final class SubmissionQueue {
+    private static final long ONE = 1L << Integer.SIZE;
+
     private final RaftConfig config;
     private final CallMeters meters;
-    private final Mailbox<Submission<?>> queue = new Mailbox<>(this::releaseAndRejectAsStopped);
-    private final AtomicInteger count = new AtomicInteger();
-    private final AtomicLong bytes = new AtomicLong();
+    private final Arrivals arrivals = new Arrivals();
+    /** Counts the accepted submissions in its upper half and their bytes in the lower, so that one step books both. */
+    private final AtomicLong booked = new AtomicLong();
     private volatile boolean refusing;
+    private volatile boolean stopped;
 
     SubmissionQueue(RaftConfig config, CallMeters meters) {
         this.meters = meters;
         this.config = config;
     }
 
-    /**
-     * Queues {@code submission}, or completes it as rejected if it is too large, a bound is reached, or the member
-     * stops. Any thread may call it.
-     */
-    void offer(Submission<?> submission) {
-        if (submission.bytes() > config.maxCommandBytes()) {
-            reject(submission, SubmitOutcome.Reason.TOO_LARGE);
-            return;
-        }
-        if (refusing) {
-            reject(submission, SubmitOutcome.Reason.STOPPED);
-            return;
-        }
-        final int allCount = count.incrementAndGet();
-        final long allBytes = bytes.addAndGet(submission.bytes());
-        if (refusing) { // read again after counting: the loop either waits for this one, or it is refused here
-            releaseAndRejectAsStopped(submission);
-            return;
-        }
-        if (allCount > config.maxPending() || allBytes > config.proposalBytes()) {
-            release(submission);
-            reject(submission, queue.isClosed() ? SubmitOutcome.Reason.STOPPED : SubmitOutcome.Reason.OVERLOADED);
-            return;
-        }
-        queue.post(submission);
+    /** Returns the room that {@code submission} takes. A sum of such values can be passed to {@link #release}. */
+    static long roomOf(Submission<?> submission) {
+        return submission.bypassesQueue ? 0 : ONE + submission.bytes();
     }
 
-    /** Completes {@code submission} as rejected, and counts it in the metrics. It frees no share of the bounds. */
-    private void reject(Submission<?> submission, SubmitOutcome.Reason reason) {
-        submission.answer(new SubmitOutcome.Rejected<>(reason));
+    /**
+     * Queues {@code submission}, or completes it as rejected if it is too large, a bound is reached, or the member
+     * stops. Returns whether the caller must wake the loop. Any thread may call it.
+     */
+    boolean offer(Submission<?> submission) {
+        if (submission.bytes() > config.maxCommandBytes()) {
+            reject(submission, SubmitOutcome.Reason.TOO_LARGE).run();
+            return false;
+        }
+        if (refusing || !book(roomOf(submission))) {
+            reject(submission, refusing ? SubmitOutcome.Reason.STOPPED : SubmitOutcome.Reason.OVERLOADED).run();
+            return false;
+        }
+        if (refusing) { // read again after booking: the loop either waits for this one, or it is refused here
+            release(roomOf(submission));
+            reject(submission, SubmitOutcome.Reason.STOPPED).run();
+            return true;
+        }
+        final boolean isFirst = arrivals.add(submission);
+        if (stopped) { // read after the add: either stop() sees the submission, or this thread sees the stop
+            stop();
+        }
+        return isFirst;
+    }
+
+    private boolean book(long room) {
+        long before;
+        do {
+            before = booked.get();
+            if (before / ONE >= config.maxPending() || before % ONE + room % ONE > config.proposalBytes()) {
+                return false;
+            }
+        } while (!booked.compareAndSet(before, before + room));
+        return true;
+    }
+
+    /** Makes a rejection the outcome of {@code submission}, and returns it for the caller to complete. */
+    private Submission<?> reject(Submission<?> submission, SubmitOutcome.Reason reason) {
+        submission.body = null;
+        submission.decide(new SubmitOutcome.Rejected<>(reason));
         count(submission);
+        return submission;
     }
 
     /**
@@ -60,32 +77,26 @@ final class SubmissionQueue {
      * if it is a command and was applied.
      */
     void count(Submission<?> submission) {
-        // A caller of the agent may have cancelled it. A stream repeats the attempts that fail.
-        final SubmitOutcome<?> result = submission.result();
+        final SubmitOutcome<?> result = submission.result(); // a caller of the agent may have cancelled it
         if (result != null && (!submission.bypassesQueue
-            || (submission.command != null && result instanceof SubmitOutcome.Applied))) {
+            || (submission.isCommand() && result instanceof SubmitOutcome.Applied))) {
             meters.submitted(result);
         }
     }
 
-    /**
-     * Returns how many submissions were accepted and are not released yet, including those that the loop has polled.
-     */
+    /** Returns how many submissions were accepted and are not released yet, including those that the loop has taken. */
     int size() {
-        return count.get();
+        return (int) (booked.get() / ONE);
     }
 
-    /** Returns the next submission, or null. It counts against the bounds until the loop calls {@link #release}. */
-    Submission<?> poll() {
-        return queue.poll();
+    /** Acts as {@link Arrivals#takeAll}. The submissions keep their room until the loop calls {@link #release}. */
+    Submission<?> takeAll() {
+        return arrivals.takeAll();
     }
 
-    /** Frees the submission's share of the bounds, unless it has bypassed this queue. Call it only once for each. */
-    void release(Submission<?> submission) {
-        if (!submission.bypassesQueue) {
-            count.decrementAndGet();
-            bytes.addAndGet(-submission.bytes());
-        }
+    /** Frees the {@link #roomOf} one or more submissions. */
+    void release(long room) {
+        booked.addAndGet(-room);
     }
 
     /** Rejects later offers as stopped. The queued submissions stay. */
@@ -95,12 +106,18 @@ final class SubmissionQueue {
 
     /** Rejects the queued submissions and all later offers as stopped. */
     void stop() {
-        queue.close();
+        refusing = true;
+        stopped = true;
+        rejectAsStopped(arrivals.takeAll());
     }
 
-    /** Frees the submission's share of the bounds, and rejects it as stopped. */
-    private void releaseAndRejectAsStopped(Submission<?> submission) {
-        release(submission);
-        reject(submission, SubmitOutcome.Reason.STOPPED);
+    /** Releases and rejects {@code oldest}, which may be null, and all that were taken behind it. */
+    void rejectAsStopped(Submission<?> oldest) {
+        for (Submission<?> submission = oldest; submission != null; submission = submission.unlink()) {
+            if (submission.body != null) { // the loop may have ended it before it failed
+                release(roomOf(submission));
+                reject(submission, SubmitOutcome.Reason.STOPPED).dispatch();
+            }
+        }
     }
 }

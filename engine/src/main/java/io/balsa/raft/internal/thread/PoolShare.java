@@ -12,12 +12,12 @@ import io.balsa.raft.spi.Threads;
  * thousand of its tasks that block delay another group's task no longer than one does. The tasks may run concurrently,
  * on several threads of the pool.
  */
-public final class PoolShare implements Executor {
+public final class PoolShare implements RunExecutor {
     private static final int TASKS_PER_TURN = 64;
     private static final long POLL_NS = 1_000_000;
 
     private final Executor pool;
-    private final Queue<Runnable> tasks = new ConcurrentLinkedQueue<>();
+    private final TaskQueue tasks = new TaskQueue();
     private final AtomicBoolean isTurnQueued = new AtomicBoolean();
     private final Queue<Thread> runningThreads = new ConcurrentLinkedQueue<>();
     private final Runnable turn = this::runTurn;
@@ -32,13 +32,18 @@ public final class PoolShare implements Executor {
      */
     @Override
     public void execute(Runnable task) {
-        try {
-            tasks.add(task);
-        } catch (OutOfMemoryError e) {
+        if (tasks.offer(task)) {
+            requestTurn();
+        } else {
             task.run();
-            return;
         }
+    }
+
+    @Override
+    public boolean offerAll(Runnable[] run, int count) {
+        final boolean isQueued = tasks.offerAll(run, count);
         requestTurn();
+        return isQueued;
     }
 
     /** Submits {@code runTurn} to the pool, if tasks wait and no turn is queued there. */

@@ -1,8 +1,6 @@
 package io.balsa.raft.internal.call;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
-import static org.junit.jupiter.api.Assertions.assertFalse;
-import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import org.junit.jupiter.api.Test;
 
@@ -36,25 +34,25 @@ class BacklogTest {
     @Test
     void aLaggingMemberKeepsItsShareOfAnElectionTimeoutInTheLog() {
         lags(150, MS);
-        assertTrue(backlog.requestRoom(99));
-        assertFalse(backlog.requestRoom(100));
+        assertEquals(1, backlog.requestRoom(99));
+        assertEquals(0, backlog.requestRoom(100));
     }
 
     @Test
     void aFirstBurstEntersTheLogInSteps() {
-        assertTrue(backlog.requestRoom(127));
-        assertFalse(backlog.requestRoom(128));
+        assertEquals(1, backlog.requestRoom(127));
+        assertEquals(0, backlog.requestRoom(128));
         catchesUp(128);
-        assertTrue(backlog.requestRoom(255));
+        assertEquals(1, backlog.requestRoom(255));
     }
 
     @Test
     void aFullWindowGrowsToItsShareBeforeTheMachineCatchesUp() {
         lags(10, MS / 10);
-        assertFalse(backlog.requestRoom(128), "it has held nothing back so far");
+        assertEquals(0, backlog.requestRoom(128), "it has held nothing back so far");
         for (int window = 128; window < 1_200; window += 4) {
-            assertTrue(backlog.requestRoom(Math.min(window, 1_000) - 1));
-            assertFalse(backlog.requestRoom(Math.min(window, 1_000)));
+            assertEquals(1, backlog.requestRoom(Math.min(window, 1_000) - 1));
+            assertEquals(0, backlog.requestRoom(Math.min(window, 1_000)));
             lags(1, MS / 10);
         }
     }
@@ -64,8 +62,8 @@ class BacklogTest {
         lags(150, MS);
         voters = 5;
         lags(75, MS);
-        assertTrue(backlog.requestRoom(59));
-        assertFalse(backlog.requestRoom(60));
+        assertEquals(1, backlog.requestRoom(59));
+        assertEquals(0, backlog.requestRoom(60));
     }
 
     @Test
@@ -102,8 +100,8 @@ class BacklogTest {
     void aWindowThatTheMachineWorksOffDoubles() {
         lags(2, 200 * MS);
         for (int window = 2; window < 10_000; window *= 2) {
-            assertTrue(backlog.requestRoom(window - 1));
-            assertFalse(backlog.requestRoom(window));
+            assertEquals(1, backlog.requestRoom(window - 1));
+            assertEquals(0, backlog.requestRoom(window));
             catchesUp(window);
             assertEquals(0, waitNs(FAR, window, 1_000));
         }

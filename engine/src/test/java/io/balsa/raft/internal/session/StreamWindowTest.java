@@ -1,4 +1,4 @@
-package io.balsa.raft;
+package io.balsa.raft.internal.session;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
@@ -35,7 +35,7 @@ class StreamWindowTest {
         Model(int streams, long commandNs) {
             this.commandNs = commandNs;
             for (int stream = 0; stream < streams; stream++) {
-                windows.add(new StreamWindow(StreamAgent.WINDOW));
+                windows.add(new StreamWindow(OrderedStream.WINDOW));
                 waiting.add(new ArrayDeque<>());
             }
         }
@@ -51,7 +51,7 @@ class StreamWindowTest {
                 }
                 while (nowNs % batchNs == 0 && !underWay.isEmpty() && underWay.element().answerNs <= nowNs) {
                     final Call call = underWay.remove();
-                    windows.get(call.stream).onAnswered(1, call.takenNs, timeoutNs);
+                    windows.get(call.stream).onAnswered(1, call.takenNs, call.takenNs, timeoutNs);
                     inTime += nowNs - call.calledNs <= timeoutNs ? 1 : 0;
                 }
                 for (int stream = 0; stream < windows.size(); stream++) {
@@ -117,7 +117,7 @@ class StreamWindowTest {
             model.run(SECOND, 10_000);
             model.roundTripNs = 300 * MS;
             model.run(12 * SECOND, 10_000);
-            assertEquals(StreamAgent.WINDOW, model.underWay.size());
+            assertEquals(OrderedStream.WINDOW, model.underWay.size());
         }
     }
 
@@ -155,7 +155,7 @@ class StreamWindowTest {
 
     @Test
     void aCallerThatCannotWaitHasTheWholeWindow() {
-        final StreamWindow window = new StreamWindow(StreamAgent.WINDOW);
+        final StreamWindow window = new StreamWindow(OrderedStream.WINDOW);
         int taken = 0;
         while (window.take(1, true)) {
             taken++;
@@ -164,7 +164,7 @@ class StreamWindowTest {
         while (window.take(1, false)) {
             taken++;
         }
-        assertEquals(StreamAgent.WINDOW, taken);
+        assertEquals(OrderedStream.WINDOW, taken);
     }
 
     @Test
@@ -180,7 +180,7 @@ class StreamWindowTest {
 
     @Test
     void aCommandThatIsLongerThanTheRoomNeedsNoEmptyStream() {
-        final StreamWindow window = new StreamWindow(StreamAgent.WINDOW);
+        final StreamWindow window = new StreamWindow(OrderedStream.WINDOW);
         assertTrue(window.take(1, true));
         assertTrue(window.take(window.placesFor(1 << 20), true));
         assertFalse(window.take(1, true));
@@ -188,10 +188,10 @@ class StreamWindowTest {
 
     @Test
     void theLengthOfRepliesBoundsWhatIsSent() {
-        final StreamWindow window = new StreamWindow(StreamAgent.WINDOW);
+        final StreamWindow window = new StreamWindow(OrderedStream.WINDOW);
         assertEquals(4, window.maxSent());
         window.onReply(8, false);
-        assertEquals(StreamAgent.WINDOW, window.maxSent());
+        assertEquals(OrderedStream.WINDOW, window.maxSent());
         for (int i = 0; i < 30; i++) {
             window.onReply(400_000, false);
         }
@@ -203,6 +203,6 @@ class StreamWindowTest {
         for (int i = 0; i < 40; i++) {
             window.onReply(8, false);
         }
-        assertEquals(StreamAgent.WINDOW, window.maxSent());
+        assertEquals(OrderedStream.WINDOW, window.maxSent());
     }
 }

@@ -1,4 +1,4 @@
-package io.balsa.raft;
+package io.balsa.raft.internal.session;
 
 import java.util.concurrent.locks.AbstractQueuedSynchronizer;
 
@@ -202,17 +202,18 @@ final class StreamWindow {
     }
 
     /**
-     * Records the answer to the first unanswered command for the next {@link #adjust}, and frees the command's places.
-     * If callers are waiting, the places stay taken until that call, which wakes the callers once for the whole batch.
+     * Records the answers to the first unanswered commands for the next {@link #adjust}, and frees their places. If
+     * callers are waiting, the places stay taken until that call, which wakes the callers once for the whole batch.
      *
-     * @param takenNs when the command got its sequence
-     * @param itsTimeoutNs the whole timeout of the command's caller
+     * @param fromNs when the first of the commands got its sequence
+     * @param toNs when the last one did
+     * @param itsTimeoutNs the whole timeout of the last command's caller
      */
-    void onAnswered(int itsPlaces, long takenNs, long itsTimeoutNs) {
+    void onAnswered(int itsPlaces, long fromNs, long toNs, long itsTimeoutNs) {
         if (answeredPlaces == 0) {
-            firstTakenNs = takenNs;
+            firstTakenNs = fromNs;
         }
-        lastTakenNs = takenNs;
+        lastTakenNs = toNs;
         timeoutNs = itsTimeoutNs;
         answeredPlaces += itsPlaces;
         freed += itsPlaces;

@@ -1,4 +1,4 @@
-package io.balsa.raft;
+package io.balsa.raft.internal.session;
 
 import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
@@ -7,6 +7,8 @@ import java.util.function.Consumer;
 import java.util.function.LongFunction;
 import java.util.function.Supplier;
 
+import io.balsa.raft.CommandId;
+import io.balsa.raft.SubmitOutcome;
 import io.balsa.raft.SubmitOutcome.Cause;
 import io.balsa.raft.SubmitOutcome.Reason;
 import org.jspecify.annotations.NullMarked;
@@ -81,10 +83,10 @@ final class StreamSession {
         return request != null;
     }
 
-    /** Returns the id for an attempt in this session, and records {@code firstUnanswered} as {@code keptFrom}. */
-    CommandId name(long sequence, long firstUnanswered) {
+    /** Returns the session for an attempt, and records {@code firstUnanswered} as {@code keptFrom}. */
+    long idForAttempt(long firstUnanswered) {
         keptFrom = firstUnanswered;
-        return new CommandId(id, sequence, firstUnanswered);
+        return id;
     }
 
     /**
@@ -111,7 +113,7 @@ final class StreamSession {
      * drop the replies of all earlier sequences.
      */
     private CompletableFuture<? extends SubmitOutcome<?>> repeat(byte[] command) {
-        return submitter.apply(name(lastSequence, lastSequence), command);
+        return submitter.apply(new CommandId(idForAttempt(lastSequence), lastSequence), command);
     }
 
     /**
