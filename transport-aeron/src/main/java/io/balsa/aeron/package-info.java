@@ -48,7 +48,8 @@
  *
  * <p>A member's {@code RunWriter} gathers the datagrams that window and pace have admitted and the gate has sealed, and
  * sends each run by one system call. A run waits at most until the end of the same {@code doWork()}, unless the socket
- * is full.
+ * is full. Its {@code RunReader} reads a run by one call, and {@code RunCuts} finds the datagrams in it.
+ * {@code CarriedReports} puts reports in front of the data that goes the same way.
  *
  * <p><b>Threads.</b> None. The driver runs in invoker mode with its executor off; the thread that calls
  * {@link io.balsa.aeron.AeronTransport#doWork} is sender, receiver and conductor in turn. On few cores a wake-up costs
@@ -92,6 +93,10 @@
  * <td>an endpoint can open its channel again between two turns
  * <tr><td>{@code SendFlow}, {@code ReceiveFlow} <td>{@code UnicastFlowControl}, {@code CongestionControl},
  * {@code NetworkPublication} <td>the driver calls them on the loop
+ * <tr><td>{@code Backlogs} <td>the package-private {@code NetworkPublication.send}, if it is there <td>it may be called
+ * between two turns
+ * <tr><td>{@code RunCuts} <td>the frames on the wire <td>a datagram holds one control frame, or adjacent frames of a
+ * term; padding travels as its header
  * <tr><td>{@code SocketBell} <td>{@code FeedbackDelayGenerator} <td>a retry's delay is asked for with each NAK
  * <tr><td>{@code LogAllocator}, {@code MappedLog} <td>{@code LogFactory}, its package-private setter, {@code RawLog}
  * <td>the layout of a log; an image's log exists before its congestion control

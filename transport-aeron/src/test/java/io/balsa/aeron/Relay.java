@@ -21,6 +21,13 @@ final class Relay implements AutoCloseable {
     final Set<InetSocketAddress> sources = new HashSet<>();
     /** The turns for which each datagram of the sender is held. */
     int delayTurns;
+    /** The count of the port's datagrams. */
+    int replies;
+    Delivery delivery = (channel, datagrams, to) -> {
+        for (final byte[] datagram : datagrams) {
+            channel.send(ByteBuffer.wrap(datagram), to);
+        }
+    };
     private final ArrayDeque<Held> held = new ArrayDeque<>();
     private final Set<InetSocketAddress> stranded = new HashSet<>();
     private final DatagramChannel socket = DatagramChannel.open();
@@ -29,6 +36,11 @@ final class Relay implements AutoCloseable {
     private final InetSocketAddress target;
     private InetSocketAddress sender;
     private long turns;
+
+    /** Sends the sender's datagrams of one turn to the port. */
+    interface Delivery {
+        void send(DatagramChannel socket, List<byte[]> datagrams, InetSocketAddress to) throws IOException;
+    }
 
     private record Held(ByteBuffer datagram, InetSocketAddress source, long dueTurn) {
     }
@@ -61,16 +73,21 @@ final class Relay implements AutoCloseable {
                     recorded.add(Arrays.copyOf(buffer.array(), buffer.position()));
                     held.add(new Held(ByteBuffer.wrap(recorded.getLast()), source, turns + delayTurns));
                 } else if (!stranded.contains(sender)) {
+                    replies++;
                     socket.send(buffer.flip(), sender);
                 }
             }
+            final List<byte[]> due = new ArrayList<>();
             while (!held.isEmpty() && held.element().dueTurn() <= turns) {
                 final Held next = held.remove();
                 sender = next.source();
                 if (!stranded.contains(sender)) {
-                    socket.send(next.datagram(), target);
+                    final byte[] datagram = new byte[next.datagram().remaining()];
+                    next.datagram().get(datagram);
+                    due.add(datagram);
                 }
             }
+            delivery.send(socket, due, target);
         } catch (IOException e) {
             throw new UncheckedIOException(e);
         }

@@ -12,6 +12,7 @@ import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.nio.ByteBuffer;
 import java.nio.channels.DatagramChannel;
+import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.TimeUnit;
 
@@ -140,6 +141,25 @@ class SocketReaderTest {
         sockets.beginBatch();
         assertFalse(socket.isRegistered());
         bell.await(FOR_EVER_NS);
+    }
+
+    @Test
+    void oneSelectionReplacesTheEmptyReadsAndKeepsARing() throws IOException {
+        try (DatagramChannel second = DatagramChannel.open(); DatagramChannel third = DatagramChannel.open()) {
+            for (final DatagramChannel other : List.of(second, third)) {
+                other.configureBlocking(false);
+                bell.register(other, reader);
+            }
+            assertFalse(bell.trySelectNow(), "a loop that has never slept");
+            send();
+            bell.await(FOR_EVER_NS);
+            assertNotNull(next(true));
+            bell.ring();
+            assertTrue(bell.trySelectNow());
+            assertNull(next(true));
+            assertEquals(2, calls);
+            bell.await(FOR_EVER_NS);
+        }
     }
 
     @Test
