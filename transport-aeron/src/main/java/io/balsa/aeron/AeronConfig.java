@@ -35,8 +35,8 @@ import org.jspecify.annotations.NullMarked;
  * @param clusterKey    encrypts every datagram; if empty, every host that reaches the ports is trusted
  * @param mtu           the longest IP packet that this node sends to another host, 576 to 65535; longer ones cost less
  *                      processor time, up to about 8 KiB. Every path to a peer must carry it
- * @param udpOffload    whether one system call may send a run of datagrams to another host, by Linux's
- *                      {@code UDP_SEGMENT}; the packets on the network are the same
+ * @param udpOffload    whether one system call may send or read a run of datagrams between hosts, by Linux's
+ *                      {@code UDP_SEGMENT} and {@code UDP_GRO}; the packets on the network are the same
  */
 @NullMarked
 public record AeronConfig(long clusterId, int nodeId, Endpoint bind, SortedMap<Integer, Endpoint> peers,
@@ -255,7 +255,7 @@ public record AeronConfig(long clusterId, int nodeId, Endpoint bind, SortedMap<I
             return this;
         }
 
-        /** Sets whether one system call may send a run of datagrams to another host; by default it may. */
+        /** Sets whether one system call may send or read a run of datagrams between hosts; by default it may. */
         public Builder udpOffload(boolean udpOffload) {
             this.udpOffload = udpOffload;
             return this;
