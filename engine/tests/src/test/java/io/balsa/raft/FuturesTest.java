@@ -1,5 +1,8 @@
 package io.balsa.raft;
 
+import java.util.stream.IntStream;
+import java.util.function.Function;
+import java.util.concurrent.Semaphore;
 import static io.balsa.harness.Poll.PATIENCE;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
@@ -198,11 +201,71 @@ class FuturesTest {
         assertFalse(made.stream().anyMatch(Thread::isAlive));
     }
 
+    @Test
+    @Tag("system")
+    void aSlowCommandHoldsUpNoAnswerBeforeItInItsRun() throws Exception {
+        final Semaphore answered = new Semaphore(0);
+        final StateMachine<Long> machine = (index, term, command, offset, length) -> {
+            if (length == 0) {
+                answered.acquireUninterruptibly();
+            }
+            return index;
+        };
+        try (RaftNode<Long> node = start(List.of(1), machine); CommandStream<byte[], Long> stream = node.stream()) {
+            for (int round = 0; round < 6; round++) {
+                final Function<byte[], Future<SubmitOutcome<Long>>> way = round % 2 == 0
+                    ? command -> node.submitAsync(command, PATIENCE) : command -> stream.submitAsync(command, PATIENCE);
+                // The loop submits them itself, so that it takes them together.
+                final List<Future<SubmitOutcome<Long>>> run = node.read(() -> IntStream.rangeClosed(0, 50)
+                    .mapToObj(place -> way.apply(place < 50 ? COMMAND : new byte[0])).toList(), PATIENCE);
+                try {
+                    for (final Future<SubmitOutcome<Long>> quick : run.subList(0, 50)) {
+                        assertInstanceOf(SubmitOutcome.Applied.class, await(quick));
+                    }
+                    assertFalse(run.getLast().isDone());
+                } finally {
+                    answered.release();
+                }
+                assertInstanceOf(SubmitOutcome.Applied.class, await(run.getLast()));
+            }
+        }
+    }
+
+    @Test
+    @Tag("system")
+    void callersThatFillTheBoundAreNeverOverloadedAndAllEndAtAClose() throws Exception {
+        final CountDownLatch applied = new CountDownLatch(2_000);
+        final List<FutureTask<SubmitOutcome<Long>>> callers = new ArrayList<>();
+        try (RaftNode<Long> node = start(List.of(1))) {
+            for (int i = 0; i < node.config().maxPending(); i++) {
+                final boolean blocks = i % 2 == 0;
+                callers.add(new FutureTask<>(() -> {
+                    SubmitOutcome<Long> outcome;
+                    do {
+                        outcome = blocks ? node.submit(COMMAND, PATIENCE) : await(node.submitAsync(COMMAND, PATIENCE));
+                        applied.countDown();
+                    } while (outcome instanceof SubmitOutcome.Applied);
+                    return outcome;
+                }));
+            }
+            callers.forEach(Thread::startVirtualThread);
+            assertTrue(applied.await(PATIENCE.toSeconds(), TimeUnit.SECONDS));
+        }
+        for (final FutureTask<SubmitOutcome<Long>> caller : callers) {
+            final SubmitOutcome<Long> last = await(caller);
+            assertEquals(last instanceof SubmitOutcome.Unknown ? new SubmitOutcome.Unknown<Long>(SubmitOutcome.Cause.STOPPED)
+                : new SubmitOutcome.Rejected<Long>(SubmitOutcome.Reason.STOPPED), last);
+        }
+    }
+
     private static RaftNode<Long> start(List<Integer> members) {
-        final StateMachine<Long> machine = (index, term, command, offset, length) -> index;
+        return start(members, (index, term, command, offset, length) -> index);
+    }
+
+    private static RaftNode<Long> start(List<Integer> members, StateMachine<Long> machine) {
         return RaftNode.start(RaftConfig.builder(1, members).maxCommandBytes(256).windowBytes(1 << 16)
             .proposalBytes(1 << 16).maxPending(64 + CALLERS).build(),
-            new MemoryStorage(1, new RingLog(1 << 14, 512)).reopenedAtLevel(Levels.newest()),
+            new MemoryStorage(1, new RingLog(1 << 14, 512)).foundedToday().reopenedAtLevel(Levels.newest()),
             new Loopback(2, 1 << 12).port(1), ExactlyOnce.of(machine, Codec.LONG));
     }
 

@@ -32,9 +32,11 @@
  * An ordered command is applied only if it is its session's first unanswered one, or the reply before it is stored.
  * Otherwise it has no effect, and the stream goes back to its first unanswered command: alone and after a pause, with
  * one more under way for each answer. Only proof that a command was applied moves the stream on, and it never changes
- * its session. {@code StreamAgent} holds these rules without a thread, for members and clients alike.
+ * its session. {@code OrderedStream} holds these rules without a thread, for members and clients alike.
  *
- * <p>A stream's command has one record, one copy of its bytes and one future. A reused {@code Submission} carries each
- * attempt and answers that record directly, so streams share the backlog and the repetitions of all other commands.
+ * <h2>From the caller and back</h2>
+ * A {@code Submission} is a command, its future and its link in {@code Arrivals}. Its way to the leader is booked in a
+ * {@code SubmissionRun}, together with its neighbours; so streams share the backlog and the repetitions of all other
+ * commands. {@code Completions} gathers the answered ones until the applier flushes its wake-ups.
  */
 package io.balsa.raft.internal.session;
