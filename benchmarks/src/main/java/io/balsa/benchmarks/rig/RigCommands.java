@@ -30,7 +30,9 @@ import picocli.CommandLine.Parameters;
 import picocli.CommandLine.ParseResult;
 
 /** Turns the command line of {@code benchmarks/bin/rig} into a benchmark, and runs it. */
-@Command(name = "rig", description = "Measures Balsa beside other engines, or runs one of the commands below.")
+@Command(name = "rig", description = {"Measures Balsa beside other engines, or runs one of the commands below.",
+    "Warm JVMs take short turns in shuffled order. A sample counts once all three members have applied its commands, "
+        + "and a ratio is the median of neighbouring turns, with its quartiles."})
 public final class RigCommands {
     @Mixin
     final PlanOptions options = new PlanOptions();

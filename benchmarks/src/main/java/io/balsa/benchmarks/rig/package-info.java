@@ -10,17 +10,50 @@
  * <li>{@link io.balsa.benchmarks.rig.watch} observes the computer during a measurement.
  * <li>{@link io.balsa.benchmarks.rig.plan} turns options into the plan of a comparison.
  * <li>{@link io.balsa.benchmarks.rig.reports} holds the figures, and writes tables, JSON and charts.
- * <li>{@link io.balsa.benchmarks.rig.jobs} runs each measurement in a fresh process.
+ * <li>{@link io.balsa.benchmarks.rig.jobs} runs the measuring processes, and gives them their turns.
  * <li>{@link io.balsa.benchmarks.rig.scenarios} has the comparison and the other benchmarks.
+ * </ul>
+ *
+ * <h2>Turns</h2>
+ * A shared computer's speed drifts by more than the systems differ. So warm JVMs take short turns, and only
+ * neighbouring turns are compared.
+ *
+ * <pre>
+ * rig --mtu 1500 --trim 1 --systems stream,jgroupsstream --outstanding 1024 --repeats 1 --rounds 9 --baseline ../former
+ * </pre>
+ *
+ * <ul>
+ * <li>The systems with the same work, layout and durability form a set: raw bytes, typed streams, or typed blocking
+ * calls. They start and warm up one after the other, each in one JVM for all sizes and widths, with its heap touched.
+ * A set is split where it would take over two thirds of the memory. Without {@code --trim}, the disk must hold all
+ * logs of a set.
+ * <li>Each load has {@code --rounds} rounds. In a round each system has one turn, in shuffled order: its load settles
+ * for 0.1 s, and is then sampled for {@code --seconds}.
+ * <li>A ratio divides the samples of one round. The report gives the median of all rounds, and the quartiles. Two JVMs
+ * of one build differ too, which only {@code --repeats} evens out. A ratio without quartiles is of two medians: floors,
+ * kills, hosts and {@code ratisclient} run alone.
+ * <li>A sample counts only when all three members have applied its commands. The rig's state machines report their
+ * counts, and the store and etcd their applied indexes. One further write tells the followers of the last commit. If a
+ * member is still behind, the wait counts as time of the sample, {@code lagMs} in the JSON. After 20 s the start fails.
+ * <li>A turn lasts until the system's processes and the disk have been idle for 25 ms, or for two more seconds at most.
+ * That time is {@code deferredMs}. Its CPU and written bytes count for the sample, while the rate leaves it out. A log
+ * that is neither forced nor trimmed is then written back, which counts for no system.
+ * <li>Before each sample the rig touches as many free pages as one member has logged in the last. A virtual machine
+ * may have returned them to its host during the wait, which would slow the systems that write new files.
+ * <li>A waiting system only keeps its heartbeats. Aeron Cluster's agents then sleep for 20 ms between polls, and the
+ * caller leaves the {@code Gate}. What remains shows as the CPU of others.
+ * <li>{@code --baseline} measures each of Balsa's systems in other checkouts too, as rows such as
+ * {@code stream@former}. They run this rig's classes and JVM flags on their own engine and libraries, and at the
+ * sockets their own packaged store. With this checkout as the baseline, the ratios show the method's error.
  * </ul>
  *
  * <h2>Method</h2>
  * <ul>
- * <li>Each start warms up in rounds of a second, which run all closed loops of a size. It is steady when the median
- * rate of three rounds is at most 5 % above that of the three before, and the compilers of the caller and of all
- * servers together worked, or waited for a core, for at most 15 % of the time. Reads and PING warm up again. The last
- * column gives the length, and counts the figures taken after the cap was reached first: they may be too low. Each
- * further size warms up again, for a third of the time.
+ * <li>Each start warms up in steps of a second, which run all closed loops of all sizes. It is steady when the median
+ * rate of three steps is at most 5 % above that of the three before, and the compilers of the caller and of all
+ * servers together worked, or waited for a core, for at most 15 % of the time. As root, the rig favours the optimising
+ * compilers meanwhile. Reads and PING warm up again. The last column gives the length, and counts the samples taken
+ * after the cap was reached first: they may be too low.
  * <li>Latency runs from just before an operation is submitted to its reply. In an open loop it runs from when the
  * operation was due, so a pause counts for every operation that it delays.
  * <li>With all operations under way, the caller sleeps until half are answered. Where replies must be polled, it backs
@@ -32,7 +65,7 @@
  * loop in one JVM each outstanding command is a virtual thread that repeats the call. Elsewhere each command starts a
  * virtual thread. It keeps the default snapshots, while {@code balsa} takes them only on request.
  * <li>The system {@code stream} has the same records and snapshots. One thread calls {@code submitAsync} of one
- * {@code TypedNode.stream()} at the leader.
+ * {@code TypedNode.stream()} at the leader, and for {@code followerstream} at a follower.
  * <li>{@code jgroupstyped} and {@code jgroupsstream} give jgroups-raft the records, codec, state machine and way of
  * waiting of those two. It is spared sessions and timeouts, and its replies are eight plain bytes. The column "same
  * work" compares these pairs, and {@code balsa} with {@code jgroups}.
@@ -41,9 +74,13 @@
  * <li>The system {@code client} calls {@code submitAsync} of one stream, with a client key. After each loop with one
  * write outstanding, a thread in the leader's process times {@code RaftNode.submit} for equally long.
  * <li>The report shows the kernel's count of disk flushes, as proof of forcing, and the cores that other processes and
- * the hypervisor took. Where both together exceed 0.3 of a core during any figure, the start is distrusted. The rig
- * repeats it up to {@code --retries} times, for every system alike, and keeps the least disturbed attempt whatever its
- * rates. A row counts the figures that stayed distrusted. Kills, hosts and the rig's commands are not repeated.
+ * the hypervisor took. Where both together exceed 0.3 of a core during a sample, it is distrusted. The rig repeats it
+ * at once, up to {@code --retries} times and for every system alike, and keeps the least disturbed attempt whatever its
+ * rates. For a floor or an open loop it repeats the whole set. A row counts the samples that stayed distrusted. Kills,
+ * hosts and the rig's commands are not repeated.
+ * <li>UDP reads are those that returned data, as the kernel counts them for a namespace. They need {@code --mtu}.
+ * With {@code --syscalls}, {@code perf} counts the system calls of nodes and caller. That slows them, so it has a turn
+ * of its own, which gives no other figure.
  * <li>The bytes written, {@code writtenBytesPerOp} in the JSON, are the sectors that the block device under
  * {@code --dir} took during a closed loop, divided by members and operations. The file system's journal and other
  * processes count too. What a system leaves unforced counts only when the kernel writes it back. Without such a
@@ -70,9 +107,10 @@
  * </pre>
  *
  * <ul>
- * <li>Each node takes a snapshot at that interval and drops its log, from the start to the last write. An interval of
- * at most {@code --seconds} puts one into every figure. The cells have {@code trimSeconds}. A snapshot that fails
- * ends the start of that system.
+ * <li>Each node takes a snapshot at that interval and drops its log, from the start to the last write. Between
+ * samples the interval's clock stands still. Make {@code --seconds} a multiple of the interval: a shorter turn misses
+ * the leader's snapshot in some rounds, and a median then hides its cost. The cells have {@code trimSeconds}. A
+ * snapshot that fails ends the start of that system.
  * <li>Before its warm-up, each system takes 320 MiB in commands of 1 KiB, which is five of Balsa's segments. The rig
  * says so if a minute was too short for that.
  * <li>Balsa keeps 16 MiB behind its snapshot. jgroups-raft cuts its one file at the commit index. SOFAJRaft keeps the
@@ -85,13 +123,13 @@
  * <h2>Fixed rates</h2>
  * <ul>
  * <li>An open loop follows the closed ones, a full collection in the caller's JVM, and a twelfth of its length to
- * settle. With rates, all heaps are touched at the start, which makes that slower.
+ * settle. It has one turn in each start.
  * <li>With {@code --warmup-cap 0} the open loops come first instead. They begin 0.3 s after the system's first answer,
  * since the caller waits that long for the answers to its other tries.
  * <li>The caller sleeps until a command is due. The kernel wakes it up to 50 us late, which counts for every system.
  * At most 8,192 commands are under way. A system that is still behind two seconds after the end gets no more; the rest
  * counts as "never sent", and as waiting until then.
- * <li>With {@code --snapshots} the nodes take turns. The members of Aeron Cluster take theirs together, and Ratis keeps
+ * <li>With {@code --snapshots} the nodes alternate. The members of Aeron Cluster take theirs together, and Ratis keeps
  * its own pace. The names of files prove snapshots, new segments and deletions. jgroups-raft has a single log file,
  * which a snapshot cuts; Aeron Cluster deletes nothing.
  * <li>The floor forces whatever is due on each of three files and adds a round trip; the second of the three counts.
@@ -125,6 +163,7 @@
  * <li>{@code rig groups} runs three hosts and the caller in one JVM with a heap of 2 GiB, so its threads are those of
  * all three. The load begins when the leaders are even and have stopped moving. One thread replaces each answered
  * command at once; {@code typed} has a virtual thread for each. An election under load fails that start.
+ * <li>Only the builds of one system take turns, {@code --rounds} times, since the peers' threads are never idle.
  * <li>Balsa has a host's defaults, snapshots included. The peers have one RPC server for each host, election timeouts
  * of 4 s or more, and the settings below. SOFAJRaft shares all its timers and a pool with a queue, and has rings of
  * 2,048 slots. Ratis has write buffers of 512 KB. Neither shares a log between groups.
@@ -154,7 +193,7 @@
  * Without the pool its start is slower. Without writes, it answers a read before any follower has replied: the table of
  * reads shows it, and never takes it for the best peer.
  * <li>Aeron Cluster 1.51.0, {@code AeronCluster.offer}: file sync level 1; shared threading;
- * {@code SleepingIdleStrategy} of 1 us for all agents and the caller; MTU of 8 KiB; window and socket buffers of 2 MiB,
+ * sleeps of 1 us for all agents and the caller; MTU of 8 KiB; window and socket buffers of 2 MiB,
  * or what the kernel grants; terms of 8 MiB.
  * Backing off and a dedicated archive are slower on two cores; with a core for each agent, spinning
  * may be faster. In one JVM node 0 is the appointed leader and the caller uses IPC; between processes it uses UDP.

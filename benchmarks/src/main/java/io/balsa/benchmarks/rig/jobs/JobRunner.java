@@ -1,101 +1,91 @@
 package io.balsa.benchmarks.rig.jobs;
 
-import java.io.BufferedReader;
 import java.io.IOException;
-import java.lang.ProcessBuilder.Redirect;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.List;
-import java.util.Locale;
-import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.TimeUnit;
-import java.util.function.BiFunction;
+import java.util.Random;
+import java.util.concurrent.CopyOnWriteArrayList;
 
-import io.balsa.benchmarks.JvmArguments;
-import io.balsa.benchmarks.rig.peers.Contender;
 import io.balsa.benchmarks.rig.peers.Ports;
 import io.balsa.benchmarks.rig.reports.Cell;
-import io.balsa.harness.Child;
-import io.balsa.harness.Jvm;
-import io.balsa.harness.Launch;
-import io.balsa.raft.spi.Trees;
+import org.agrona.CloseHelper;
 
-/** Runs measuring processes one at a time, each with a fresh directory on the disk and another in memory. */
+/** Runs measuring processes in shuffled turns, so that one works at a time. */
 public final class JobRunner {
-    /** All systems get these besides Balsa's own flags: the heap, and what the peers need. */
-    private static final List<String> JVM_OPTIONS = List.of("-Xms1g", "-Xmx1g",
-        "--add-opens=java.base/java.lang=ALL-UNNAMED", "--add-opens=java.base/java.util=ALL-UNNAMED",
-        "--add-opens=java.base/java.nio=ALL-UNNAMED", "--add-opens=java.base/sun.nio.ch=ALL-UNNAMED");
     private static final int CLEAN_UP_MS = 5_000;
-    private static final Path SHARED_MEMORY = Path.of("/dev/shm");
+    private static final int EX_UNAVAILABLE = 69;
 
     private final Path dir;
+    private final Random order;
     private final Thread measuring = Thread.currentThread();
-    private Child running;
-    private volatile boolean ending;
+    private final List<JobProcess> running = new CopyOnWriteArrayList<>();
+    private boolean ending;
 
-    public JobRunner(Path dir) {
+    public JobRunner(Path dir, Random order) {
         this.dir = dir;
+        this.order = order;
         Runtime.getRuntime().addShutdownHook(new Thread(this::endEarly, "end"));
     }
 
-    /** Returns the command line of a measuring process, up to its two directories. The caller may add to it. */
-    public static List<String> jvm(Class<?> main, Contender system, List<String> options, Path scratch, Path memory) {
-        final List<String> command = new ArrayList<>(List.of(Jvm.JAVA));
-        command.addAll(JvmArguments.ofBalsa());
-        command.addAll(JVM_OPTIONS);
-        command.addAll(options);
-        command.addAll(List.of("-Djava.io.tmpdir=" + scratch, "-Drig.etcd=" + System.getProperty("rig.etcd", ""),
-            "-Drig.balsa=" + System.getProperty("rig.balsa", ""),
-            "-D" + Ports.PROPERTY + '=' + Ports.firstFor(ProcessHandle.current().pid()), "-cp",
-            System.getProperty(system.isPeer() ? "rig.peers" : "rig.own"), main.getName(),
-            scratch.toString(), memory.toString()));
-        return command;
+    /** Ends the rig with a line that says what the computer lacks. */
+    public static void refuse(String obstacle) {
+        System.err.println("rig: " + obstacle);
+        System.exit(EX_UNAVAILABLE);
     }
 
-    public boolean isEnding() {
-        return ending;
-    }
-
-    /** Returns the cells that the process printed. A job that fails says so, and the others go on. */
-    public List<Cell> run(String job, long limitNs, BiFunction<Path, Path, List<String>> command)
-        throws IOException, InterruptedException {
-        final Path scratch = Files.createTempDirectory(dir, "rig-");
-        final Path memory =
-            Files.createTempDirectory(Files.isDirectory(SHARED_MEMORY) ? SHARED_MEMORY : dir, "balsa-rig-");
+    /**
+     * Starts and warms the jobs one after the other, and then gives each one turn in every round. Returns the cells
+     * that they printed. A job that fails, or whose turn exceeds {@code limitNs}, says so, and the others go on.
+     */
+    public List<Cell> run(List<Job> jobs, long limitNs) throws IOException, InterruptedException {
+        // The rounds of different runs stay apart when their files are reported together.
+        final String prefix = Integer.toHexString(order.nextInt()) + '/';
         try {
-            final Child process = start(command.apply(scratch, memory));
-            CompletableFuture.delayedExecutor(limitNs, TimeUnit.NANOSECONDS).execute(process::close);
-            final List<Cell> cells;
-            try (BufferedReader lines = process.output()) {
-                cells = new JobOutput(scratch, memory).read(lines);
+            for (Job job : shuffled(jobs)) {
+                if (start(job)) {
+                    running.getLast().takeTurn(prefix, limitNs);
+                }
             }
-            if (process.awaitExit() != 0) {
-                System.err.printf(Locale.ROOT, "rig: %s failed with status %d, see above%n", job, process.status());
+            for (int round = 1; running.stream().anyMatch(JobProcess::waits); round++) {
+                for (JobProcess process : shuffled(running.stream().filter(JobProcess::waits).toList())) {
+                    process.takeTurn(prefix + round, limitNs);
+                }
+            }
+            final List<Cell> cells = new ArrayList<>();
+            for (JobProcess process : running) {
+                cells.addAll(process.cells());
             }
             return cells;
         } finally {
-            Trees.delete(scratch);
-            Trees.delete(memory);
+            CloseHelper.closeAll(running);
+            running.clear();
         }
     }
 
-    private synchronized Child start(List<String> command) throws IOException {
-        if (ending) {
-            throw new IllegalStateException("ended before all was measured");
+    public <T> List<T> shuffled(List<T> items) {
+        final List<T> copy = new ArrayList<>(items);
+        Collections.shuffle(copy, order);
+        return copy;
+    }
+
+    private synchronized boolean start(Job job) throws IOException {
+        if (!ending) {
+            System.err.println(job.title());
+            running.add(new JobProcess(job, dir, Ports.firstFor(ProcessHandle.current().pid() + running.size())));
         }
-        running = Launch.of(command).errorsTo(Redirect.INHERIT).start();
-        return running;
+        return !ending;
     }
 
     /** When this process is told to end: nothing is left running, and the measuring thread cleans up behind it. */
     private void endEarly() {
         synchronized (this) {
             ending = true;
-            if (running != null) {
-                running.close();
+            if (running.isEmpty()) {
+                return;
             }
+            running.forEach(JobProcess::kill);
         }
         try {
             measuring.join(CLEAN_UP_MS);

@@ -36,6 +36,23 @@ final class ServerCompilers {
         return threadNs.values().stream().mapToLong(Long::longValue).sum();
     }
 
+    /** Returns the ids of the optimising compilers' threads, in this process and in all that it has started. */
+    static List<String> optimisers() {
+        return Stream.concat(Stream.of(ProcessHandle.current()), ProcessHandle.current().descendants())
+            .flatMap(process -> threads(Path.of("/proc/" + process.pid())).stream())
+            .filter(thread -> name(thread).startsWith("C2 CompilerT")).map(thread -> thread.getFileName().toString())
+            .toList();
+    }
+
+    /** The kernel cuts a name such as "C2 CompilerThread0" to 15 bytes. */
+    private static String name(Path thread) {
+        try {
+            return Files.readString(thread.resolve("comm"), StandardCharsets.ISO_8859_1);
+        } catch (IOException ended) {
+            return "";
+        }
+    }
+
     private static List<Path> threads(Path process) {
         try (Stream<Path> threads = Files.list(process.resolve("task"))) {
             return threads.toList();
@@ -46,8 +63,7 @@ final class ServerCompilers {
 
     private static long compilingNs(Path thread) {
         try {
-            // The kernel cuts a name such as "C2 CompilerThread0" to 15 bytes.
-            if (!Files.readString(thread.resolve("comm"), StandardCharsets.ISO_8859_1).contains(" CompilerT")) {
+            if (!name(thread).contains(" CompilerT")) {
                 return 0;
             }
             final String[] runAndWait = Files.readString(thread.resolve("schedstat")).split(" ", -1);

@@ -65,6 +65,15 @@ public interface Subject extends AutoCloseable {
         return 0;
     }
 
+    /** Is called a few times a second while other systems have the turn. */
+    default void rest() {
+    }
+
+    /** Asks each server for its applied index; empty where the nodes run the rig's machines, which count themselves. */
+    default Optional<long[]> appliedIndexes() {
+        return Optional.empty();
+    }
+
     /** The node that took the last write that was answered. */
     default int leader() throws Exception {
         throw new UnsupportedOperationException("not told where the nodes share a JVM");

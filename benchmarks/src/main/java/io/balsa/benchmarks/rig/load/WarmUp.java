@@ -6,6 +6,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.concurrent.TimeUnit;
 
+import io.balsa.harness.Launch;
 import io.balsa.harness.report.Spread;
 
 /**
@@ -20,6 +21,8 @@ public final class WarmUp {
     private static final double MAX_RISE = 1.05;
     /** The part of the time for which all compiler threads together may be at work. */
     private static final double MAX_COMPILING = 0.15;
+    /** Leaves the nodes enough time for their heartbeats. */
+    private static final int COMPILERS_NICENESS = -10;
 
     private final long leastNs;
     private final long mostNs;
@@ -39,6 +42,14 @@ public final class WarmUp {
     public WarmUp(long leastNs, long mostNs) {
         this.leastNs = leastNs;
         this.mostNs = mostNs;
+    }
+
+    /**
+     * Favours the optimising compilers, or ends that. Among many busy threads they get little time otherwise. Without
+     * the rights of root this has no effect, and a warm-up takes longer.
+     */
+    public static void favourCompilers(boolean favoured) throws InterruptedException {
+        Launch.of("renice", favoured ? COMPILERS_NICENESS : 0, "-p").with(ServerCompilers.optimisers()).succeeds();
     }
 
     public void run(List<Load> loads) throws Exception {

@@ -7,6 +7,7 @@ import java.net.DatagramSocket;
 import java.net.SocketException;
 import java.nio.file.Path;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.locks.LockSupport;
 
 import io.aeron.Aeron;
 import io.aeron.ExclusivePublication;
@@ -30,7 +31,6 @@ import org.agrona.CloseHelper;
 import org.agrona.DirectBuffer;
 import org.agrona.concurrent.IdleStrategy;
 import org.agrona.concurrent.NoOpLock;
-import org.agrona.concurrent.SleepingIdleStrategy;
 import org.agrona.concurrent.UnsafeBuffer;
 
 /**
@@ -49,6 +49,7 @@ final class AeronClusterNode implements Closeable {
 
     /** The kernel's timer slack lengthens each sleep to about 50 us. */
     private static final long SLEEP_NS = 1_000;
+    private static final long WAITING_SLEEP_NS = TimeUnit.MILLISECONDS.toNanos(20);
     private static final int MTU_BYTES = 8 << 10;
     private static final int WINDOW_BYTES = granted(2 << 20);
     /** Holds commands of up to 1 MiB. A driver stalls while it allocates the default terms of up to 64 MiB. */
@@ -75,7 +76,7 @@ final class AeronClusterNode implements Closeable {
             .replicationChannel(ANY_PORT)
             .recordingEventsEnabled(false)
             .threadingMode(ArchiveThreadingMode.SHARED)
-            .idleStrategySupplier(AeronClusterNode::idle)
+            .idleStrategySupplier(() -> idle(setting))
             .segmentFileLength(LOG_SEGMENT_BYTES)
             .fileSyncLevel(syncLevel)
             .catalogFileSyncLevel(syncLevel);
@@ -95,7 +96,7 @@ final class AeronClusterNode implements Closeable {
             .logChannel("aeron:udp?term-length=" + TERM_BYTES)
             .replicationChannel(ANY_PORT)
             .archiveContext(ownArchive.clone())
-            .idleStrategySupplier(AeronClusterNode::idle)
+            .idleStrategySupplier(() -> idle(setting))
             .fileSyncLevel(syncLevel);
         if (setting.shortTimeouts()) {
             consensus.leaderHeartbeatTimeoutNs(TimeUnit.MILLISECONDS.toNanos(300))
@@ -103,14 +104,14 @@ final class AeronClusterNode implements Closeable {
                 .electionTimeoutNs(TimeUnit.MILLISECONDS.toNanos(300))
                 .electionStatusIntervalNs(TimeUnit.MILLISECONDS.toNanos(50));
         }
-        driver = ClusteredMediaDriver.launch(media(aeronDirectory), archive, consensus);
+        driver = ClusteredMediaDriver.launch(media(aeronDirectory, setting), archive, consensus);
         container = ClusteredServiceContainer.launch(new ClusteredServiceContainer.Context()
             .aeronDirectoryName(aeronDirectory)
             .archiveContext(ownArchive.clone())
             .clusterDir(home.resolve("cluster").toFile())
             .snapshotChannel(SNAPSHOT_CHANNEL)
-            .clusteredService(new Service())
-            .idleStrategySupplier(AeronClusterNode::idle));
+            .clusteredService(new Service(new SmallMap(setting.counter(id))))
+            .idleStrategySupplier(() -> idle(setting)));
         // Only the leader's toggle takes the request, and all members follow it at one place in the log.
         SnapshotRequests.follow(id, setting, () -> {
             if (setting.trims()) {
@@ -137,11 +138,11 @@ final class AeronClusterNode implements Closeable {
     }
 
     /** Describes the media driver of a node or of the client. */
-    static MediaDriver.Context media(String aeronDirectory) {
+    static MediaDriver.Context media(String aeronDirectory, Setting setting) {
         return new MediaDriver.Context()
             .aeronDirectoryName(aeronDirectory)
             .threadingMode(ThreadingMode.SHARED)
-            .sharedIdleStrategy(idle())
+            .sharedIdleStrategy(idle(setting))
             .mtuLength(MTU_BYTES)
             .ipcMtuLength(MTU_BYTES)
             .initialWindowLength(WINDOW_BYTES)
@@ -163,8 +164,27 @@ final class AeronClusterNode implements Closeable {
         }
     }
 
-    static IdleStrategy idle() {
-        return new SleepingIdleStrategy(SLEEP_NS);
+    static IdleStrategy idle(Setting setting) {
+        return new Sleep(new Board(setting));
+    }
+
+    /** Sleeps as Agrona's {@code SleepingIdleStrategy} does, and far longer while another system has the turn. */
+    private record Sleep(Board board) implements IdleStrategy {
+        @Override
+        public void idle(int work) {
+            if (work <= 0) {
+                idle();
+            }
+        }
+
+        @Override
+        public void idle() {
+            LockSupport.parkNanos(board.isWaiting() ? WAITING_SLEEP_NS : SLEEP_NS);
+        }
+
+        @Override
+        public void reset() {
+        }
     }
 
     /** Where clients find node {@code id}. */
@@ -184,9 +204,13 @@ final class AeronClusterNode implements Closeable {
     }
 
     private static final class Service implements ClusteredService {
-        private final SmallMap map = new SmallMap();
+        private final SmallMap map;
         private final UnsafeBuffer reply = new UnsafeBuffer(new byte[SLOT_BYTES + Long.BYTES]);
         private Cluster cluster;
+
+        Service(SmallMap map) {
+            this.map = map;
+        }
 
         @Override
         public void onStart(Cluster cluster, Image snapshot) {

@@ -52,7 +52,7 @@ final class AeronClusterSubject implements Subject {
                 .ingressChannel("aeron:ipc")
                 .egressChannel("aeron:ipc");
         } else {
-            driver = MediaDriver.launch(AeronClusterNode.media(setting.memory().resolve("client").toString()));
+            driver = MediaDriver.launch(AeronClusterNode.media(setting.memory().resolve("client").toString(), setting));
             context.aeronDirectoryName(driver.aeronDirectoryName())
                 .ingressChannel("aeron:udp")
                 .ingressEndpoints(Ports.forAll(id -> id + "=" + AeronClusterNode.ingress(id), ","))
@@ -79,7 +79,7 @@ final class AeronClusterSubject implements Subject {
 
     @Override
     public IdleStrategy polling() {
-        return AeronClusterNode.idle();
+        return AeronClusterNode.idle(setting);
     }
 
     @Override
@@ -90,6 +90,12 @@ final class AeronClusterSubject implements Subject {
             client.sendKeepAlive();
         }
         return client.pollEgress() + client.pollStateChanges();
+    }
+
+    /** Keeps the session alive. */
+    @Override
+    public void rest() {
+        poll();
     }
 
     @Override

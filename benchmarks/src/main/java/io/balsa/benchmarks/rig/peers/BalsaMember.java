@@ -51,7 +51,7 @@ public final class BalsaMember implements Member {
             if (!setting.trims()) {
                 raft.snapshotEveryBytes(0);
             }
-        }).start(new Replica(new SmallMap())), answers, Caller.MAX_OUTSTANDING);
+        }).start(new Replica(new SmallMap(setting.counter(id)))), answers, Caller.MAX_OUTSTANDING);
     }
 
     /** Takes operations in the first {@code slots} slots. */

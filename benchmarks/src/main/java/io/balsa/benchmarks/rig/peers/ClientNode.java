@@ -44,7 +44,7 @@ final class ClientNode implements Closeable {
     ClientNode(int id, Setting setting) throws IOException {
         node = BalsaMember.described(id, setting, false, MmapConfig.defaults(),
             raft -> raft.snapshotEveryBytes(0).advertise(address(id)))
-            .start(ExactlyOnce.of(new BalsaMember.Replica(new SmallMap()), Codec.LONG));
+            .start(ExactlyOnce.of(new BalsaMember.Replica(new SmallMap(setting.counter(id))), Codec.LONG));
         port = ClientPort.on(address(id)).keys(ClientKeys.parse("rig " + KEY.text() + " submit"))
             .serve(node, COMMANDS, Codec.LONG).start();
         control = new ServerSocket(Ports.of(id, Ports.CONTROL), 1, InetAddress.getByName(Ports.host(id)));

@@ -25,6 +25,7 @@ public enum Contender {
     BALSA("Balsa", "shipped defaults (memory: durability MEMORY_QUORUM, the force follows)"),
     TYPED("Balsa, typed submit", "as Balsa, with records as commands and each exactly once, as in the README"),
     STREAM("Balsa, typed stream", "as typed submit, through one ordered stream that one thread calls"),
+    FOLLOWERSTREAM("Balsa, typed stream at a follower", "as the typed stream, called at a follower; one JVM only"),
     SEALED("Balsa, sealed", "as Balsa, with a cluster key"),
     CALLS("Balsa, by calls", "as Balsa, with the log writer CALLS"),
     BATCHED("Balsa, batch interval", "as Balsa, with the batchInterval of --batch-ms; forced only"),
@@ -80,7 +81,8 @@ public enum Contender {
     }
 
     public boolean isBalsa() {
-        return this == BALSA || this == TYPED || this == STREAM || this == SEALED || this == CALLS || this == BATCHED;
+        return this == BALSA || this == TYPED || this == STREAM || this == SEALED || this == CALLS || this == BATCHED
+            || this == FOLLOWERSTREAM;
     }
 
     private boolean isTypedPeer() {
@@ -97,6 +99,15 @@ public enum Contender {
         };
     }
 
+    /** Returns the system that stands for all with the same kind of commands and way of waiting. */
+    public Contender family() {
+        return switch (this) {
+            case TYPED, JGROUPSTYPED -> JGROUPSTYPED;
+            case STREAM, FOLLOWERSTREAM, JGROUPSSTREAM -> JGROUPSSTREAM;
+            default -> JGROUPS;
+        };
+    }
+
     /** Tells whether it is Balsa's store under another load than SET at the leader. */
     boolean isOtherLoad() {
         return this == FOLLOWER || this == COUNTER || this == SCRIPT;
@@ -109,7 +120,7 @@ public enum Contender {
     /** Tells whether it is measured only where the command line names it. */
     public boolean isOptional() {
         return this == TCP || this == CALLS || this == BATCHED || this == CLIENT || this == RATISCLIENT
-            || isOtherLoad();
+            || this == FOLLOWERSTREAM || isOtherLoad();
     }
 
     /** Whether its nodes take operations in their own process; else they come through the system's own client. */
@@ -119,7 +130,7 @@ public enum Contender {
 
     public boolean hasReads() {
         return !isFloor() && this != TYPED && this != STREAM && this != AERON && this != CLIENT
-            && this != RATISCLIENT && !isTypedPeer();
+            && this != RATISCLIENT && this != FOLLOWERSTREAM && !isTypedPeer();
     }
 
     /** Without writes, the reads of Ratis and jgroups-raft wait for no other node. */
@@ -159,7 +170,7 @@ public enum Contender {
     /** Whether there is something to measure: floors have one layout, and not all can leave the disk out. */
     public boolean can(Layout layout, boolean forced) {
         return switch (this) {
-            case FILES, MAPPED, UDP -> layout == Layout.JVM;
+            case FILES, MAPPED, UDP, FOLLOWERSTREAM -> layout == Layout.JVM;
             case CLIENT, RATISCLIENT -> layout == Layout.PROCESSES;
             case TCP -> layout == Layout.HOSTS;
             case ETCD -> layout != Layout.JVM && forced;
@@ -201,6 +212,7 @@ public enum Contender {
         return switch (this) {
             case BALSA, TYPED, STREAM, SEALED, CALLS, BATCHED, JGROUPS, JGROUPSTYPED, JGROUPSSTREAM, SOFAJRAFT, RATIS ->
                 new GateSubject(nodes, false);
+            case FOLLOWERSTREAM -> throw new IllegalArgumentException(this + " is measured in one JVM");
             case CLIENT -> new ClientSubject(nodes);
             case RATISCLIENT -> new RatisClientSubject(nodes);
             case AERON -> new AeronClusterSubject(nodes, setting, layout);
@@ -220,7 +232,7 @@ public enum Contender {
     Member member(int id, Setting setting, Answers answers) throws Exception {
         return switch (this) {
             case BALSA, SEALED, BATCHED -> new BalsaMember(id, setting, answers, this == SEALED, MmapConfig.defaults());
-            case TYPED, STREAM -> new TypedMember(id, setting, answers, this == STREAM);
+            case TYPED, STREAM, FOLLOWERSTREAM -> new TypedMember(id, setting, answers, this != TYPED);
             case CALLS ->
                 new BalsaMember(id, setting, answers, false, MmapConfig.defaults().withWriter(MmapConfig.Writer.CALLS));
             case JGROUPS -> new JgroupsMember(id, setting, answers);
@@ -239,7 +251,7 @@ public enum Contender {
             case RATISCLIENT -> RatisMember.forClients(id, setting);
             case AERON -> new AeronClusterNode(id, setting, layout);
             case BALSA, TYPED, STREAM, SEALED, CALLS, BATCHED, JGROUPS, JGROUPSTYPED, JGROUPSSTREAM, SOFAJRAFT, RATIS,
-                ETCD, REDIS, FOLLOWER, COUNTER, SCRIPT, FILES, MAPPED, UDP, TCP ->
+                FOLLOWERSTREAM, ETCD, REDIS, FOLLOWER, COUNTER, SCRIPT, FILES, MAPPED, UDP, TCP ->
                 throw new IllegalArgumentException(this + " is not started so");
         };
     }

@@ -13,7 +13,9 @@ import java.time.Duration;
 import java.util.Arrays;
 import java.util.HashMap;
 import java.util.Map;
+import java.util.Optional;
 import java.util.concurrent.TimeUnit;
+import java.util.stream.IntStream;
 
 import io.balsa.benchmarks.rig.load.Answers;
 import io.balsa.benchmarks.rig.load.Command;
@@ -120,14 +122,26 @@ final class EtcdSubject implements Subject {
     }
 
     private boolean leads(int id) {
+        return metric(id, "etcd_server_is_leader") == 1;
+    }
+
+    @Override
+    public Optional<long[]> appliedIndexes() {
+        return Optional.of(
+            IntStream.range(0, NODES).mapToLong(id -> metric(id, "etcd_server_proposals_applied_total")).toArray());
+    }
+
+    /** Returns 0 for a node that is down. */
+    private long metric(int id, String name) {
         try {
             return http.send(HttpRequest.newBuilder(URI.create("http://" + EtcdProgram.client(id) + "/metrics"))
                 .timeout(Duration.ofMillis(200)).build(), HttpResponse.BodyHandlers.ofString()).body()
-                .contains("\netcd_server_is_leader 1\n");
+                .lines().filter(line -> line.startsWith(name + ' '))
+                .mapToLong(line -> (long) Double.parseDouble(line.substring(name.length()))).sum();
         } catch (IOException down) {
-            return false;
+            return 0;
         } catch (InterruptedException e) {
-            throw new IllegalStateException("interrupted while looking for etcd's leader", e);
+            throw new IllegalStateException("interrupted while asking etcd for " + name, e);
         }
     }
 

@@ -172,6 +172,14 @@ final class GateSubject implements Subject {
         }
     }
 
+    /** Leaves the gate, which polls for as long as it has a caller. */
+    @Override
+    public void rest() {
+        if (channel != null) {
+            disconnect();
+        }
+    }
+
     @Override
     public int leader() {
         return leader;
@@ -184,9 +192,7 @@ final class GateSubject implements Subject {
 
     @Override
     public void close() throws IOException {
-        if (channel != null) {
-            disconnect();
-        }
+        rest();
         nodes.close();
     }
 }

@@ -55,7 +55,7 @@ final class JgroupsMember implements Member {
     private final RaftHandle handle;
 
     JgroupsMember(int id, Setting setting, Answers answers) throws Exception {
-        this(id, setting, answers, new Replica());
+        this(id, setting, answers, new Replica(new SmallMap(setting.counter(id))));
     }
 
     JgroupsMember(int id, Setting setting, Answers answers, StateMachine machine) throws Exception {
@@ -132,9 +132,7 @@ final class JgroupsMember implements Member {
         out.write(state);
     }
 
-    private static final class Replica implements StateMachine {
-        private final SmallMap map = new SmallMap();
-
+    private record Replica(SmallMap map) implements StateMachine {
         @Override
         public byte[] apply(byte[] data, int offset, int length, boolean serializeResponse) {
             final long reply = length == QUERY.length ? 0 : map.put(data, offset, length);

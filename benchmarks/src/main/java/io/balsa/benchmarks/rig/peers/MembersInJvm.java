@@ -13,12 +13,13 @@ import io.balsa.benchmarks.rig.load.Command;
 import io.balsa.benchmarks.rig.load.Subject;
 import io.balsa.raft.RaftStatus;
 
-/** Three members in this JVM, the caller beside the leader. */
+/** Three members in this JVM, the caller beside the leader or beside a follower. */
 final class MembersInJvm implements Subject {
     private final Contender contender;
     private final Setting setting;
     private final List<Member> members = new ArrayList<>();
     private Member leader;
+    private Member called;
 
     MembersInJvm(Contender contender, Setting setting) {
         this.contender = contender;
@@ -32,21 +33,26 @@ final class MembersInJvm implements Subject {
             SnapshotRequests.follow(id, setting, members.getLast()::snapshot);
         }
         leader = Await.first(members, Member::leads, "a leader");
+        called = contender == Contender.FOLLOWERSTREAM ? follower() : leader;
+    }
+
+    Member follower() {
+        return members.get((members.indexOf(leader) + 1) % NODES);
     }
 
     @Override
     public boolean propose(int slot, Command command) throws Exception {
-        return leader.propose(slot, command);
+        return called.propose(slot, command);
     }
 
     @Override
     public Optional<Consumer<Command>> blockingWrite() {
-        return leader.blockingWrite();
+        return called.blockingWrite();
     }
 
     @Override
     public boolean read(int slot) throws Exception {
-        return leader.read(slot);
+        return called.read(slot);
     }
 
     @Override

@@ -7,7 +7,7 @@ import java.util.stream.IntStream;
 import io.balsa.benchmarks.hosts.Hosts;
 import io.balsa.benchmarks.rig.load.Subject;
 
-/** Where the nodes of a subject listen; a rig runs one subject at a time, and has ports of its own. */
+/** Where the nodes of a subject listen; each subject of a rig has ports of its own. */
 public final class Ports {
     /** The port of a node at which {@link Gate} listens. */
     static final int GATE = 9;
@@ -28,12 +28,13 @@ public final class Ports {
     private static final int EACH = 10;
     private static final int RANGE_FIRST = 28_000;
     private static final int RANGE = 200;
-    private static final int RANGES = 23;
+    /** So many subjects can run at once. */
+    public static final int RANGES = 23;
 
     private Ports() {
     }
 
-    /** The first port for the subjects of the rig with this process id. */
+    /** The first port of the rig with this process id; each further subject at the same time adds 1 to the id. */
     public static int firstFor(long pid) {
         return RANGE_FIRST + RANGE * (int) (pid % RANGES);
     }

@@ -80,7 +80,7 @@ public final class RatisMember implements Member {
         RaftServerConfigKeys.Log.setWriteBufferSize(properties, SizeInBytes.valueOf("512KB"));
         Rpc.setTimeoutMin(properties, TimeDuration.valueOf(GroupHost.PEER_TIMEOUT_MS, TimeUnit.MILLISECONDS));
         Rpc.setTimeoutMax(properties, Rpc.timeoutMin(properties).multiply(1.5));
-        final RaftServer server = described(id, properties).build();
+        final RaftServer server = described(id, setting, properties).build();
         server.start();
         return number -> {
             final RaftGroup group = RaftGroup.valueOf(RaftGroupId.valueOf(new UUID(1, number)),
@@ -115,16 +115,19 @@ public final class RatisMember implements Member {
     }
 
     private static RaftServer started(int id, Setting setting, SupportedRpcType rpc) throws IOException {
-        final RaftServer server = described(id, properties(id, setting, rpc)).setGroup(group()).build();
+        final RaftServer server = described(id, setting, properties(id, setting, rpc)).setGroup(group()).build();
         server.start();
         return server;
     }
 
-    private static RaftServer.Builder described(int id, RaftProperties properties) {
+    private static RaftServer.Builder described(int id, Setting setting, RaftProperties properties) {
         System.getProperties().stringPropertyNames().stream().filter(name -> name.startsWith("raft."))
             .forEach(name -> properties.set(name, System.getProperty(name)));
         return RaftServer.newBuilder().setServerId(RaftPeerId.valueOf("n" + id)).setProperties(properties)
-            .setOption(RaftStorage.StartupOption.RECOVER).setStateMachineRegistry(group -> new RatisReplica());
+            .setOption(RaftStorage.StartupOption.RECOVER).setStateMachineRegistry(group -> {
+                final int number = group.equals(GROUP) ? 0 : (int) group.getUuid().getLeastSignificantBits();
+                return new RatisReplica(new SmallMap(new Board(setting).counter(number, id)));
+            });
     }
 
     private static RaftProperties properties(int id, Setting setting, SupportedRpcType rpc) {

@@ -25,7 +25,11 @@ import org.apache.ratis.thirdparty.com.google.protobuf.UnsafeByteOperations;
 /** Runs the {@link SmallMap} in Ratis. It takes snapshots, because Ratis indexes its whole log in the heap. */
 final class RatisReplica extends BaseStateMachine {
     private final SimpleStateMachineStorage snapshots = new SimpleStateMachineStorage();
-    private final SmallMap map = new SmallMap();
+    private final SmallMap map;
+
+    RatisReplica(SmallMap map) {
+        this.map = map;
+    }
 
     @Override
     public void initialize(RaftServer server, RaftGroupId group, RaftStorage storage) throws IOException {

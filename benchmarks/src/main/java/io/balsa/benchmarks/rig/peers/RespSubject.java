@@ -6,7 +6,10 @@ import java.nio.channels.Selector;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
+import java.util.Optional;
 import java.util.concurrent.TimeUnit;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
 
 import io.balsa.benchmarks.rig.load.Answers;
 import io.balsa.benchmarks.rig.load.Caller;
@@ -29,6 +32,7 @@ final class RespSubject implements Subject {
         RespClient.ascii("return redis.call('incr', KEYS[1])"), RespClient.ascii("1"), COUNTER);
     private static final byte[] PING = RespClient.request(RespClient.ascii("PING"));
     private static final byte[] INFO = RespClient.request(RespClient.ascii("INFO"), RespClient.ascii("replication"));
+    private static final Pattern APPLIED = Pattern.compile("raft_applied_index:([0-9]+)");
 
     /** Says what a write is, and where the connections go. */
     enum Writes {
@@ -105,6 +109,18 @@ final class RespSubject implements Subject {
 
     /** Balsa tells the role of its node; redis-server, which is alone, has no such line. */
     private static boolean leads(String address) {
+        return info(address).filter(info -> info.contains("raft_role:leader") || !info.contains("raft_role:"))
+            .isPresent();
+    }
+
+    /** A server that is silent, or has no such index, counts as 0. */
+    @Override
+    public Optional<long[]> appliedIndexes() {
+        return Optional.of(addresses.stream().mapToLong(address -> info(address).map(APPLIED::matcher)
+            .filter(Matcher::find).map(index -> Long.parseLong(index.group(1))).orElse(0L)).toArray());
+    }
+
+    private static Optional<String> info(String address) {
         try (RespClient client = RespClient.connect(address)) {
             client.send(INFO);
             final long deadlineNs = System.nanoTime() + TIMEOUT_NS;
@@ -113,11 +129,11 @@ final class RespSubject implements Subject {
                 Thread.sleep(1);
                 info = client.receive();
             }
-            return info != null && (info.contains("raft_role:leader") || !info.contains("raft_role:"));
+            return Optional.ofNullable(info);
         } catch (IOException down) {
-            return false;
+            return Optional.empty();
         } catch (InterruptedException e) {
-            throw new IllegalStateException("interrupted while looking for the leader", e);
+            throw new IllegalStateException("interrupted while asking " + address, e);
         }
     }
 

@@ -2,6 +2,7 @@ package io.balsa.benchmarks.rig.peers;
 
 import java.nio.file.Path;
 import java.util.List;
+import java.util.function.LongConsumer;
 
 /**
  * How the nodes of one group are set up; goes to node processes as their arguments.
@@ -36,6 +37,11 @@ public record Setting(Path dir, Path memory, boolean forced, boolean shortTimeou
 
     public boolean trims() {
         return trimNs > 0;
+    }
+
+    /** Returns where a member of the only group reports how many commands it has applied. */
+    LongConsumer counter(int id) {
+        return new Board(this).counter(0, id);
     }
 
     public Path home(int id) {

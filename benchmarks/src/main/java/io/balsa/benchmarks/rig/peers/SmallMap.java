@@ -10,6 +10,7 @@ import java.io.UncheckedIOException;
 import java.nio.ByteBuffer;
 import java.nio.ByteOrder;
 import java.util.Arrays;
+import java.util.function.LongConsumer;
 
 import io.balsa.benchmarks.rig.load.Command;
 import org.agrona.DirectBuffer;
@@ -17,7 +18,17 @@ import org.agrona.DirectBuffer;
 /** The state machine of every subject: the last command under each key, and a count, which is the reply. */
 public final class SmallMap {
     private final byte[][] values = new byte[Command.KEYS][];
+    private final LongConsumer applied;
     private long count;
+
+    SmallMap() {
+        this(any -> {});
+    }
+
+    /** Reports each new count to {@code applied}. */
+    public SmallMap(LongConsumer applied) {
+        this.applied = applied;
+    }
 
     /** Returns how many were put so far. */
     long put(byte[] command, int offset, int length) {
@@ -27,14 +38,16 @@ public final class SmallMap {
     /** Consumes the command; returns how many were put so far. */
     long put(ByteBuffer command) {
         command.get(place(command.getLong(command.position()), command.remaining()));
-        return ++count;
+        applied.accept(++count);
+        return count;
     }
 
     /** Returns how many were put so far. */
     long put(DirectBuffer command, int offset, int length) {
         final byte[] place = place(command.getLong(offset, ByteOrder.BIG_ENDIAN), length);
         command.getBytes(offset, place, 0, length);
-        return ++count;
+        applied.accept(++count);
+        return count;
     }
 
     /** Returns a map with the same content, which later commands leave alone. */
@@ -74,6 +87,7 @@ public final class SmallMap {
         for (int row = 0; row < values.length; row++) {
             in.readFully(place(row, in.readInt()));
         }
+        applied.accept(count);
     }
 
     private byte[] place(long key, int length) {

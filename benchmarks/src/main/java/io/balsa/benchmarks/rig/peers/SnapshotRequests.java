@@ -14,6 +14,7 @@ import io.balsa.benchmarks.rig.load.Subject;
  */
 public final class SnapshotRequests {
     private static final long POLL_MS = 200;
+    private static final long LEAST_SLEEP_MS = 10;
 
     private SnapshotRequests() {
     }
@@ -55,7 +56,7 @@ public final class SnapshotRequests {
                 while (true) {
                     TimeUnit.MILLISECONDS.sleep(POLL_MS);
                     if (Files.exists(file(setting))) {
-                        serve(id, file(setting), node);
+                        serve(id, file(setting), new Board(setting), node);
                     }
                 }
             } catch (Exception e) {
@@ -67,19 +68,28 @@ public final class SnapshotRequests {
 
     /**
      * Takes two snapshots at once, while the load settles: they warm the code and drop the log of the closed loops,
-     * which SOFAJRaft keeps until the second. Then the nodes take turns.
+     * which SOFAJRaft keeps until the second. Then the nodes alternate, by the clock of the board.
      */
-    private static void serve(int id, Path request, Node node) throws Exception {
+    private static void serve(int id, Path request, Board board, Node node) throws Exception {
         final long everyNs = Long.parseLong(Files.readString(request));
         node.snapshot();
         TimeUnit.NANOSECONDS.sleep(everyNs / 20);
         node.snapshot();
-        for (long dueNs = System.nanoTime() + everyNs * (id + 1) / Subject.NODES; Files.exists(request);) {
-            if (System.nanoTime() - dueNs >= 0) {
+        for (long dueNs = dueAfter(board.clockNs(System.nanoTime()), id, everyNs); Files.exists(request);) {
+            final long leftNs = dueNs - board.clockNs(System.nanoTime());
+            if (leftNs > everyNs) { // the clock was set back
+                dueNs -= everyNs;
+            } else if (leftNs > 0) {
+                TimeUnit.MILLISECONDS.sleep(Math.clamp(leftNs / 1_000_000 + 1, LEAST_SLEEP_MS, POLL_MS));
+            } else {
                 node.snapshot();
-                dueNs += everyNs;
+                dueNs = dueAfter(board.clockNs(System.nanoTime()), id, everyNs);
             }
-            TimeUnit.MILLISECONDS.sleep(POLL_MS);
         }
+    }
+
+    /** Gives each node the middle of its third of an interval, so that the last snapshot can end within it. */
+    static long dueAfter(long clockNs, int id, long everyNs) {
+        return clockNs + everyNs - Math.floorMod(clockNs - everyNs * (2L * id + 1) / (2L * Subject.NODES), everyNs);
     }
 }

@@ -56,13 +56,14 @@ public final class SofaJraftMember implements Member {
         TimeUnit.SECONDS, new LinkedBlockingQueue<>(Subject.NODES * Caller.MAX_OUTSTANDING));
     private static final Set<String> POOLED_GROUPS = ConcurrentHashMap.newKeySet();
 
-    private final Replica replica = new Replica();
+    private final Replica replica;
     private final Answers answers;
     private final RaftGroupService service;
     private final Node node;
 
     SofaJraftMember(int id, Setting setting, Answers answers) {
         this.answers = answers;
+        replica = new Replica(new SmallMap(setting.counter(id)));
         if (Ports.ON_HOSTS) {
             System.setProperty("bolt.channel_write_buf_low_water_mark", String.valueOf(WRITE_BUFFER_BYTES / 2));
             System.setProperty("bolt.channel_write_buf_high_water_mark", String.valueOf(WRITE_BUFFER_BYTES));
@@ -76,6 +77,7 @@ public final class SofaJraftMember implements Member {
 
     private SofaJraftMember(int id, int group, RpcServer server, Setting setting, Answers answers) {
         this.answers = answers;
+        replica = new Replica(new SmallMap(new Board(setting).counter(group, id)));
         final Path home = setting.home(id).resolve(GroupHost.name(group));
         home.toFile().mkdirs();
         final NodeOptions options = options(home, setting);
@@ -210,9 +212,13 @@ public final class SofaJraftMember implements Member {
     }
 
     private static final class Replica extends StateMachineAdapter {
-        private final SmallMap map = new SmallMap();
+        private final SmallMap map;
         /** Stands in for the current term, which a node keeps to itself. */
         private volatile long termLed;
+
+        Replica(SmallMap map) {
+            this.map = map;
+        }
 
         @Override
         public void onLeaderStart(long term) {

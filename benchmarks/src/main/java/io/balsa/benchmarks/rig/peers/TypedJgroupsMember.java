@@ -27,7 +27,7 @@ final class TypedJgroupsMember implements Member {
     TypedJgroupsMember(int id, Setting setting, Answers answers, boolean streams) throws Exception {
         this.answers = answers;
         this.streams = streams;
-        node = new JgroupsMember(id, setting, answers, new Replica(new TypedMap()));
+        node = new JgroupsMember(id, setting, answers, new Replica(new TypedMap(setting.counter(id))));
     }
 
     static byte[] encode(Command command) {

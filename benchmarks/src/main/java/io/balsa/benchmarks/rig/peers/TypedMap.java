@@ -3,6 +3,7 @@ package io.balsa.benchmarks.rig.peers;
 import java.nio.charset.StandardCharsets;
 import java.util.Map;
 import java.util.TreeMap;
+import java.util.function.LongConsumer;
 
 import io.balsa.benchmarks.rig.load.Command;
 import io.balsa.typed.TypedMachine;
@@ -10,7 +11,17 @@ import io.balsa.typed.TypedMachine;
 /** Keeps the replicated map of all typed rows, so that Balsa and its peer do the same work. */
 final class TypedMap implements TypedMachine<TypedMap.Change, Long, TypedMap.State> {
     private Map<Long, String> values = new TreeMap<>();
+    private final LongConsumer applied;
     private long count;
+
+    TypedMap() {
+        this(any -> {});
+    }
+
+    /** Reports each new count to {@code applied}. */
+    TypedMap(LongConsumer applied) {
+        this.applied = applied;
+    }
 
     sealed interface Change {}
 
@@ -30,7 +41,8 @@ final class TypedMap implements TypedMachine<TypedMap.Change, Long, TypedMap.Sta
         return switch (change) {
             case Put put -> {
                 values.put(put.key(), put.value());
-                yield ++count;
+                applied.accept(++count);
+                yield count;
             }
         };
     }
@@ -44,5 +56,6 @@ final class TypedMap implements TypedMachine<TypedMap.Change, Long, TypedMap.Sta
     public void restore(State state) {
         values = new TreeMap<>(state.values());
         count = state.count();
+        applied.accept(count);
     }
 }

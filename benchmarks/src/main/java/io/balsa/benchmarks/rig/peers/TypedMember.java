@@ -3,6 +3,7 @@ package io.balsa.benchmarks.rig.peers;
 import java.time.Duration;
 import java.util.Optional;
 import java.util.function.Consumer;
+import java.util.function.LongConsumer;
 
 import io.balsa.benchmarks.rig.load.Answers;
 import io.balsa.benchmarks.rig.load.BlockingCallers;
@@ -23,17 +24,18 @@ public final class TypedMember implements Member {
     private final Answers answers;
     private final TypedNode<Change, Long> node;
     private final boolean streams;
-    /** Opened by the first command, so that only the leader has one. */
+    /** Opened by the first command, so that only the called member has one. */
     private Optional<CommandStream<Change, Long>> stream = Optional.empty();
 
     TypedMember(int id, Setting setting, Answers answers, boolean streams) {
-        this(BalsaMember.described(id, setting, false, MmapConfig.defaults(), raft -> {}), answers, streams);
+        this(BalsaMember.described(id, setting, false, MmapConfig.defaults(), raft -> {}), setting.counter(id),
+            answers, streams);
     }
 
-    public TypedMember(BalsaNode member, Answers answers, boolean streams) {
+    public TypedMember(BalsaNode member, LongConsumer applied, Answers answers, boolean streams) {
         this.answers = answers;
         this.streams = streams;
-        node = TypedNode.start(member, new TypedMap());
+        node = TypedNode.start(member, new TypedMap(applied));
     }
 
     @Override

@@ -22,7 +22,7 @@ import io.balsa.benchmarks.rig.peers.Layout;
  * @param kills       how often the leader is killed; 0: never
  * @param killed      the systems whose leaders are killed, of those that are measured
  * @param repeats     how often each system is started anew; between hosts, how often each figure is taken
- * @param rounds      how often each closed loop is measured in one start
+ * @param rounds      how many turns each closed loop has in one start
  * @param warmNs      the shortest warm-up; three times that where the nodes are processes, which warm up apart
  * @param warmCapNs   the time after which a warm-up ends although the system is not steady; likewise
  * @param measureNs   how long each figure is measured
@@ -35,15 +35,18 @@ import io.balsa.benchmarks.rig.peers.Layout;
  * @param jvmOptions  more options for the measured JVMs
  * @param hosts       the options of the layout hosts
  * @param mtu         the MTU of each start's {@code OwnNetwork}; 0: the nodes use the computer's loopback
- * @param retries     how often a distrusted start is repeated at most
+ * @param retries     how often a distrusted sample is repeated at most
  * @param batchNs     the batch interval of {@link Contender#BATCHED}
+ * @param baselines   other checkouts, see {@link Build}
+ * @param syscalls    whether a further turn of each closed loop counts system calls
  */
 public record Plan(List<Contender> systems, List<Integer> outstanding, List<Integer> sizes, List<Layout> layouts,
                    List<Boolean> durable, List<Integer> rates, boolean reads, boolean writesOnly, int kills,
                    List<Contender> killed, int repeats, int rounds, long warmNs, long warmCapNs, long measureNs,
                    long rateNs, long snapshotNs, long trimNs, List<Path> from, Path dir, Path out,
-                   List<String> jvmOptions, HostsPlan hosts, int mtu, int retries, long batchNs) {
-    /** A start is distrusted when other processes and the hypervisor together took more during any of its figures. */
+                   List<String> jvmOptions, HostsPlan hosts, int mtu, int retries, long batchNs,
+                   List<Path> baselines, boolean syscalls) {
+    /** A sample is distrusted when other processes and the hypervisor together took more. */
     public static final double MAX_FOREIGN_CORES = 0.3;
 
     /** Parses the options of a comparison, or throws an {@link IllegalArgumentException} of one line. */

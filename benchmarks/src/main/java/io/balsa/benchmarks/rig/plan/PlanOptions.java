@@ -21,17 +21,22 @@ public final class PlanOptions {
     private static final List<String> ONLY_HOSTS =
         List.of("--link", "--measures", "--rmem-max", "--tcp", "--large", "--state");
     private static final List<String> NOT_HOSTS = List.of("--outstanding", "--rates", "--reads", "--warmup-cap",
-        "--rounds", "--rate-seconds", "--snapshots", "--trim", "--mtu", "--retries");
+        "--rounds", "--rate-seconds", "--snapshots", "--trim", "--mtu", "--retries", "--syscalls");
 
     @Option(names = "--systems", paramLabel = "NAME", description = {
         "files, mapped, udp (the floors), balsa, typed (its submit), stream (its typed stream), sealed (with a cluster "
             + "key), jgroups, jgroupstyped and jgroupsstream (with the work of typed and stream), aeron, sofajraft, "
             + "ratis, etcd, redis (default: all that are installed)",
-        "only when named: calls (Balsa with the other log writer), batched (with a batch interval); as processes "
+        "only when named: calls (Balsa with the other log writer), batched (with a batch interval); in one "
+            + "JVM followerstream (stream at a follower); as processes "
             + "client (Balsa's remote stream) and ratisclient; at sockets follower (SET there), counter (INCR of one "
             + "key) and script (the same by EVAL)",
         "hosts: tcp (the limit), sealed, balsa, etcd, sofajraft (default: all but balsa)"})
     List<Contender> systems = Stream.of(Contender.values()).filter(any -> !any.isOptional()).toList();
+    @Option(names = "--baseline", paramLabel = "DIR", description = Build.HELP)
+    List<Path> baselines = List.of();
+    @Option(names = "--syscalls", description = "counts system calls in a further turn of each closed loop; needs perf")
+    boolean syscalls;
     @Option(names = "--layout", paramLabel = "NAME",
         description = "jvm; processes; sockets (servers as users start them); hosts" + DEFAULT)
     List<Layout> layouts = List.of(Layout.JVM);
@@ -49,8 +54,8 @@ public final class PlanOptions {
     List<Integer> sizes = List.of(64, 1024);
     @Option(names = "--rates", paramLabel = "N", description = "operations a second in an open loop of the first size")
     List<Integer> rates = List.of();
-    @Option(names = "--rate-seconds", paramLabel = "S", description = "for each open loop (default: as --seconds)")
-    double rateSeconds;
+    @Option(names = "--rate-seconds", paramLabel = "S", description = "for each open loop (default: --seconds, or 3)")
+    double rateSeconds = 3;
     @Option(names = "--snapshots", paramLabel = "S", description = "between the snapshots of a node in an open loop")
     double snapshotSeconds;
     @Option(names = "--trim", paramLabel = "S",
@@ -66,15 +71,15 @@ public final class PlanOptions {
     List<Contender> killed = List.of(Contender.values());
     @Option(names = "--repeats", paramLabel = "N", description = {"fresh starts of each system" + DEFAULT,
         "hosts: how often each figure is taken, in one group (default: 3)"})
-    int repeats = 5;
-    @Option(names = "--retries", paramLabel = "N", description = "how often a start is repeated when others took more "
+    int repeats = 3;
+    @Option(names = "--retries", paramLabel = "N", description = "how often a turn is repeated when others took more "
         + "than " + Plan.MAX_FOREIGN_CORES + " of a core" + DEFAULT)
     int retries = 2;
-    @Option(names = "--rounds", paramLabel = "N", description = "of each closed loop in one start" + DEFAULT)
-    int rounds = 1;
-    @Option(names = "--seconds", paramLabel = "S", description = {"for each figure" + DEFAULT,
+    @Option(names = "--rounds", paramLabel = "N", description = "turns of each closed loop in one start" + DEFAULT)
+    int rounds = 5;
+    @Option(names = "--seconds", paramLabel = "S", description = {"of a turn; best a multiple of --trim" + DEFAULT,
         "hosts: for pipelined; a third for small and large, twice that for down (default: 2)"})
-    double seconds = 3;
+    double seconds = 1;
     @Option(names = "--warmup", paramLabel = "S", description = {
         "the shortest warm-up; three times that for processes" + DEFAULT,
         "hosts: for each of two small loads, twice that for a large one"})
@@ -111,14 +116,15 @@ public final class PlanOptions {
         description = "hosts: of a snapshot (default: 2 s of the link, at most 64 MB)")
     int stateBytes;
 
-    @Option(names = "--quick", description = "outstanding 1,64,1024; 3 repeats of 1.5 s; a warm-up of 2 to 20 s; "
+    @Option(names = "--quick", description = "outstanding 1,64,1024; one start with 5 turns; a warm-up of 2 to 20 s; "
         + "sealed only where --systems names it")
     void quick(boolean given) {
         outstanding = List.of(1, 64, 1024);
-        repeats = 3;
+        repeats = 1;
+        rounds = 5;
         warm = 2;
         warmCap = 20;
-        seconds = 1.5;
+        seconds = 1;
     }
 
     @Option(names = "--full", description = "jvm, processes and sockets; both durabilities; rates 1000,10000; reads; "
@@ -160,9 +166,12 @@ public final class PlanOptions {
         } else if (given.hasMatchedOption("--quick") && !given.hasMatchedOption("--systems")) {
             systems = systems.stream().filter(system -> system != Contender.SEALED).toList();
         }
-        rateSeconds = given.hasMatchedOption("--rate-seconds") ? rateSeconds : seconds;
+        if (given.hasMatchedOption("--seconds") && !given.hasMatchedOption("--rate-seconds")) {
+            rateSeconds = seconds;
+        }
         require(rounds > 0, "--rounds takes 1 or more, not " + rounds);
-        require(rateSeconds > 0 && snapshotSeconds >= 0, "--seconds, --rate-seconds and --snapshots take a time");
+        require(seconds > 0 && rateSeconds > 0 && snapshotSeconds >= 0,
+            "--seconds, --rate-seconds and --snapshots take a time");
         if (given.hasMatchedOption("--trim")) {
             require(trimSeconds > 0, "--trim takes a time above 0, not " + trimSeconds);
             require(snapshotSeconds == 0, "--trim takes snapshots in open loops too: leave out --snapshots");
@@ -182,7 +191,7 @@ public final class PlanOptions {
             nanos(warmCap), nanos(seconds), nanos(rateSeconds), nanos(snapshotSeconds), nanos(trimSeconds), from,
             dir.toAbsolutePath(), out.toAbsolutePath(),
             jvmOptions.isBlank() ? List.of() : List.of(jvmOptions.trim().split(" +")), hostsPlan(given), mtu, retries,
-            nanos(batchMs / 1e3));
+            nanos(batchMs / 1e3), baselines, syscalls);
     }
 
     private void fitToHosts(ParseResult given, List<Boolean> durable) {

@@ -1,6 +1,5 @@
 package io.balsa.benchmarks.rig.reports;
 
-import java.io.IOException;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
@@ -8,9 +7,9 @@ import java.util.stream.DoubleStream;
 
 import io.balsa.benchmarks.rig.plan.Plan;
 
-/** Repeats a start that the computer has disturbed. The choice among attempts looks at no rate, latency or name. */
+/** Repeats a sample or a start that the computer has disturbed. The choice looks at no rate, latency or name. */
 public final class Attempts {
-    /** Names the number of attempts that were left out for a start. */
+    /** Names the number of attempts that were left out. */
     static final String RETRIES = "retries";
     /** Names the figure that is 1 where the kept attempt is distrusted too, and else 0. */
     static final String DISTRUSTED = "distrusted";
@@ -18,14 +17,13 @@ public final class Attempts {
     private Attempts() {
     }
 
-    /** Starts a system once and returns its cells, which are fewer if it fails. */
+    /** Measures once and returns the cells, which are fewer if it fails. */
     public interface Start {
-        List<Cell> run() throws IOException, InterruptedException;
+        List<Cell> run() throws Exception;
     }
 
     /** Returns the cells of the first trusted attempt or, after {@code maxRetries}, those of the least disturbed. */
-    public static List<Cell> leastDisturbed(String job, int maxRetries, Start start)
-        throws IOException, InterruptedException {
+    public static List<Cell> leastDisturbed(String job, int maxRetries, Start start) throws Exception {
         List<Cell> kept = start.run();
         int retries = 0;
         while (retries < maxRetries && disturbance(kept) > Plan.MAX_FOREIGN_CORES) {
@@ -53,7 +51,9 @@ public final class Attempts {
             .mapToDouble(cell -> cell.number("othersCpu") + cell.number("steal"));
     }
 
+    /** A sample that has had its own attempts does not repeat its start as well. */
     private static boolean isWatched(Cell cell) {
-        return cell.values().containsKey("othersCpu") && cell.values().containsKey("steal");
+        return cell.values().containsKey("othersCpu") && cell.values().containsKey("steal")
+            && !cell.values().containsKey(RETRIES);
     }
 }

@@ -17,6 +17,8 @@ import org.HdrHistogram.Histogram;
 public record Cell(Map<String, String> values) {
     /** Begins each line in which a measuring process prints a cell. */
     public static final String PREFIX = "CELL ";
+    /** Names the value that the cells of neighbouring turns have in common. */
+    public static final String ROUND = "round";
 
     /** What kind of figure it is. */
     public enum Kind { WRITE, READ, PING, RATE, STALL, START, FAILOVER, IDLE }
@@ -97,6 +99,13 @@ public record Cell(Map<String, String> values) {
     /** Returns a copy with {@code figures} added. */
     public Cell with(Map<String, Double> figures) {
         return of(values, figures);
+    }
+
+    /** Returns a copy in which {@code name} has this text. */
+    public Cell with(String name, String text) {
+        final Map<String, String> all = new LinkedHashMap<>(values);
+        all.put(name, text);
+        return new Cell(all);
     }
 
     private static void number(Map<String, String> values, String name, double value) {

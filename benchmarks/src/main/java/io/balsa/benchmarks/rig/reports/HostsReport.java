@@ -19,7 +19,7 @@ import io.balsa.harness.report.Table;
 
 /** Prints a table for each trial between hosts, with a row for each link and system. */
 final class HostsReport {
-    private static final String RATE = "megabytesPerSecond";
+    static final String RATE = "megabytesPerSecond";
 
     private final Plan plan;
     private final Results results;

@@ -12,13 +12,14 @@ import io.balsa.benchmarks.rig.peers.Trimming;
 import io.balsa.benchmarks.rig.plan.Plan;
 import io.balsa.benchmarks.rig.reports.Results.Topic;
 import io.balsa.benchmarks.rig.watch.Device;
+import io.balsa.benchmarks.rig.watch.KernelCalls;
 import io.balsa.harness.report.Spread;
 import io.balsa.harness.report.Table;
 import io.balsa.raft.RaftStatus;
 
 /** Prints the tables of a comparison: the spread of each figure, and its ratios to the floor and the best peer. */
 public final class Report {
-    private static final String RATE = "opsPerSecond";
+    static final String RATE = "opsPerSecond";
     /** As {@link RaftStatus.Stage} names them. */
     private static final List<String> STAGES =
         List.of("queue", "send", "force", "follower_force", "commit", "apply", "answer", "total");
@@ -32,9 +33,17 @@ public final class Report {
     }
 
     /** Holds the figures of one system under one load. */
-    private record Row(Results results, Topic topic, Contender system, int load) {
+    private record Row(Results results, Topic topic, Contender system, String build, int load) {
+        List<Cell> samples() {
+            return results.samples(topic, system + build, load);
+        }
+
         double[] values(String name) {
-            return results.values(topic, system, load, name);
+            return new Results(samples()).values(any -> true, name);
+        }
+
+        String median(String name) {
+            return has(name) ? String.format(Locale.ROOT, "%,.0f", spread(name).median()) : "";
         }
 
         boolean has(String name) {
@@ -46,12 +55,20 @@ public final class Report {
         }
 
         String toCounterpart() {
-            return system.counterpart().map(peer -> ratio(values(RATE), results.medianOf(topic, peer, load, RATE)))
-                .orElse("");
+            return system.counterpart().map(peer -> to(peer, RATE)).orElse("");
         }
 
         String toLeastPeer(String name) {
-            return ratio(values(name), results.leastOfPeers(topic, load, name));
+            return toPeerWith(name, results.leastOfPeers(topic, load, name));
+        }
+
+        String toPeerWith(String name, OptionalDouble median) {
+            return Results.peers(topic).filter(peer -> results.medianOf(topic, peer, load, name).equals(median))
+                .findFirst().map(peer -> to(peer, name)).orElse("");
+        }
+
+        private String to(Contender peer, String name) {
+            return new Ratio(samples(), results.samples(topic, peer.toString(), load)).of(name);
         }
     }
 
@@ -78,6 +95,7 @@ public final class Report {
                 }
             }
         }
+        RatioReport.print(results, out);
         out.println();
         plan.systems().forEach(system -> out.printf("%s: %s%n", system.label(), system.settings()));
     }
@@ -94,18 +112,17 @@ public final class Report {
         out.println(measured.header());
         for (int load : loads) {
             for (Contender system : plan.systems()) {
-                final Row row = new Row(results, topic, system, load);
-                if (row.has(RATE)) {
-                    out.println(measured.line(row));
-                } else if (system.can(topic.layout(), topic.forced()) && !system.isInstalled()) {
-                    out.println(missing.line(row));
+                final List<Row> rows = rows(topic, List.of(system), List.of(load), RATE);
+                rows.forEach(row -> out.println(measured.line(row)));
+                if (rows.isEmpty() && system.can(topic.layout(), topic.forced()) && !system.isInstalled()) {
+                    out.println(missing.line(new Row(results, topic, system, "", load)));
                 }
             }
         }
     }
 
     private static Table<Row> systems() {
-        return new Table<Row>().text("system", row -> row.system().label());
+        return new Table<Row>().text("system", row -> row.system().label() + row.build());
     }
 
     private static Table<Row> systemAndLoad(Topic topic) {
@@ -120,9 +137,11 @@ public final class Report {
             .text("p50 : floor", row -> ratio(row.values("p50us"), results.floor(topic)))
             .text("p50 : best peer", row -> row.toLeastPeer("p50us"))
             .text("p99 : best peer", row -> row.toLeastPeer("p99us"))
-            .text("ops/s : best peer", row -> ratio(row.values(RATE), results.mostOfPeers(topic, row.load(), RATE)))
+            .text("ops/s : best peer", row -> row.toPeerWith(RATE, results.mostOfPeers(topic, row.load(), RATE)))
             .text("ops/s : jgroups-raft, same work", Row::toCounterpart)
             .number("cpu us/op", "%.1f", row -> row.spread("cpuUsPerOp").median())
+            .text("UDP reads/1,000", row -> row.median(KernelCalls.UDP_READS))
+            .text("system calls/1,000", row -> row.median(KernelCalls.ALL))
             .number("flushes/s", "%,.0f", row -> row.spread("flushesPerSecond").median())
             .text("B/op written by a member", Report::written)
             .text("others' cpu, steal", row -> String.format(Locale.ROOT, "%.2f, %.2f",
@@ -131,7 +150,7 @@ public final class Report {
             .text("warm-up s", Report::warmUp);
     }
 
-    /** Gives the most retries of one start, and counts the figures of starts that stayed distrusted. */
+    /** Gives the most retries of one sample, and counts the samples that stayed distrusted. */
     private static String retries(Row row) {
         if (!row.has(Attempts.RETRIES)) {
             return "";
@@ -160,7 +179,7 @@ public final class Report {
         out.println();
     }
 
-    /** Gives the median length, and counts the starts that reached the cap before they were steady. */
+    /** Gives the median length, and counts the samples of starts that reached the cap before they were steady. */
     private static String warmUp(Row row) {
         if (!row.has("warmSeconds")) {
             return "";
@@ -172,14 +191,14 @@ public final class Report {
 
     private void printBesideLeader(PrintStream out, Topic topic) {
         printRows(out, "one write at a time, p50 us (min-max); each difference is of two loads in a row in one group",
-            rows(topic, List.of(Contender.CLIENT), List.of(1), "atLeader.p50us"), new Table<Row>()
+            rows(topic, List.of(Contender.CLIENT), List.of(1), "atLeader.p50us"), systems()
                 .spread(Contender.CLIENT.label(), "%,.0f", row -> row.values("p50us"))
                 .spread("RaftNode.submit in the leader's process", "%,.0f", row -> row.values("atLeader.p50us"))
                 .spread("difference", "%,.0f", row -> row.values("overLeader.p50us")));
     }
 
     private void printStages(PrintStream out, Topic topic) {
-        final Table<Row> table = new Table<Row>().number("outstanding", "%,.0f", Row::load);
+        final Table<Row> table = systems().number("outstanding", "%,.0f", Row::load);
         STAGES.forEach(stage -> table.text(stage, row -> stage(row, stage)));
         printRows(out, "where the time goes in " + Contender.BALSA.label() + ", p50 us (p99 us), force beside commit",
             rows(topic, List.of(Contender.BALSA), plan.outstanding(), "total.p50us"), table);
@@ -205,7 +224,8 @@ public final class Report {
 
     /** Returns the rows that have the named figure. */
     private List<Row> rows(Topic topic, List<Contender> systems, List<Integer> loads, String name) {
-        return loads.stream().flatMap(load -> systems.stream().map(system -> new Row(results, topic, system, load)))
+        return loads.stream().flatMap(load -> systems.stream().flatMap(
+            system -> results.builds(system).stream().map(build -> new Row(results, topic, system, build, load))))
             .filter(row -> row.has(name)).toList();
     }
 

@@ -6,9 +6,11 @@ import java.util.Locale;
 import java.util.OptionalDouble;
 import java.util.function.Predicate;
 import java.util.stream.DoubleStream;
+import java.util.stream.Stream;
 
 import io.balsa.benchmarks.rig.peers.Contender;
 import io.balsa.benchmarks.rig.peers.Layout;
+import io.balsa.benchmarks.rig.plan.Build;
 import io.balsa.benchmarks.rig.plan.Plan;
 import io.balsa.harness.report.Spread;
 
@@ -49,7 +51,19 @@ public record Results(List<Cell> cells) {
 
     /** All repeats of one figure. */
     double[] values(Topic topic, Contender system, int load, String name) {
-        return values(cell -> topic.covers(cell) && cell.is("system", system) && cell.is("load", load), name);
+        return new Results(samples(topic, system.toString(), load)).values(any -> true, name);
+    }
+
+    List<Cell> samples(Topic topic, String system, int load) {
+        return cells.stream().filter(cell -> cell.is("system", system) && cell.is("load", load) && topic.covers(cell))
+            .toList();
+    }
+
+    /** Returns the {@link Build#suffix} of this build, and of each other in which the system was measured. */
+    List<String> builds(Contender system) {
+        return Stream.concat(Stream.of(""), cells.stream().map(cell -> cell.values().get("system"))
+            .filter(name -> name.startsWith(system + Build.MARK)).map(name -> name.substring(name.indexOf(Build.MARK))))
+            .distinct().sorted().toList();
     }
 
     /** One figure of all cells that pass the test and have it. */
@@ -91,9 +105,12 @@ public record Results(List<Cell> cells) {
     }
 
     private DoubleStream peers(Topic topic, int load, String name) {
+        return peers(topic).map(peer -> medianOf(topic, peer, load, name)).flatMapToDouble(OptionalDouble::stream);
+    }
+
+    static Stream<Contender> peers(Topic topic) {
         return Arrays.stream(Contender.values()).filter(Contender::isPeer)
-            .filter(peer -> topic.kind() != Cell.Kind.READ || peer.confirmsReads())
-            .map(peer -> medianOf(topic, peer, load, name)).flatMapToDouble(OptionalDouble::stream);
+            .filter(peer -> topic.kind() != Cell.Kind.READ || peer.confirmsReads());
     }
 
     boolean any(Predicate<Cell> test) {

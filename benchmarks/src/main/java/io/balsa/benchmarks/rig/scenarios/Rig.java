@@ -1,22 +1,29 @@
 package io.balsa.benchmarks.rig.scenarios;
 
 import java.io.IOException;
+import java.lang.management.ManagementFactory;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
-import java.util.Collections;
+import java.util.Comparator;
 import java.util.List;
 import java.util.Locale;
+import java.util.Map;
 import java.util.Random;
+import java.util.TreeMap;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
 
+import com.sun.management.OperatingSystemMXBean;
 import io.balsa.benchmarks.hosts.Hosts;
+import io.balsa.benchmarks.rig.jobs.Job;
 import io.balsa.benchmarks.rig.jobs.JobRunner;
+import io.balsa.benchmarks.rig.load.Subject;
 import io.balsa.benchmarks.rig.peers.Contender;
 import io.balsa.benchmarks.rig.peers.Layout;
 import io.balsa.benchmarks.rig.peers.OwnNetwork;
 import io.balsa.benchmarks.rig.peers.Ports;
+import io.balsa.benchmarks.rig.plan.Build;
 import io.balsa.benchmarks.rig.plan.Plan;
 import io.balsa.benchmarks.rig.reports.Attempts;
 import io.balsa.benchmarks.rig.reports.Cell;
@@ -24,19 +31,20 @@ import io.balsa.benchmarks.rig.reports.Report;
 import io.balsa.benchmarks.rig.reports.Results;
 import io.balsa.benchmarks.rig.reports.Surroundings;
 import io.balsa.benchmarks.rig.reports.Written;
+import io.balsa.benchmarks.rig.watch.KernelCalls;
 import io.balsa.benchmarks.rig.watch.Safepoints;
+import io.balsa.harness.Launch;
 
 /**
- * Measures Balsa beside other engines: each system in a fresh JVM for each repeat, the systems in shuffled order within
- * a repeat, all with the same JVM options.
+ * Measures Balsa beside other engines. Each system gets a fresh JVM for each repeat, all with the same options, and the
+ * systems that do the same work take turns.
  */
 public final class Rig {
     private static final int MAX_JOB_MINUTES = 10;
-    /** A job at the sockets warms up for each of PING, SET and GET. */
-    private static final int MAX_WARM_UPS = 3;
     /** Ratis pauses between two appends for a millisecond for each so many outstanding commands. */
     private static final int RATIS_COMMANDS_PER_MS = 50;
-    private static final int EX_UNAVAILABLE = 69;
+    /** A measured JVM takes about this much memory, with its heap and its network buffers. */
+    private static final long JVM_BYTES = 5L << 28;
 
     private final Plan plan;
     private final List<String> args;
@@ -45,29 +53,28 @@ public final class Rig {
     private Rig(Plan plan, List<String> args) {
         this.plan = plan;
         this.args = args;
-        runner = new JobRunner(plan.dir());
+        runner = new JobRunner(plan.dir(), new Random());
     }
 
     /** Measures and reports the plan. The measuring processes get the {@code args} that it was parsed from. */
-    public static void compare(Plan plan, List<String> args) throws IOException, InterruptedException {
+    public static void compare(Plan plan, List<String> args) throws Exception {
         if (plan.layout() == Layout.HOSTS) {
-            Hosts.obstacle().ifPresent(Rig::refuse);
+            Hosts.obstacle().ifPresent(JobRunner::refuse);
         }
         if (!plan.from().isEmpty()) {
             reportEarlierRuns(plan);
             return;
         }
         if (plan.mtu() > 0) {
-            OwnNetwork.obstacle(plan.mtu()).ifPresent(Rig::refuse);
+            OwnNetwork.obstacle(plan.mtu()).ifPresent(JobRunner::refuse);
         }
+        if (plan.syscalls()) {
+            KernelCalls.obstacle().ifPresent(JobRunner::refuse);
+        }
+        Build.obstacle(plan.baselines()).ifPresent(JobRunner::refuse);
         Files.createDirectories(plan.dir());
         final String surroundings = Surroundings.describe(plan);
         report(plan, new Rig(plan, args).measureAll(), surroundings);
-    }
-
-    private static void refuse(String obstacle) {
-        System.err.println("rig: " + obstacle);
-        System.exit(EX_UNAVAILABLE);
     }
 
     private static void reportEarlierRuns(Plan plan) throws IOException {
@@ -89,54 +96,79 @@ public final class Rig {
         System.err.println("rig: wrote " + new Written(plan, results, surroundings).toFiles());
     }
 
-    /** One process: a system in one layout and durability, with the options that say what it measures. */
-    private record Job(Contender system, Layout layout, boolean forced, List<String> options) {
-        @Override
-        public String toString() {
-            return system + ", " + layout + ", " + Plan.durability(forced)
-                + (options.isEmpty() ? "" : ", " + String.join(" ", options));
-        }
-    }
-
-    private List<Cell> measureAll() throws IOException, InterruptedException {
+    private List<Cell> measureAll() throws Exception {
+        final boolean hosts = plan.layout() == Layout.HOSTS;
+        final int starts = hosts ? 1 : plan.repeats();
+        final long parts = hosts ? plan.hosts().links().size() : 1;
+        final long limitNs = TimeUnit.MINUTES.toNanos(parts * MAX_JOB_MINUTES) + plan.warmCapNs(Layout.PROCESSES)
+            + 2L * plan.rates().size() * plan.rateNs();
         final List<Cell> cells = new ArrayList<>();
-        final Random order = new Random();
-        final int starts = plan.layout() == Layout.HOSTS ? 1 : plan.repeats();
         for (int repeat = 1; repeat <= starts; repeat++) {
-            final List<Job> jobs = jobs(repeat == 1);
-            Collections.shuffle(jobs, order);
-            for (int i = 0; i < jobs.size() && !runner.isEnding(); i++) {
-                System.err.printf(Locale.ROOT, "start %d of %d, %d of %d: %s%n", repeat, starts, i + 1,
-                    jobs.size(), jobs.get(i));
-                cells.addAll(measure(jobs.get(i)));
+            final List<List<Job>> sets = runner.shuffled(sets(repeat == 1));
+            for (int i = 0; i < sets.size(); i++) {
+                System.err.printf(Locale.ROOT, "start %d of %d, set %d of %d%n", repeat, starts, i + 1, sets.size());
+                final List<Job> set = sets.get(i);
+                cells.addAll(
+                    Attempts.leastDisturbed("this set", hosts ? 0 : plan.retries(), () -> runner.run(set, limitNs)));
             }
         }
         return cells;
     }
 
-    /** Leaders are killed in the first repeat only: that is a series already. */
-    private List<Job> jobs(boolean first) {
-        final List<Job> jobs = new ArrayList<>();
-        for (Contender system : plan.systems()) {
-            if (!system.isInstalled()) {
-                continue; // the report says so
-            }
-            for (Layout layout : plan.layouts()) {
-                for (boolean forced : plan.durable()) {
-                    if (layout == Layout.HOSTS) {
-                        plan.hosts().narrowed(system).forEach(more -> jobs.add(new Job(system, layout, forced, more)));
-                    } else if (system == Contender.RATISCLIENT && system.can(layout, forced)) {
-                        plan.outstanding().forEach(width -> jobs.add(new Job(system, layout, forced, ofRatis(width))));
-                    } else if (system.can(layout, forced)) {
-                        jobs.add(new Job(system, layout, forced, List.of()));
-                    }
-                }
-            }
-            if (first && plan.kills() > 0 && plan.killed().contains(system) && system.can(Layout.PROCESSES, true)) {
-                jobs.add(new Job(system, Layout.PROCESSES, true, List.of("--kills", String.valueOf(plan.kills()))));
+    /** Returns the sets of jobs that take turns. Leaders are killed in the first repeat only: that is a series. */
+    private List<List<Job>> sets(boolean first) {
+        final List<Contender> installed = plan.systems().stream().filter(Contender::isInstalled).toList();
+        final List<List<Job>> sets = new ArrayList<>();
+        for (Layout layout : plan.layouts()) {
+            for (boolean forced : plan.durable()) {
+                sets.addAll(sets(installed.stream().filter(system -> system.can(layout, forced)), layout, forced));
             }
         }
-        return jobs;
+        for (Contender system : installed) {
+            if (first && plan.kills() > 0 && plan.killed().contains(system) && system.can(Layout.PROCESSES, true)) {
+                jobs(system, Layout.PROCESSES, true, List.of("--kills", String.valueOf(plan.kills())))
+                    .forEach(job -> sets.add(List.of(job)));
+            }
+        }
+        return sets;
+    }
+
+    private List<List<Job>> sets(Stream<Contender> systems, Layout layout, boolean forced) {
+        final List<Job> alone = new ArrayList<>();
+        final Map<Contender, List<Job>> families = new TreeMap<>();
+        // Balsa and its counterpart come first, to stay together where the memory splits a family.
+        for (Contender system : systems
+            .sorted(Comparator.comparing(any -> any.counterpart().isEmpty() && any != any.family())).toList()) {
+            if (layout == Layout.HOSTS) {
+                plan.hosts().narrowed(system).forEach(more -> alone.addAll(jobs(system, layout, forced, more)));
+            } else if (system == Contender.RATISCLIENT) {
+                plan.outstanding().forEach(width -> alone.addAll(jobs(system, layout, forced, ofRatis(width))));
+            } else if (system.isFloor()) {
+                alone.addAll(jobs(system, layout, forced, List.of()));
+            } else {
+                families.computeIfAbsent(system.family(), any -> new ArrayList<>())
+                    .addAll(jobs(system, layout, forced, List.of()));
+            }
+        }
+        final List<List<Job>> sets = new ArrayList<>(alone.stream().map(List::of).toList());
+        final int most = mostAtOnce(layout);
+        for (List<Job> family : families.values()) {
+            for (int from = 0; from < family.size(); from += most) {
+                sets.add(family.subList(from, Math.min(family.size(), from + most)));
+            }
+        }
+        return sets;
+    }
+
+    /** Leaves a third of the memory to the page cache. The store's three servers together are as large as one JVM. */
+    private static int mostAtOnce(Layout layout) {
+        final long memory = ManagementFactory.getPlatformMXBean(OperatingSystemMXBean.class).getTotalMemorySize();
+        final int jvms = switch (layout) {
+            case JVM -> 1;
+            case SOCKETS -> 2;
+            case PROCESSES, HOSTS -> 1 + Subject.NODES;
+        };
+        return Math.clamp(memory * 2 / 3 / (jvms * JVM_BYTES), 1, Ports.RANGES);
     }
 
     /**
@@ -150,40 +182,41 @@ public final class Rig {
             "--jvm", pause + ' ' + String.join(" ", plan.jvmOptions()));
     }
 
-    private List<Cell> measure(Job job) throws IOException, InterruptedException {
-        final long parts = job.layout() == Layout.HOSTS ? plan.hosts().links().size() : 1;
-        final long limitNs =
-            TimeUnit.MINUTES.toNanos(parts * MAX_JOB_MINUTES) + MAX_WARM_UPS * plan.warmCapNs(job.layout())
-                + 2L * plan.rates().size() * plan.rateNs();
-        return Attempts.leastDisturbed(job.toString(), job.layout() == Layout.HOSTS ? 0 : plan.retries(),
-            () -> runner.isEnding() ? List.of()
-                : runner.run(job.toString(), limitNs, (scratch, memory) -> command(job, scratch, memory)));
+    /** Returns a job for each build of a system. The {@code more} options narrow what it measures. */
+    private List<Job> jobs(Contender system, Layout layout, boolean forced, List<String> more) {
+        final List<String> arguments =
+            Launch.of(Plan.narrowed(args, system, layout, forced)).with("--kills", 0).with(more).words();
+        final String title = ", " + layout + ", " + Plan.durability(forced)
+            + (more.isEmpty() ? "" : ", " + String.join(" ", more));
+        return Build.of(system, plan.baselines()).stream().map(build -> new Job(system + build.suffix() + title,
+            Measure.class, system, build, memory -> jvmOptions(Plan.parse(arguments), memory), arguments, this::around))
+            .toList();
     }
 
-    private List<String> command(Job job, Path scratch, Path memory) {
+    private static List<String> jvmOptions(Plan narrowed, Path memory) {
         final List<String> options = new ArrayList<>();
-        if (job.layout() == Layout.HOSTS) {
+        if (narrowed.layout() == Layout.HOSTS) {
             // The files of performance data are named by process ids, which isolated processes count anew.
             options.addAll(List.of("-D" + Ports.HOSTS_PROPERTY + "=true", "-XX:+PerfDisableSharedMem"));
         }
-        if (plan.mtu() > 0) {
+        if (narrowed.mtu() > 0) {
             options.add("-D" + Ports.ADDRESS_PROPERTY + '=' + OwnNetwork.ADDRESS);
         }
-        if (job.layout() == Layout.HOSTS || !plan.rates().isEmpty()) {
+        if (narrowed.kills() == 0) {
             // A heap's first use costs page faults, which no warm-up of a few seconds gets past.
             options.add("-XX:+AlwaysPreTouch");
         }
-        if (!plan.rates().isEmpty()) {
+        if (!narrowed.rates().isEmpty()) {
             options.add(Safepoints.option(memory));
         }
-        options.addAll(Plan.parse(Stream.concat(args.stream(), job.options().stream()).toList()).jvmOptions());
-        final List<String> command = JobRunner.jvm(Measure.class, job.system(), options, scratch, memory);
-        command.addAll(Plan.narrowed(args, job.system(), job.layout(), job.forced()));
-        command.addAll(List.of("--kills", "0"));
-        command.addAll(job.options());
+        options.addAll(narrowed.jvmOptions());
+        return options;
+    }
+
+    private List<String> around(List<String> command) {
         if (plan.mtu() > 0) {
             return OwnNetwork.around(command, plan.mtu());
         }
-        return job.layout() == Layout.HOSTS ? Hosts.isolated(command) : command;
+        return plan.layout() == Layout.HOSTS ? Hosts.isolated(command) : command;
     }
 }

@@ -16,6 +16,7 @@ public record Device(Path statistics) {
     public static final String FIGURE = "writtenBytesPerOp";
 
     private static final int SECTORS_WRITTEN_COLUMN = 6;
+    private static final int IN_FLIGHT_COLUMN = 8;
     /** The kernel counts in this unit, whatever the device's own sectors are. */
     private static final int SECTOR_BYTES = 512;
 
@@ -35,8 +36,16 @@ public record Device(Path statistics) {
         if (!Files.exists(statistics)) {
             return OptionalLong.empty();
         }
-        final String[] columns = Files.readString(statistics).strip().split(" +", -1);
-        return OptionalLong.of(Long.parseLong(columns[SECTORS_WRITTEN_COLUMN]) * SECTOR_BYTES);
+        return OptionalLong.of(column(SECTORS_WRITTEN_COLUMN) * SECTOR_BYTES);
+    }
+
+    /** Tells whether the device has a request under way. */
+    public boolean isBusy() throws IOException {
+        return Files.exists(statistics) && column(IN_FLIGHT_COLUMN) > 0;
+    }
+
+    private long column(int number) throws IOException {
+        return Long.parseLong(Files.readString(statistics).strip().split(" +", -1)[number]);
     }
 
     /** Returns {@link #FIGURE} for the time since an earlier {@link #writtenBytes}; empty without a count. */

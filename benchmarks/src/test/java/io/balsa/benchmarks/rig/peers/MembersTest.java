@@ -14,13 +14,17 @@ import java.io.UncheckedIOException;
 import java.nio.ByteBuffer;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.concurrent.Callable;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.stream.Stream;
 
 import io.balsa.benchmarks.rig.load.Caller;
+import io.balsa.benchmarks.rig.load.CatchUp;
 import io.balsa.benchmarks.rig.load.Command;
 import io.balsa.benchmarks.rig.load.Subject;
 import io.balsa.harness.Launch;
@@ -28,6 +32,8 @@ import io.balsa.harness.Poll;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.EnumSource;
 
 /** Checks how the rig sets up and calls its members. */
 final class MembersTest {
@@ -38,6 +44,44 @@ final class MembersTest {
         final Setting setting = new Setting(Path.of("disk"), Path.of("memory"), true, false, false, TRIM_NS, 7);
         assertEquals(setting, Setting.parse(setting.arguments()));
         assertEquals(Setting.ARGUMENTS, setting.arguments().size());
+    }
+
+    @Test
+    void snapshotsFallDueByMeasuredTimeAlone(@TempDir Path dir) {
+        final Setting setting = new Setting(dir, dir, true, false, false, 600, 0);
+        final Board ofCaller = new Board(setting);
+        final Board ofNode = new Board(setting);
+        ofCaller.stopClock(1_200);
+        assertEquals(1_200, ofNode.clockNs(9_000));
+        ofCaller.startClock(9_000);
+        assertEquals(1_500, ofNode.clockNs(9_300));
+        assertEquals(List.of(1_900L, 2_100L, 1_700L),
+            Stream.of(0, 1, 2).map(id -> SnapshotRequests.dueAfter(1_500, id, 600)).toList());
+    }
+
+    @ParameterizedTest
+    @Tag("slow")
+    @EnumSource(names = {"STREAM", "JGROUPS"})
+    void aStoppedFollowerFailsTheSampleThatTheOthersAnswer(Contender system, @TempDir Path dir) throws Exception {
+        OwnPorts.claim();
+        final Setting setting = new Setting(dir, dir, true, false, false, 0, 0);
+        try (MembersInJvm group = new MembersInJvm(system, setting)) {
+            final Board board = new Board(setting);
+            final Caller caller = new Caller(group);
+            final Callable<?> write = () -> caller.closedLoop(caller.writes(Command.some(1, 64)), 1, 1);
+            group.start(caller);
+            caller.writeOnce(Command.some(50, 64), 8);
+            new CatchUp(() -> board.applied(1), write, System::nanoTime).await();
+            assertTrue(Arrays.stream(board.applied(1)[0]).allMatch(count -> count >= 50));
+
+            group.follower().close();
+            caller.writeOnce(Command.some(50, 64), 8);
+            final AtomicInteger seconds = new AtomicInteger();
+            final CatchUp stuck =
+                new CatchUp(() -> board.applied(1), write, () -> TimeUnit.SECONDS.toNanos(seconds.incrementAndGet()));
+            final String refusal = assertThrows(IllegalStateException.class, stuck::await).getMessage();
+            assertTrue(refusal.contains("the sample does not count"), refusal);
+        }
     }
 
     @Test

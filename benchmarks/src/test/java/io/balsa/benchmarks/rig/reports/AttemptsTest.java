@@ -30,6 +30,11 @@ final class AttemptsTest {
         assertEquals(marked(attempt(0, 0.4), 2, 1), kept(List.of(attempt(0, 0.4), attempt(0), attempt())));
     }
 
+    @Test
+    void aSampleThatHasHadItsAttemptsRepeatsNoStart() throws Exception {
+        assertEquals(marked(attempt(0.8), 2, 1), kept(List.of(marked(attempt(0.8), 2, 1))));
+    }
+
     private static List<Cell> kept(List<List<Cell>> attempts) throws Exception {
         return Attempts.leastDisturbed("a job", 2, attempts.iterator()::next);
     }

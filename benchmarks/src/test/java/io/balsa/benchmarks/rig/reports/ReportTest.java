@@ -79,6 +79,29 @@ final class ReportTest {
     }
 
     @Test
+    void aRatioIsTheMedianOfNeighbouringTurnsHoweverTheComputerDrifts() {
+        final Plan plan = Plan.parse(List.of("--size", "64"));
+        final double[] peer = {100, 200, 300, 400, 500};
+        final double[] ours = {150, 320, 90, 560, 1_000, 7, 7};
+        final List<Cell> cells = new ArrayList<>();
+        for (int round = 0; round < ours.length; round++) {
+            final Cell sample = cell(plan, Contender.STREAM, 1, ours[round], 1).with(Cell.ROUND, "a/" + round);
+            cells.add(sample);
+            cells.add(sample.with("system", "stream@former").with(Map.of(Report.RATE, ours[round] / 2)));
+            if (round < peer.length) {
+                cells.add(sample.with("system", "jgroupsstream").with(Map.of(Report.RATE, peer[round])));
+            }
+        }
+        final String text = printed(plan, new Results(cells));
+        for (String expected : List.of("| stream : jgroupsstream | **1.50** (1.40-1.60) |",
+            "| stream@former : jgroupsstream | **0.75** (0.70-0.80) |", "| stream : stream@former | **2.00** ",
+            "| Balsa, typed stream | 1 | **150** ", "| Balsa, typed stream@former | 1 | **75** ",
+            "| **1.50** (1.40-1.60) | **1.50** (1.40-1.60) |")) {
+            assertTrue(text.contains(expected), expected + text);
+        }
+    }
+
+    @Test
     void aRowCountsTheFiguresThatStayedDistrusted() {
         final Plan plan = Plan.parse(List.of("--size", "64"));
         final String text = printed(plan,

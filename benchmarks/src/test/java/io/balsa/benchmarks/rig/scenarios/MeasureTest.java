@@ -3,6 +3,7 @@ package io.balsa.benchmarks.rig.scenarios;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 
@@ -30,7 +31,8 @@ final class MeasureTest {
             + "--seconds 0.1 --warmup 0 --warmup-cap 0 --rates 100 --rate-seconds 0.1 --kills 0";
 
         final List<String> lines = Jvm.withFlags(Measure.class, "-D" + Ports.PROPERTY + '=' + FreePorts.neighbours(30))
-            .with(disk, memory).with(List.of(options.split(" ", -1))).errorsApart().run().expect(0).lines();
+            .with(disk, memory).with(List.of(options.split(" ", -1)))
+            .inputFrom(Files.writeString(disk.resolve("turns"), "\n\n")).errorsApart().run().expect(0).lines();
 
         assertEquals(List.of("start", "rate", "write"), lines.stream().filter(line -> line.startsWith(Cell.PREFIX))
             .map(line -> Cell.parse(line).values().get("kind")).toList());

@@ -6,6 +6,7 @@ public enum SystemColour {
     // Balsa through another call or with another setting: greens, teals and olives
     TYPED("#5cb531"),
     STREAM("#17b3b3"),
+    FOLLOWERSTREAM("#7fd4d9"),
     SEALED("#8a8f12"),
     CALLS("#8fd6a8"),
     BATCHED("#2f8f83"),

@@ -4,15 +4,17 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
-import java.util.Collections;
 import java.util.List;
 import java.util.Locale;
+import java.util.Random;
 import java.util.logging.Level;
 import java.util.logging.Logger;
 
+import io.balsa.benchmarks.rig.jobs.Job;
 import io.balsa.benchmarks.rig.jobs.JobRunner;
 import io.balsa.benchmarks.rig.peers.Contender;
 import io.balsa.benchmarks.rig.peers.Setting;
+import io.balsa.benchmarks.rig.plan.Build;
 import io.balsa.benchmarks.rig.reports.Cell;
 import io.balsa.benchmarks.rig.reports.Results;
 import io.balsa.harness.Launch;
@@ -28,17 +30,18 @@ public final class GroupsJob {
     /** Shuffles the systems within each repeat. The processes get the {@code words} that the plan was parsed from. */
     public static Results runAll(GroupsPlan plan, List<Contender> systems, List<String> words)
         throws IOException, InterruptedException {
-        final JobRunner runner = new JobRunner(Files.createDirectories(plan.dir));
-        final List<Contender> order = new ArrayList<>(systems);
+        Build.obstacle(plan.baselines()).ifPresent(JobRunner::refuse);
+        final JobRunner runner = new JobRunner(Files.createDirectories(plan.dir), new Random());
         final List<Cell> cells = new ArrayList<>();
         for (int repeat = 1; repeat <= plan.repeats; repeat++) {
-            Collections.shuffle(order);
-            for (int i = 0; i < order.size() && !runner.isEnding(); i++) {
-                final Contender system = order.get(i);
-                System.err.printf(Locale.ROOT, "start %d of %d: %s%n", repeat, plan.repeats, system);
-                cells.addAll(runner.run(system.toString(), GroupsPlan.ns(plan.plannedSeconds() + SPARE_SECONDS),
-                    (disk, memory) -> Launch.of(JobRunner.jvm(GroupsJob.class, system, plan.jobOptions(), disk, memory))
-                        .with(system).with(words).words()));
+            System.err.printf(Locale.ROOT, "start %d of %d%n", repeat, plan.repeats);
+            for (Contender system : runner.shuffled(systems)) {
+                // Only the builds of one system take turns: a peer's hundreds of threads are never idle.
+                final List<Job> jobs = Build.of(system, plan.baselines()).stream()
+                    .map(build -> new Job(system + build.suffix(), GroupsJob.class, system, build,
+                        memory -> plan.jobOptions(), Launch.of(system).with(words).words(), command -> command))
+                    .toList();
+                cells.addAll(runner.run(jobs, GroupsPlan.ns(plan.plannedSeconds() + SPARE_SECONDS)));
             }
         }
         return new Results(cells);

@@ -9,8 +9,10 @@ import java.util.function.Consumer;
 import java.util.stream.Stream;
 
 import io.balsa.benchmarks.rig.load.Caller;
+import io.balsa.benchmarks.rig.peers.Board;
 import io.balsa.benchmarks.rig.peers.Contender;
 import io.balsa.benchmarks.rig.peers.Setting;
+import io.balsa.benchmarks.rig.plan.Build;
 import io.balsa.benchmarks.rig.plan.OptionParser;
 import io.balsa.benchmarks.rig.reports.Cell;
 import io.balsa.harness.Jvm;
@@ -20,7 +22,7 @@ import picocli.CommandLine.Option;
 public abstract sealed class GroupsPlan {
     static final int COMMAND_BYTES = 64;
 
-    private static final int MAX_GROUPS = 1000;
+    private static final int MAX_GROUPS = Board.MAX_GROUPS;
     private static final int MAX_SECONDS = 600;
 
     @Option(names = "--groups", paramLabel = "N", description = "groups of three members")
@@ -45,6 +47,10 @@ public abstract sealed class GroupsPlan {
         List<Integer> outstanding = List.of(1, 16);
         @Option(names = "--warmup-cap", paramLabel = "S", description = "the longest wait for a steady rate")
         double warmUpCapSeconds = 40;
+        @Option(names = "--rounds", paramLabel = "N", description = "turns of each load in one start")
+        int rounds = 1;
+        @Option(names = "--baseline", paramLabel = "DIR", description = Build.HELP)
+        List<Path> baselines = List.of();
 
         Rates() {
             super(40);
@@ -59,6 +65,12 @@ public abstract sealed class GroupsPlan {
             require(!outstanding.isEmpty(), "--outstanding needs a number");
             outstanding.forEach(width -> requireWithin("--outstanding", width, 1, Caller.MAX_OUTSTANDING / groups));
             requireWithin("--warmup-cap", warmUpCapSeconds, 0, MAX_SECONDS);
+            requireWithin("--rounds", rounds, 1, 1000);
+        }
+
+        @Override
+        List<Path> baselines() {
+            return baselines;
         }
 
         /** Lets the compilers run first. Among a peer's hundreds of busy threads they would get little time. */
@@ -146,6 +158,10 @@ public abstract sealed class GroupsPlan {
         requireWithin("--repeats", repeats, 1, 100);
         requireWithin("--seconds", seconds, 0.1, MAX_SECONDS);
         requireWithin("--warmup", warmUpSeconds, 0, MAX_SECONDS);
+    }
+
+    List<Path> baselines() {
+        return List.of();
     }
 
     /** Returns these options, followed by those of the command line. */

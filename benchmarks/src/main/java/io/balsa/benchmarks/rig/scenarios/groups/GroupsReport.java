@@ -11,6 +11,7 @@ import io.balsa.benchmarks.rig.peers.Contender;
 import io.balsa.benchmarks.rig.peers.Layout;
 import io.balsa.benchmarks.rig.reports.Calls;
 import io.balsa.benchmarks.rig.reports.Cell;
+import io.balsa.benchmarks.rig.reports.RatioReport;
 import io.balsa.benchmarks.rig.reports.Results;
 import io.balsa.harness.report.Table;
 
@@ -41,10 +42,11 @@ public final class GroupsReport {
                 .text("flushes a second", median.apply("flushesPerSecond"))
                 .text("cores of others", figure.apply("othersCpu").andThen(cores -> shown("%.2f", median(cores))))
                 .text("warm-up, s", median.apply("warmSeconds"))
-                .text("steady starts", figure.apply("steady")
+                .text("steady samples", figure.apply("steady")
                     .andThen(steady -> (int) Arrays.stream(steady).sum() + " of " + steady.length))
                 .print(out, plan.systems);
         }
+        RatioReport.print(results, out);
         out.println();
         out.println(Calls.line(plan.systems, Layout.JVM, Cell.Kind.WRITE));
     }

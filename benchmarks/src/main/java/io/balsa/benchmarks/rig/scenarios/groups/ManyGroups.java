@@ -4,10 +4,10 @@ import java.io.IOException;
 import java.util.Collections;
 import java.util.List;
 import java.util.Map;
-import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 import java.util.stream.Stream;
 
+import io.balsa.benchmarks.rig.jobs.Sampler;
 import io.balsa.benchmarks.rig.load.Answers;
 import io.balsa.benchmarks.rig.load.BlockingCallers;
 import io.balsa.benchmarks.rig.load.Caller;
@@ -16,6 +16,7 @@ import io.balsa.benchmarks.rig.load.Load;
 import io.balsa.benchmarks.rig.load.Subject;
 import io.balsa.benchmarks.rig.load.WarmUp;
 import io.balsa.benchmarks.rig.peers.BalsaMember;
+import io.balsa.benchmarks.rig.peers.Board;
 import io.balsa.benchmarks.rig.peers.Contender;
 import io.balsa.benchmarks.rig.peers.GroupHost;
 import io.balsa.benchmarks.rig.peers.Member;
@@ -25,10 +26,8 @@ import io.balsa.benchmarks.rig.peers.SmallMap;
 import io.balsa.benchmarks.rig.peers.SofaJraftMember;
 import io.balsa.benchmarks.rig.peers.TypedMember;
 import io.balsa.benchmarks.rig.reports.Cell;
-import io.balsa.benchmarks.rig.watch.Machine;
 import io.balsa.node.BalsaHost;
 import io.balsa.node.BalsaNode;
-import org.HdrHistogram.Histogram;
 
 /**
  * Runs three hosts with many groups in this JVM, and measures closed loops at their leaders. A slot belongs to one
@@ -37,8 +36,6 @@ import org.HdrHistogram.Histogram;
 final class ManyGroups implements Subject {
     static final List<Contender> SYSTEMS =
         List.of(Contender.BALSA, Contender.SEALED, Contender.TYPED, Contender.SOFAJRAFT, Contender.RATIS);
-
-    private static final long SETTLE_NS = TimeUnit.MILLISECONDS.toNanos(500);
 
     private final Contender system;
     private final GroupsPlan.Rates plan;
@@ -60,13 +57,15 @@ final class ManyGroups implements Subject {
         final List<Load> loads = plan.outstanding.stream().map(each -> closedLoop(caller, each * plan.groups)).toList();
         final WarmUp warmUp = new WarmUp(GroupsPlan.ns(plan.warmUpSeconds), GroupsPlan.ns(plan.warmUpCapSeconds));
         warmUp.run(loads);
+        final Sampler sampler = new Sampler(this, caller, setting, plan.groups, NODES);
         for (int i = 0; i < loads.size(); i++) {
-            loads.get(i).run(SETTLE_NS);
-            final Machine before = Machine.now();
-            final Histogram latencies = loads.get(i).run(GroupsPlan.ns(plan.seconds));
-            cells.accept(Cell.of(Map.of("system", system.toString(), "load", plan.outstanding.get(i).toString()),
-                latencies, before, Machine.now(), 0).with(warmUp.figures())
-                .with(Map.of("threads", HostProcess.kernelFigure("Threads"))));
+            final Map<String, String> circumstances = Map.of("load", plan.outstanding.get(i).toString());
+            for (int round = 0; round < plan.rounds; round++) {
+                sampler.nextTurn();
+                cells.accept(sampler
+                    .sample(circumstances, loads.get(i), GroupsPlan.COMMAND_BYTES, GroupsPlan.ns(plan.seconds))
+                    .with(warmUp.figures()).with(Map.of("threads", HostProcess.kernelFigure("Threads"))));
+            }
         }
     }
 
@@ -104,11 +103,12 @@ final class ManyGroups implements Subject {
             return RatisMember.host(id, setting, answers);
         }
         final BalsaHost host = BalsaMember.host(id, setting, system == Contender.SEALED);
+        final Board board = new Board(setting);
         return group -> {
             final BalsaNode member = host.group(GroupHost.name(group)).bootstrap(true);
-            return system == Contender.TYPED ? new TypedMember(member, answers, false)
-                : new BalsaMember(member.start(new BalsaMember.Replica(new SmallMap())), answers,
-                    plan.groups * Collections.max(plan.outstanding));
+            return system == Contender.TYPED ? new TypedMember(member, board.counter(group, id), answers, false)
+                : new BalsaMember(member.start(new BalsaMember.Replica(new SmallMap(board.counter(group, id)))),
+                    answers, plan.groups * Collections.max(plan.outstanding));
         };
     }
 

@@ -1,0 +1,131 @@
+package io.balsa.benchmarks.rig.jobs;
+
+import java.io.IOException;
+import java.lang.ProcessBuilder.Redirect;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Future;
+import java.util.concurrent.TimeUnit;
+
+import io.balsa.benchmarks.rig.load.Timeline;
+import io.balsa.benchmarks.rig.reports.Cell;
+import io.balsa.benchmarks.rig.reports.Tails;
+import io.balsa.benchmarks.rig.watch.Incident;
+import io.balsa.benchmarks.rig.watch.Safepoints;
+import io.balsa.benchmarks.rig.watch.Watch;
+import io.balsa.harness.Child;
+import io.balsa.harness.Launch;
+import io.balsa.raft.spi.Trees;
+
+/** Gives a measuring process its turns, reads its cells, and watches the computer during its open loops. */
+final class JobProcess implements AutoCloseable {
+    private static final Path SHARED_MEMORY = Path.of("/dev/shm");
+
+    private final Job job;
+    private final Path scratch;
+    private final Path memory;
+    private final Child process;
+    private final List<Cell> cells = new ArrayList<>();
+    private final List<Watched> openLoops = new ArrayList<>();
+    private boolean waits;
+
+    private record Watched(Cell cell, Watch.Seen seen) {}
+
+    /** Starts the process, with a fresh directory under {@code dir} and another in memory. Its first turn begins. */
+    JobProcess(Job job, Path dir, int firstPort) throws IOException {
+        this.job = job;
+        scratch = Files.createTempDirectory(dir, "rig-");
+        memory = Files.createTempDirectory(Files.isDirectory(SHARED_MEMORY) ? SHARED_MEMORY : dir, "balsa-rig-");
+        try {
+            process = Launch.of(job.command(scratch, memory, firstPort)).errorsTo(Redirect.INHERIT).start();
+        } catch (IOException e) {
+            deleteDirectories();
+            throw e;
+        }
+    }
+
+    boolean waits() {
+        return waits;
+    }
+
+    /** Returns when the process waits for its next turn, or has ended. After {@code limitNs} it is killed. */
+    void takeTurn(String round, long limitNs) throws InterruptedException {
+        final Future<?> limit =
+            CompletableFuture.runAsync(this::kill, CompletableFuture.delayedExecutor(limitNs, TimeUnit.NANOSECONDS));
+        try {
+            if (waits) {
+                process.send("");
+            }
+            waits = read(round);
+            if (!waits && process.awaitExit() != 0) {
+                System.err.println("rig: " + job.title() + " failed with status " + process.status() + ", see above");
+            }
+        } catch (IOException e) {
+            System.err.println("rig: " + job.title() + " failed: " + e.getMessage());
+            waits = false;
+            kill();
+        } finally {
+            limit.cancel(false);
+        }
+    }
+
+    private boolean read(String round) throws IOException, InterruptedException {
+        Watch watch = null;
+        try {
+            for (String line = process.output().readLine(); line != null; line = process.output().readLine()) {
+                if (line.equals(Turn.REQUEST)) {
+                    return true;
+                } else if (line.equals(Watch.REQUEST)) {
+                    watch = new Watch(scratch);
+                } else if (line.startsWith(Cell.PREFIX) && watch != null) {
+                    openLoops.add(new Watched(cell(line, round), watch.stop()));
+                    watch = null;
+                } else if (line.startsWith(Cell.PREFIX)) {
+                    cells.add(cell(line, round));
+                }
+            }
+            return false;
+        } finally {
+            if (watch != null) { // the process has failed
+                watch.stop();
+            }
+        }
+    }
+
+    /** The first turn has no neighbours, since warm-ups lie between it and those of the others. */
+    private Cell cell(String line, String round) {
+        final Cell cell = Cell.parse(line).with("system", job.system() + job.build().suffix());
+        return waits ? cell.with(Cell.ROUND, round) : cell;
+    }
+
+    /** Returns all cells. It analyses the open loops, which would disturb a measurement. */
+    List<Cell> cells() throws IOException {
+        final List<Cell> all = new ArrayList<>(cells);
+        for (Watched loop : openLoops) {
+            final List<Incident> incidents = new ArrayList<>(loop.seen().incidents());
+            incidents.addAll(Safepoints.read(memory));
+            all.addAll(new Tails(Timeline.read(memory, (int) loop.cell().number("load")), incidents)
+                .cells(loop.cell().with(Map.of("privileged", loop.seen().privileged() ? 1.0 : 0.0))));
+        }
+        return all;
+    }
+
+    void kill() {
+        process.close();
+    }
+
+    @Override
+    public void close() throws IOException {
+        kill();
+        deleteDirectories();
+    }
+
+    private void deleteDirectories() throws IOException {
+        Trees.delete(scratch);
+        Trees.delete(memory);
+    }
+}

@@ -1,0 +1,73 @@
+package io.balsa.benchmarks.rig.jobs;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import java.nio.file.Path;
+import java.util.Comparator;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Random;
+import java.util.Set;
+
+import io.balsa.benchmarks.rig.peers.Contender;
+import io.balsa.benchmarks.rig.plan.Build;
+import io.balsa.benchmarks.rig.reports.Cell;
+import io.balsa.harness.Jvm;
+import io.balsa.harness.Poll;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/** Gives turns to processes that only read the clock. */
+@Tag("system")
+final class JobRunnerTest {
+    /** Takes as many turns as its last argument says, and then fails. */
+    static final class Clocked {
+        private Clocked() {
+        }
+
+        public static void main(String[] args) throws Exception {
+            for (int turn = 0; turn < Integer.parseInt(args[2]); turn++) {
+                Turn.awaitNext(() -> {});
+                System.out.println(new Cell(Map.of("ns", String.valueOf(System.nanoTime()))).line());
+            }
+            System.exit(1);
+        }
+    }
+
+    @Test
+    void roundsAreShuffledAndGoOnAfterAFailure(@TempDir Path dir) throws Exception {
+        System.setProperty("rig.own", Jvm.CLASS_PATH);
+        final List<Cell> cells = new JobRunner(dir, new Random(1))
+            .run(List.of(job(Contender.BALSA, 10), job(Contender.SEALED, 12)), Poll.NEVER.toNanos()).stream()
+            .sorted(Comparator.comparingDouble(cell -> cell.number("ns"))).toList();
+
+        assertEquals(22, cells.size());
+        assertEquals(12, cells.stream().map(cell -> cell.values().get(Cell.ROUND)).distinct().count());
+        final Set<String> orders = new HashSet<>();
+        for (int i = 0; i < 20; i += 2) {
+            assertEquals(cells.get(i).values().get(Cell.ROUND), cells.get(i + 1).values().get(Cell.ROUND));
+            orders.add(cells.get(i).values().get("system") + ' ' + cells.get(i + 1).values().get("system"));
+        }
+        assertEquals(Set.of("balsa sealed", "sealed balsa"), orders);
+        assertEquals(0, dir.toFile().list().length);
+    }
+
+    @Test
+    void aBaselineRunsThisRigOnItsOwnEngine() {
+        System.setProperty("rig.root", "/new");
+        System.setProperty("rig.own", "/new/engine/target/classes:/new/own/*");
+        final List<Path> baselines = List.of(Path.of("/old"));
+        assertEquals("/new/benchmarks/target/classes:/new/engine/harness/target/classes:/old/engine/target/classes:"
+            + "/old/own/*", Build.of(Contender.STREAM, baselines).getLast().classPath(Contender.STREAM));
+        assertEquals(List.of(Build.OWN), Build.of(Contender.JGROUPS, baselines));
+        assertTrue(Build.obstacle(baselines).orElseThrow().contains("/old has no built rig"));
+    }
+
+    private static Job job(Contender system, int turns) {
+        return new Job(system.toString(), Clocked.class, system, Build.OWN, memory -> List.of("-Xms16m"),
+            List.of(String.valueOf(turns)), command -> command);
+    }
+}
