@@ -1,8 +1,5 @@
 package io.balsa.raft;
 
-import java.util.stream.IntStream;
-import java.util.function.Function;
-import java.util.concurrent.Semaphore;
 import static io.balsa.harness.Poll.PATIENCE;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
@@ -24,7 +21,10 @@ import java.util.concurrent.ExecutionException;
 import java.util.concurrent.Future;
 import java.util.concurrent.FutureTask;
 import java.util.concurrent.Phaser;
+import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Function;
+import java.util.stream.IntStream;
 
 import io.balsa.harness.Poll;
 import io.balsa.raft.internal.thread.FutureThreads;
@@ -253,8 +253,10 @@ class FuturesTest {
         }
         for (final FutureTask<SubmitOutcome<Long>> caller : callers) {
             final SubmitOutcome<Long> last = await(caller);
-            assertEquals(last instanceof SubmitOutcome.Unknown ? new SubmitOutcome.Unknown<Long>(SubmitOutcome.Cause.STOPPED)
-                : new SubmitOutcome.Rejected<Long>(SubmitOutcome.Reason.STOPPED), last);
+            assertEquals(
+                last instanceof SubmitOutcome.Unknown ? new SubmitOutcome.Unknown<Long>(SubmitOutcome.Cause.STOPPED)
+                    : new SubmitOutcome.Rejected<Long>(SubmitOutcome.Reason.STOPPED),
+                last);
         }
     }
 
