@@ -288,6 +288,19 @@ class MixedVersionsIT {
         }
     }
 
+    @Test
+    @DisplayName("above level 8, b8e52cdb refuses a stopped or killed directory, and changes no byte of it")
+    void aReleaseRefusesAnUpgradedDirectoryUnchanged() throws Exception {
+        buildTheFormerVersion("b8e52cdb");
+        try (ProcessCluster started = new ProcessCluster(3, dir, SHORT_LOG)) {
+            cluster = started;
+            runTodaysAtLevel(8);
+            upgrade();
+            writeThroughAll(0);
+            assertAllRefuse(new TreeMap<>(Map.of("b8e52cdb", former)), "with both levels in one segment");
+        }
+    }
+
     /** Tries each version on the directory of a follower that was stopped, and of one that was killed. */
     private void assertAllRefuse(SortedMap<String, Path> versions, String state) throws Exception {
         for (final int node : List.of(1, 2)) {

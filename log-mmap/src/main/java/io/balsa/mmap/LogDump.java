@@ -19,6 +19,7 @@ import io.balsa.mmap.internal.segment.RecordEntries;
 import io.balsa.mmap.internal.segment.Records;
 import io.balsa.mmap.internal.segment.SegmentFiles;
 import io.balsa.mmap.internal.segment.SegmentView;
+import io.balsa.mmap.internal.segment.SessionText;
 import io.balsa.mmap.internal.segment.UnreadableException;
 import io.balsa.mmap.record.CloseDecoder;
 import io.balsa.mmap.record.CompactionDecoder;
@@ -49,6 +50,7 @@ public final class LogDump {
     private final Consumer<String> lines;
     private final Disk disk;
     private final RecordHeaderDecoder header = new RecordHeaderDecoder();
+    private final SessionText ownSessions = new SessionText();
     private final RecordEntries entries = new RecordEntries();
     /**
      * Whether a needed entry, one from {@code firstNeeded} on, has been seen. Invalid bytes before the first one are
@@ -209,13 +211,18 @@ public final class LogDump {
             tell(place, chain + "kind " + header.templateId() + " with an impossible length or number");
         } else if (RecordEntries.areIn(buffer, record)) {
             entries.wrap(buffer, record);
+            final SessionText sessions = isOwn ? ownSessions : new SessionText();
             do {
+                if (entries.kind() == RaftLog.SESSION) {
+                    sessions.read(entries.index(), entries.term(), entries.buffer(), entries.offset(),
+                        entries.length());
+                }
                 needed |= entries.index() >= firstNeeded;
                 if (only.isEmpty()) {
-                    tell(place, chain + entry());
+                    tell(place, chain + entry(sessions));
                 } else if (isOwn && only.getAsLong() == entries.index()) {
                     found = true;
-                    lines.accept(chain + entry());
+                    lines.accept(chain + entry(sessions));
                 }
             } while (entries.next());
         } else {
@@ -239,19 +246,19 @@ public final class LogDump {
     }
 
     /** Describes the current entry of {@code entries}: index, term, kind, length, and any membership or command. */
-    private String entry() {
+    private String entry(SessionText sessions) {
         return "entry index " + entries.index() + " term " + entries.term() + " " + kind(entries.kind()) + " "
-            + entries.length() + " bytes" + members() + command();
+            + entries.length() + " bytes" + members() + command(sessions);
     }
 
     /**
      * Returns the current entry's command as text, or an empty string. A full dump shows only the commands of sessions,
      * cut at {@code EXCERPT}. A dump of one entry also shows a plain command, and cuts nothing.
      */
-    private String command() {
+    private String command(SessionText sessions) {
         final boolean whole = only.isPresent();
         if (entries.kind() == RaftLog.SESSION) {
-            return ", " + CommandText.ofSession(entries.buffer(), entries.offset(), entries.length(),
+            return ", " + sessions.show(entries.buffer(), entries.offset(), entries.length(),
                 whole ? Integer.MAX_VALUE : EXCERPT);
         }
         return entries.kind() == RaftLog.COMMAND && whole

@@ -60,8 +60,10 @@ public final class Levels {
      * append a duplicate. Nothing is stored, so the submitting member only has to know this level.
      */
     public static final int JOINED_COPIES = 8;
+    /** Consecutive commands of a session that share one header in the log. */
+    public static final int RUNS = 9;
 
-    private static final int NEWEST = CLOSED_SESSIONS;
+    private static final int NEWEST = RUNS;
 
     private Levels() {
     }

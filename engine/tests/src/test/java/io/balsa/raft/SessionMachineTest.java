@@ -20,6 +20,7 @@ import java.util.function.UnaryOperator;
 import java.util.logging.Logger;
 import java.util.stream.IntStream;
 
+import io.balsa.raft.internal.session.BrokenRunException;
 import io.balsa.raft.internal.session.SessionEntry;
 import io.balsa.raft.internal.session.SessionMachine;
 import io.balsa.raft.spi.Codec;
@@ -45,6 +46,7 @@ class SessionMachineTest {
     private static final long DIGEST = 0x18a8a14cc6147350L;
     private static final String FEED = "04" + "0700000000000000" + "0300000000000000";
     private static final String CLOSE = "08" + "0700000000000000" + "0400000000000000" + "63dfe535493f963d";
+    private static final String NEXT = "09" + "2a";
     private static final String SNAPSHOT_WITH_FEED = SNAPSHOT.replace("0d0a01", "0d0a02").replaceFirst(LEDGER + "$",
         "0000000000000003" + "00000001" + "0000000000000004" + "7fffffffffffffff" + LEDGER);
     private static final long DIGEST_WITH_FEED = 0x05a0060940ef8860L;
@@ -115,6 +117,34 @@ class SessionMachineTest {
 
     private SubmitOutcome<?> ordered(long session, long sequence) {
         return apply(SessionEntry.ordered(7, 1, new CommandId(session, sequence, 1), new byte[0]));
+    }
+
+    @Test
+    void theEntryAndTheTableOfLevelNineAreWrittenAsRecorded() throws IOException {
+        final String withHeader = SNAPSHOT.replace("0d0a01", "0d0a05").replaceFirst(LEDGER + "$",
+            "0000000000000002" + "00" + "0000000000000007" + "0000000000000002" + "3d963f4935e5df63"
+                + "0000000000000005" + "0000000000000004" + LEDGER);
+        machine.onLevel(Levels.RUNS);
+        open();
+        apply(HEX.parseHex(COMMAND));
+        final Optional<StateMachine.View> view = machine.freeze();
+        command(SESSION, 9);
+        assertEquals(withHeader, written(view));
+        restore(withHeader);
+        index = 2;
+        assertEquals(DIGEST, machine.stateHash());
+        assertEquals(3L, apply(HEX.parseHex(NEXT)).orElseThrow());
+        assertEquals(3L, command(SESSION, 6).orElseThrow());
+        index++;
+        assertThrows(BrokenRunException.class, () -> apply(HEX.parseHex(NEXT)));
+    }
+
+    @Test
+    void aRunWithoutAnySessionGoesOnBehindASnapshot() throws IOException {
+        machine.onLevel(Levels.RUNS);
+        assertEquals(EXPIRED, command(SESSION, 1));
+        restore(written(machine.freeze()));
+        assertEquals(EXPIRED, apply(HEX.parseHex(NEXT)));
     }
 
     @Test
@@ -192,8 +222,8 @@ class SessionMachineTest {
     void aSnapshotThatIsCutOffOrNewerIsRefused() {
         IntStream.range(16, SNAPSHOT.length() / 2)
             .forEach(bytes -> assertThrows(IOException.class, () -> restore(SNAPSHOT.substring(0, 2 * bytes))));
-        assertEquals("its sessions are of version 5, this program reads 1 to 4",
-            assertThrows(IOException.class, () -> restore(SNAPSHOT.replace("0d0a01", "0d0a05"))).getMessage());
+        assertEquals("its sessions are of version 9, this program reads 1 to 8",
+            assertThrows(IOException.class, () -> restore(SNAPSHOT.replace("0d0a01", "0d0a09"))).getMessage());
     }
 
     @Test

@@ -17,6 +17,7 @@ import java.util.Optional;
 import java.util.stream.Stream;
 import java.util.zip.CRC32C;
 
+import io.balsa.raft.internal.session.BrokenRunException;
 import io.balsa.raft.internal.session.SessionEntry;
 import io.balsa.raft.internal.session.SessionMachine;
 import io.balsa.raft.spi.Codec;
@@ -52,6 +53,7 @@ class SessionsFuzzTest {
     @Test
     void entries() {
         Fuzzer.of("session-entries", input -> survivesASnapshot(after(Pieces.split(input)))).allocates(64 << 10, 128)
+            .refusal(BrokenRunException.class)
             .run(List.of(Pieces.join(history(false)), Pieces.join(history(true)), Pieces.join(withShortHeaders())),
                 3_000);
     }
@@ -116,13 +118,13 @@ class SessionsFuzzTest {
         return entries;
     }
 
-    /** A command, an ordered one and one of a member's own, a repetition of the first, and the session's end. */
+    /** A command, an ordered one and a run of a member's own, a repetition of the first, and the session's end. */
     private static List<byte[]> withShortHeaders() {
         final List<byte[]> entries = new ArrayList<>(history(true).subList(0, 3));
         final String session = HexFormat.of().formatHex(history(true).getLast(), 17, 25);
         final String origin = "0100000000000000";
         Stream.of("05" + origin + session + "030100", "06" + origin + session + "040201" + "2a",
-            "07" + session + "ac02" + "ab02" + "2a2a", "05" + origin + session + "050100",
+            "07" + session + "ac02" + "ab02" + "2a2a", "092a", "09", "05" + origin + session + "050100",
             "08" + origin + "0600000000000000" + session)
             .forEach(entry -> entries.add(HexFormat.of().parseHex(entry)));
         entries.forEach(entry -> assertTrue(entry(entry).isWellFormed()));
@@ -135,6 +137,7 @@ class SessionsFuzzTest {
 
     private static SessionMachine<byte[]> after(List<byte[]> entries) {
         final SessionMachine<byte[]> machine = new SessionMachine<>(ECHO, BYTES, LIMITS);
+        machine.onLevel(Levels.RUNS);
         apply(machine, 1, entries);
         return machine;
     }

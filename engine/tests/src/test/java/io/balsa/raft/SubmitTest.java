@@ -345,7 +345,8 @@ class SubmitTest {
         assertEquals("20001200bd020300", HexFormat.of().formatHex(frame, 0, MessageHeaderEncoder.ENCODED_LENGTH));
         final RaftStatus before = group.agent(1).status();
         final List<String> malformed = List.of("", entry + "0c00", entry + "0d" + entry.substring(2),
-            entry + "ffffffff", entry + "00000000", entry + entry.replace("0100", "0101"));
+            entry + "ffffffff", entry + "00000000", entry + entry.replace("0100", "0101"),
+            entry + "02000000" + "092a");
         malformed.forEach(entries -> deliver(runOf(entries)));
         IntStream.rangeClosed(1, frame.length).forEach(length -> deliver(Arrays.copyOf(frame, length)));
         assertEquals(before.framesDropped() + malformed.size() + frame.length - 1,

@@ -15,6 +15,7 @@ import java.util.function.UnaryOperator;
 import java.util.stream.IntStream;
 
 import io.balsa.harness.Poll;
+import io.balsa.mmap.LogDump;
 import io.balsa.node.BalsaNode;
 import io.balsa.node.LocalGroup;
 import io.balsa.node.Rescue;
@@ -124,6 +125,35 @@ class PassOverTest {
         try (TypedNode<Add, Long> node = TypedNode.start(member(), new Total())) {
             assertEquals(8, node.submit(new Add(1), PATIENCE).orElseThrow());
             assertEquals(List.of(5L, 2L, 1L), amountsAfter(node, feedFrom));
+        }
+    }
+
+    @Test
+    void aCommandWithinARunIsDumpedRescuedAndPassedOverLikeAnyOther() {
+        final long session;
+        final long index;
+        try (RaftNode<Long> node = unguarded(new Total())) {
+            node.enableFeed(PATIENCE).orElseThrow();
+            session = node.openSession(PATIENCE).orElseThrow();
+            node.submit(new CommandId(session, 1, 1), CODEC.encode(new Add(5)), PATIENCE).orElseThrow();
+            node.takeSnapshot().join();
+            index = indexOf(node.submit(new CommandId(session, 2, 1), CODEC.encode(new Add(2)), PATIENCE)) + 1;
+            node.submit(new CommandId(session, 3, 1), UNREADABLE, PATIENCE);
+            assertTrue(node.ended().join().orElseThrow().contains("passOver(" + index + ", 1)"));
+        }
+        final List<String> lines = new ArrayList<>();
+        assertTrue(LogDump.dumpEntry(dir.resolve("member"), index, lines::add));
+        assertTrue(lines.getLast().endsWith("4 bytes, command 3 of " + session + ": h'010203'"), lines::toString);
+
+        final Total rescued = new Total();
+        TypedNode.rescue(Rescue.of(dir.resolve("member")).oldMembersAreStopped(true).passOver(index, 1),
+            dir.resolve("saved"), rescued);
+        assertEquals(7, rescued.sum);
+        try (TypedNode<Add, Long> node = TypedNode.start(member().passOver(index, 1), new Total())) {
+            assertEquals(7, node.submit(new CommandId(session, 2, 1), new Add(2), PATIENCE).orElseThrow());
+            assertEquals(GONE, node.submit(new CommandId(session, 3, 1), new Add(100), PATIENCE));
+            assertEquals(8, node.submit(new CommandId(session, 4, 1), new Add(1), PATIENCE).orElseThrow());
+            assertEquals(List.of(2L, 1L), amountsAfter(node, index - 2));
         }
     }
 

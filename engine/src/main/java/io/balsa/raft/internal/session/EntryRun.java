@@ -40,7 +40,7 @@ final class EntryRun {
         for (int at = offset; at < end; count++) {
             final int length = end - at >= LENGTH_BYTES ? source.getInt(at, LITTLE_ENDIAN) : -1;
             at += LENGTH_BYTES;
-            if (length < 0 || length > Math.min(longest, end - at) || !reader.wrap(source, at, length).isWellFormed()) {
+            if (length < 0 || length > Math.min(longest, end - at) || !reader.wrap(source, at, length).standsAlone()) {
                 return 0;
             }
             at += length;

@@ -3,7 +3,6 @@ package io.balsa.raft.internal.session;
 import java.util.ArrayDeque;
 import java.util.Arrays;
 
-import io.balsa.raft.CommandId;
 import io.balsa.raft.spi.StateHash;
 import org.agrona.collections.Long2LongHashMap;
 import org.agrona.collections.LongArrayQueue;
@@ -56,10 +55,6 @@ final class UnappliedCommands {
     }
 
     /** Returns the hash of a command's session and sequence. It is odd, unlike the empty value of Agrona's queue. */
-    static long keyOf(CommandId id) {
-        return keyOf(id.session(), id.sequence());
-    }
-
     private static long keyOf(long session, long sequence) {
         return StateHash.of(session, sequence) | 1;
     }

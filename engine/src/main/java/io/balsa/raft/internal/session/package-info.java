@@ -11,7 +11,8 @@
  * had applied the original before its copy came sends the copy again, as after a loss.
  *
  * <p>A follower sends the entries of a cycle in one frame, an {@code EntryRun}, where its leader knows level 6. Nothing
- * of that frame is stored, so the group's level may be lower. {@code SessionEntry} has the stored headers.
+ * of that frame is stored, so the group's level may be lower. {@code SessionEntry} has the stored headers. The
+ * leader's {@code SessionAppender} writes one header for a run of commands; {@code LastHeader} has the invariant.
  *
  * <p>The leader tells a follower whose callers wait of the commit at once, with its next entries or in an empty
  * AppendEntries behind them.

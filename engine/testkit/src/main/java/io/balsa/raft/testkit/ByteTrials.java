@@ -53,7 +53,8 @@ final class ByteTrials<R> {
 
     private void aClosedStreamLeavesNoSession(Calm<R> calm) {
         overload.withEachStream(calm, stream -> {
-            final List<LogEntry> entries = crowd.entriesOf(overload.submitAll(calm, stream, 2), calm.firstIndex());
+            final List<LogEntry> entries = crowd.entriesOf(overload.submitAll(calm, stream, 2), calm.firstIndex())
+                .stream().filter(entry -> !SimStreams.continuesRun(entry)).toList();
             stream.close();
             calm.pass(2);
             if (entries.isEmpty() || !calm.leader().isUp()) {

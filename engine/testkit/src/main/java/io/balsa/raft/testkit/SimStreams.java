@@ -37,6 +37,7 @@ final class SimStreams<R> implements SimWorkload<R> {
     /** The longest that a healthy group may take for the next command, in election timeouts. */
     private static final int RECOVERY = 100;
     private static final byte SHORT_ORDERED = 6;
+    private static final byte NEXT = 9;
 
     private final SimWorld<R> world;
     private final Plan plan;
@@ -103,12 +104,23 @@ final class SimStreams<R> implements SimWorkload<R> {
 
     @Override
     public void onFirstApplied(SimNode<R> node, long index, long content) {
-        final LogEntry entry = world.committed().get(index);
+        LogEntry entry = world.committed().get(index);
+        if (continuesRun(entry)) {
+            world.count(Milestone.COMMAND_IN_RUN, 1);
+        }
+        for (long before = index - 1; continuesRun(entry); before--) {
+            entry = world.committed().get(before);
+        }
         // Other clients may send equal bytes.
         if (entry.kind() == RaftLog.SESSION
             && (entry.command()[0] == ORDERED || entry.command()[0] == SHORT_ORDERED)) {
             order.onFirstApplied(index, content);
         }
+    }
+
+    /** Returns whether the entry takes its header from the one before it. */
+    static boolean continuesRun(LogEntry entry) {
+        return entry.kind() == RaftLog.SESSION && entry.command()[0] == NEXT;
     }
 
     @Override

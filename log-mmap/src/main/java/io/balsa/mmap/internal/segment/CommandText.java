@@ -1,6 +1,5 @@
 package io.balsa.mmap.internal.segment;
 
-import static java.nio.ByteOrder.LITTLE_ENDIAN;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import java.nio.BufferUnderflowException;
@@ -14,15 +13,6 @@ import org.agrona.DirectBuffer;
  * appears in its diagnostic notation (RFC 8949, section 8). Other bytes appear in hexadecimal.
  */
 public final class CommandText {
-    // The layout of a session's entry, which is a stored format.
-    private static final int COMMAND = 2;
-    private static final int ORDERED = 3;
-    private static final int SHORT_COMMAND = 5;
-    private static final int SHORT_ORDERED = 6;
-    private static final int OWN_COMMAND = 7;
-    private static final int CLOSE = 8;
-    private static final String NO_COMMAND = "no command";
-
     /** The byte that may precede the CBOR of a typed command. It is not shown. */
     private static final byte EXACT_FORM = (byte) 0xE4;
     private static final byte OPEN_MAP = (byte) 0xBF;
@@ -40,52 +30,6 @@ public final class CommandText {
 
     private CommandText(byte[] bytes) {
         in = ByteBuffer.wrap(bytes);
-    }
-
-    /**
-     * Returns a session's entry as "command N of SESSION: ..." with the command as {@link #of} shows it, or as "close
-     * of SESSION". Any other operation, or a truncated entry, gives "no command".
-     */
-    public static String ofSession(DirectBuffer buffer, int offset, int length, int longest) {
-        final ByteBuffer entry = ByteBuffer.allocate(length).order(LITTLE_ENDIAN);
-        buffer.getBytes(offset, entry.array());
-        try {
-            final int operation = entry.get();
-            if (operation == CLOSE) {
-                return "close of " + entry.position(1 + 2 * Long.BYTES).getLong();
-            }
-            final boolean isLong = operation == COMMAND || operation == ORDERED;
-            final boolean isShort = operation == SHORT_COMMAND || operation == SHORT_ORDERED;
-            if (!isLong && !isShort && operation != OWN_COMMAND) {
-                return NO_COMMAND;
-            }
-            final long session = entry.position(1 + (isLong ? 2 : isShort ? 1 : 0) * Long.BYTES).getLong();
-            if (isShort) {
-                shortNumber(entry); // the ticket
-            }
-            final long sequence = isLong ? entry.getLong() : shortNumber(entry);
-            if (isLong) {
-                entry.getLong(); // the first unanswered command
-            } else {
-                shortNumber(entry);
-            }
-            return "command " + sequence + " of " + session + ": "
-                + of(buffer, offset + entry.position(), entry.remaining(), longest);
-        } catch (BufferUnderflowException | IllegalArgumentException cutOff) {
-            return NO_COMMAND;
-        }
-    }
-
-    /** Reads an unsigned varint of at most nine bytes: 7 bits a byte, the lowest first. */
-    private static long shortNumber(ByteBuffer entry) {
-        long number = 0;
-        byte digit = -1;
-        for (int shift = 0; digit < 0; shift += 7) {
-            require(shift < Long.SIZE - 1);
-            digit = entry.get();
-            number |= (digit & 0x7FL) << shift;
-        }
-        return number;
     }
 
     /** Returns a command as text. Beyond {@code longest} characters, the text is cut and "..." is appended. */

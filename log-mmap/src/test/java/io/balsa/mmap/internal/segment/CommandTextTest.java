@@ -49,7 +49,27 @@ class CommandTextTest {
     }
 
     private static String ofSession(String entry) {
-        return CommandText.ofSession(new UnsafeBuffer(HexFormat.of().parseHex("ff" + entry)), 1, entry.length() / 2, 9);
+        return show(new SessionText(), 1, 1, entry);
+    }
+
+    private static String show(SessionText sessions, long index, long term, String entry) {
+        final UnsafeBuffer buffer = new UnsafeBuffer(HexFormat.of().parseHex("ff" + entry));
+        sessions.read(index, term, buffer, 1, entry.length() / 2);
+        return sessions.show(buffer, 1, entry.length() / 2, 9);
+    }
+
+    @Test
+    void aCommandOfARunIsNamedOnlyDirectlyBehindItsPredecessor() {
+        final String first = "07" + "0900000000000000" + "0500" + "2a";
+        final SessionText sessions = new SessionText();
+        assertEquals("next command of a run: h'2b'", show(sessions, 1, 1, "092b"));
+        assertEquals("next command of a run: h'2b'", show(sessions, 2, 1, "092b"));
+        show(sessions, 3, 1, first);
+        assertEquals("command 6 of 9: h'2b'", show(sessions, 4, 1, "092b"));
+        assertEquals("command 7 of 9: h''", show(sessions, 5, 1, "09"));
+        assertEquals("next command of a run: h'2b'", show(sessions, 7, 1, "092b"));
+        show(sessions, 8, 1, first);
+        assertEquals("next command of a run: h'2b'", show(sessions, 9, 2, "092b"));
     }
 
     @Test
