@@ -97,7 +97,7 @@ public final class OrderedStream<R extends @Nullable Object> {
     }
 
     /**
-     * Makes a stream outside a member. Its route passes each answer to {@link #receive}.
+     * Makes a stream outside a member. It passes each outcome on at once.
      *
      * @param window the most commands under way, 1 to {@link #WINDOW}
      * @param session an open session that has had no command, or {@link #NO_SESSION}
@@ -116,7 +116,7 @@ public final class OrderedStream<R extends @Nullable Object> {
         limits = new StreamWindow(window);
         this.session = new StreamSession(route::openSession, route::repeat, route::closeSession, session);
         numbered = new Submission<?>[BitUtil.findNextPositivePowerOfTwo(window)];
-        completions = shared == null ? new Completions(this::advance) : shared;
+        completions = shared == null ? new Completions(this::advance, false) : shared;
     }
 
     /**
@@ -412,14 +412,8 @@ public final class OrderedStream<R extends @Nullable Object> {
         stop("the stream could not take an answer (" + e + "): read the state and open another stream");
     }
 
-    /** Takes the answer to an attempt, with the encoded length of its reply or 0, and passes it on at once. */
-    public void receive(Submission<?> command, SubmitOutcome<?> outcome, int replyBytes) {
-        onAnswer(command, outcome, replyBytes);
-        completions.handOver();
-    }
-
-    /** Takes the answer to an attempt, unless the stream has ended. Its caller has it with the next hand-over. */
-    void onAnswer(Submission<?> command, SubmitOutcome<?> outcome, int replyBytes) {
+    /** Takes the answer to an attempt, with the encoded length of its reply or 0, unless the stream has ended. */
+    public void onAnswer(Submission<?> command, SubmitOutcome<?> outcome, int replyBytes) {
         if (ended) {
             return;
         }

@@ -24,7 +24,7 @@ class CompletionsTest {
     private static final SubmitOutcome<Long> APPLIED = new SubmitOutcome.Applied<>(1, 1L);
 
     private final List<String> steps = new ArrayList<>();
-    private final Completions completions = new Completions(() -> steps.add("room"));
+    private final Completions completions = new Completions(() -> steps.add("room"), true);
 
     private List<Submission<Long>> answered(int count, Executor futures) {
         final List<Submission<Long>> run =
