@@ -6,8 +6,8 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.Supplier;
 
 /**
- * Decides which member gets a request next, and when: it passes over silent members and follows hints. It has no thread
- * and no clock, and is for one thread at a time.
+ * Decides when a request goes to the next member of its {@link SearchOrder}: after a silence or a refusal. It has no
+ * thread and no clock, and is for one thread at a time.
  *
  * <p>The caller sends the request for each attempt that {@link #poll} returns, and polls again at {@link #dueNs} and
  * after {@link #onRefused}. Earlier attempts stay open, and the first answer to any of them counts: a busy member may
@@ -21,6 +21,7 @@ public final class Failover<A> {
 
     private final Supplier<List<A>> members;
     private final long attemptNs;
+    private final SearchOrder<A> order = new SearchOrder<>();
     private Attempt<A> latest;
     /** Where the next attempt goes; empty while the latest one awaits its answer. */
     private Optional<A> next;
@@ -54,10 +55,10 @@ public final class Failover<A> {
             return Optional.empty();
         }
         if (next.isEmpty()) {
-            next = lateHint;
+            next = follow(lateHint);
             lateHint = Optional.empty();
         }
-        latest = new Attempt<>(latest.number + 1, next.orElseGet(() -> after(latest.member)));
+        latest = new Attempt<>(latest.number + 1, next.orElseGet(this::nextInTurn));
         next = Optional.empty();
         dueNs = nowNs + attemptNs;
         return Optional.of(latest);
@@ -78,8 +79,9 @@ public final class Failover<A> {
         wasRefused = true;
         final boolean namesAnother = hint.isPresent() && !hint.get().equals(attempt.member);
         if (attempt.number == latest.number && next.isEmpty()) {
-            next = Optional.of(hint.orElseGet(() -> after(attempt.member)));
-            dueNs = namesAnother ? nowNs : Math.min(dueNs - nowNs, PAUSE_NS) + nowNs;
+            final Optional<A> followed = follow(hint);
+            next = Optional.of(followed.orElseGet(this::nextInTurn));
+            dueNs = namesAnother && followed.isPresent() ? nowNs : Math.min(dueNs - nowNs, PAUSE_NS) + nowNs;
         } else if (namesAnother) {
             lateHint = hint;
         }
@@ -97,8 +99,11 @@ public final class Failover<A> {
         return wasRefused;
     }
 
-    private A after(A member) {
-        final List<A> known = members.get();
-        return known.get((known.indexOf(member) + 1) % known.size());
+    private Optional<A> follow(Optional<A> hint) {
+        return hint.isPresent() && order.tryFollow(latest.member, hint.get()) ? hint : Optional.empty();
+    }
+
+    private A nextInTurn() {
+        return order.after(latest.member, members.get());
     }
 }

@@ -6,6 +6,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 
 import io.balsa.client.shared.Failover.Attempt;
@@ -64,6 +65,36 @@ final class FailoverTest {
         failover.onRefused(expectAfter(2 * ATTEMPT_NS, "c"), Optional.of("b"), nowNs);
         failover.prolong(ATTEMPT_NS, nowNs);
         expectAfter(0, "b");
+    }
+
+    @Test
+    void aSilentHintCostsOneAttemptInEachRound() {
+        failover.onRefused(expectAfter(0, "b"), Optional.of("x"), nowNs);
+        expectAfter(0, "x");
+        failover.onRefused(expectAfter(ATTEMPT_NS, "a"), Optional.of("x"), nowNs);
+        failover.onRefused(expectAfter(Failover.PAUSE_NS, "c"), Optional.of("x"), nowNs);
+        failover.onRefused(expectAfter(Failover.PAUSE_NS, "a"), Optional.of("x"), nowNs);
+        expectAfter(0, "x");
+    }
+
+    @Test
+    void everyMemberGetsItsTurnWhateverTheOthersName() {
+        final List<String> hints = List.of("a", "b", "c", "x");
+        members.add("leader");
+        for (int choice = 0; choice < 64; choice++) {
+            final Map<String, String> named =
+                Map.of("a", hints.get(choice % 4), "b", hints.get(choice / 4 % 4), "c", hints.get(choice / 16));
+            final Failover<String> search = new Failover<>(() -> members, "a", ATTEMPT_NS, nowNs);
+            Attempt<String> attempt = search.poll(nowNs).orElseThrow();
+            while (!attempt.member().equals("leader")) {
+                assertTrue(attempt.number() <= 2 * named.size(), named::toString);
+                if (named.containsKey(attempt.member())) {
+                    search.onRefused(attempt, Optional.ofNullable(named.get(attempt.member())), nowNs);
+                }
+                nowNs = search.dueNs();
+                attempt = search.poll(nowNs).orElseThrow();
+            }
+        }
     }
 
     private Attempt<String> expectAfter(long waitNs, String member) {

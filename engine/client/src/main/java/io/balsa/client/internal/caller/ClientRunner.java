@@ -18,6 +18,7 @@ import io.balsa.aeron.Endpoint;
 import io.balsa.aeron.RequestLink;
 import io.balsa.client.ClientException;
 import io.balsa.client.ClientException.Kind;
+import io.balsa.client.shared.HostAddresses;
 import io.balsa.raft.FuturePool;
 import io.balsa.raft.spi.Causes;
 import io.balsa.raft.spi.RaftException;

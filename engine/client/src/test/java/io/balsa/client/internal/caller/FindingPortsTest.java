@@ -33,6 +33,7 @@ import io.balsa.client.internal.message.PortOperation;
 import io.balsa.client.internal.message.PortRequest;
 import io.balsa.client.internal.message.Result;
 import io.balsa.client.internal.port.ScriptedMember;
+import io.balsa.client.shared.HostAddresses;
 import io.balsa.raft.Reading;
 import io.balsa.raft.spi.Codec;
 import io.balsa.raft.testkit.Schedule;

@@ -1,4 +1,4 @@
-package io.balsa.client.internal.caller;
+package io.balsa.client.shared;
 
 import java.net.InetAddress;
 import java.net.UnknownHostException;
@@ -7,15 +7,16 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.SequencedMap;
 import java.util.Set;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 import java.util.function.LongSupplier;
 
 import io.balsa.aeron.Endpoint;
 
 /** Keeps all addresses of the hosts that clients ask. A name server may take seconds, so no caller waits for it. */
-final class HostAddresses {
+public final class HostAddresses {
     /** A name that is asked for is looked up again after this long. The JVM's own cache spares the name server. */
-    static final long FRESH_NS = 1_000_000_000;
+    public static final long FRESH_NS = 1_000_000_000;
 
     private static final int MAX_HOSTS = 1024;
     private static final int MAX_ADDRESSES = 128;
@@ -27,11 +28,12 @@ final class HostAddresses {
 
     /** As {@link InetAddress#getAllByName}. */
     @FunctionalInterface
-    interface NameService {
+    public interface NameService {
         InetAddress[] addressesOf(String host) throws UnknownHostException;
     }
 
     private static final class Host {
+        final CompletableFuture<Host> lookedUp = new CompletableFuture<>();
         volatile List<String> addresses;
         volatile long dueNs;
         volatile boolean isUnderWay;
@@ -40,19 +42,34 @@ final class HostAddresses {
             addresses = List.of(name);
             dueNs = nowNs;
         }
+
+        List<Endpoint> at(int port) {
+            return addresses.stream().map(address -> new Endpoint(address, port)).toList();
+        }
     }
 
-    HostAddresses(NameService names, Executor threads, LongSupplier clock) {
+    public HostAddresses(NameService names, Executor threads, LongSupplier clock) {
         this.names = names;
         this.threads = threads;
         this.clock = clock;
     }
 
-    /** As {@link Wire#addressesOf}. Any thread. */
-    synchronized List<Endpoint> of(Endpoint port) {
-        if (port.host().chars().allMatch(letter -> letter == '.' || Character.isDigit(letter))) {
-            return List.of(port);
-        }
+    /** Returns the port at each address of its host, or the port itself while none is known. */
+    public List<Endpoint> of(Endpoint port) {
+        return isNumeric(port) ? List.of(port) : hostOf(port).at(port.port());
+    }
+
+    /** Returns the result of {@link #of} once the first look-up of the host has ended, with or without success. */
+    public CompletableFuture<List<Endpoint>> resolve(Endpoint port) {
+        return isNumeric(port) ? CompletableFuture.completedFuture(List.of(port))
+            : hostOf(port).lookedUp.thenApply(host -> host.at(port.port()));
+    }
+
+    private static boolean isNumeric(Endpoint port) {
+        return port.host().chars().allMatch(letter -> letter == '.' || Character.isDigit(letter));
+    }
+
+    private synchronized Host hostOf(Endpoint port) {
         final long nowNs = clock.getAsLong();
         final Host host = hosts.computeIfAbsent(port.host(), name -> new Host(name, nowNs));
         if (hosts.size() > MAX_HOSTS) {
@@ -62,7 +79,7 @@ final class HostAddresses {
             host.isUnderWay = true;
             threads.execute(() -> lookUp(port.host(), host));
         }
-        return host.addresses.stream().map(address -> new Endpoint(address, port.port())).toList();
+        return host;
     }
 
     private void lookUp(String name, Host host) {
@@ -78,6 +95,7 @@ final class HostAddresses {
         } finally {
             host.dueNs = clock.getAsLong() + FRESH_NS;
             host.isUnderWay = false;
+            host.lookedUp.complete(host);
         }
     }
 }
