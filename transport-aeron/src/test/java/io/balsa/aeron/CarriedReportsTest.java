@@ -9,6 +9,7 @@ import java.nio.file.Path;
 
 import io.balsa.raft.spi.Transport;
 import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -62,6 +63,46 @@ class CarriedReportsTest {
                 () -> pair.nodes.getFirst().undeliveredBytes(1, Transport.APPEND) == 0, pair::turn);
             assertEquals(1, pair.received.size());
             assertTrue(pair.nowNs - beganNs < (isLost ? 3 : 2) * MILLI_NS, pair.nowNs - beganNs + " ns");
+        }
+    }
+
+    @Test
+    void aSenderThatHasPausedReadsAllReportsBeforeItRepeats() throws IOException {
+        try (RelayedPair pair = new RelayedPair(directory, false)) {
+            converse(pair);
+            final AeronTransport sender = pair.nodes.getFirst();
+            final AeronTransport receiver = pair.nodes.getLast();
+            pair.offer(1, Transport.CONTROL, new byte[8]);
+            receiver.sendOffered(); // this datagram lies before the answer in the sender's socket
+            pair.offer(0, Transport.APPEND, new byte[64]);
+            sender.sendOffered();
+            pair.relay.turn();
+            receiver.doWork();
+            pair.offer(1, Transport.CONTROL, new byte[8]);
+            receiver.sendOffered();
+
+            pair.relay.recorded.clear();
+            pair.nowNs += 5 * MILLI_NS;
+            sender.doWork();
+            pair.relay.turn();
+            assertEquals(0, pair.relay.recorded.stream().filter(datagram -> datagram.length > 64).count());
+        }
+    }
+
+    /** One of these bursts ends in the turn of a status message, before Aeron has found how far the data is whole. */
+    @Test
+    void theEndOfEachBurstIsReportedAsDelivered() throws IOException {
+        try (RelayedPair pair = new RelayedPair(directory, false)) {
+            converse(pair);
+            for (int frames = 1; frames <= 40; frames++) {
+                for (int i = 0; i < frames; i++) {
+                    pair.transfer(0, Transport.APPEND, new byte[64]);
+                }
+                final long beganNs = pair.nowNs;
+                Group.turnUntil("the burst is reported",
+                    () -> pair.nodes.getFirst().undeliveredBytes(1, Transport.APPEND) == 0, pair::turn);
+                assertTrue(pair.nowNs - beganNs < 2 * MILLI_NS, frames + " frames: " + (pair.nowNs - beganNs) + " ns");
+            }
         }
     }
 

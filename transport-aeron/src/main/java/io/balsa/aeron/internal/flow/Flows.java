@@ -168,6 +168,11 @@ public final class Flows {
         receiving.remove(key, flow);
     }
 
+    /** Returns whether a sender's timer is due, so that {@link #repair} may send datagrams again. */
+    public boolean isRepairDue(long nowNs) {
+        return sendsToOtherHost() && restOfSendersNs(nowNs) <= 0;
+    }
+
     /** Retransmits the lost datagrams of all flows, and returns the work count. */
     public int repair(long nowNs) {
         int work = 0;
@@ -184,11 +189,16 @@ public final class Flows {
      * negative if a timer is overdue.
      */
     public long restNs(long nowNs) {
-        long restNs = Long.MAX_VALUE;
-        for (final SendFlow flow : sending.values()) {
+        long restNs = restOfSendersNs(nowNs);
+        for (final ReceiveFlow flow : receiving.values()) {
             restNs = Math.min(restNs, flow.restNs(nowNs));
         }
-        for (final ReceiveFlow flow : receiving.values()) {
+        return restNs;
+    }
+
+    private long restOfSendersNs(long nowNs) {
+        long restNs = Long.MAX_VALUE;
+        for (final SendFlow flow : sending.values()) {
             restNs = Math.min(restNs, flow.restNs(nowNs));
         }
         return restNs;
