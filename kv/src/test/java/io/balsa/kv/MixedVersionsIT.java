@@ -289,16 +289,40 @@ class MixedVersionsIT {
     }
 
     @Test
-    @DisplayName("above level 8, b8e52cdb refuses a stopped or killed directory, and changes no byte of it")
-    void aReleaseRefusesAnUpgradedDirectoryUnchanged() throws Exception {
+    @DisplayName("above level 8, b8e52cdb refuses a directory, which keeps its entries and its standing")
+    void aReleaseRefusesAnUpgradedDirectory() throws Exception {
         buildTheFormerVersion("b8e52cdb");
         try (ProcessCluster started = new ProcessCluster(3, dir, SHORT_LOG)) {
             cluster = started;
             runTodaysAtLevel(8);
             upgrade();
             writeThroughAll(0);
-            assertAllRefuse(new TreeMap<>(Map.of("b8e52cdb", former)), "with both levels in one segment");
+            assertReleaseRefuses(1);
+            compactAllLogs(0);
+            writeThroughAll(0);
+            assertReleaseRefuses(2);
         }
+    }
+
+    /** The release knows the log's format, so it opens and closes the log before it meets the level. */
+    private void assertReleaseRefuses(int node) throws Exception {
+        final long durable = cluster.awaitNumber(node, "durableIndex", 1, PATIENCE);
+        for (int each = 0; each < 3; each++) { // so that all the node has comes from its own directory
+            cluster.kill(each);
+        }
+        for (final String[] options : List.of(new String[0], new String[] {"--rebuild"})) {
+            final String said = assertTimeoutPreemptively(PATIENCE, () -> refusalOfFormer(node, options));
+            assertTrue(said.contains("start the program"), said);
+        }
+        cluster.runsTodays(node);
+        cluster.start(node, PATIENT);
+        cluster.awaitNumber(node, "lastIndex", durable, PATIENCE);
+        cluster.awaitText(node, "\"standing\":\"voter\"", PATIENCE);
+        cluster.start((node + 1) % 3, PATIENT);
+        cluster.start((node + 2) % 3, PATIENT);
+        cluster.awaitLeader(PATIENCE);
+        handOver(0);
+        writeThroughAll(0);
     }
 
     /** Tries each version on the directory of a follower that was stopped, and of one that was killed. */

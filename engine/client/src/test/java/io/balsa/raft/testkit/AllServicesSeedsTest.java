@@ -144,7 +144,7 @@ class AllServicesSeedsTest {
 
     @Test
     void aRemoteQueryRunsOnce() {
-        assertReached(Milestone.QUERY_RUN_ONCE, 15, 95);
+        assertReached(Milestone.QUERY_RUN_ONCE, 15, 95, 115);
     }
 
     @Test
@@ -174,7 +174,7 @@ class AllServicesSeedsTest {
 
     @Test
     void repliesStayWithinTheirBound() {
-        assertReached(Milestone.REPLY_BYTES_WEIGHED, 25);
+        assertReached(Milestone.REPLY_BYTES_WEIGHED, 25, 45, 75);
     }
 
     @Test
