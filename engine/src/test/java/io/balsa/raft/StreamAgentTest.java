@@ -6,6 +6,7 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import java.lang.ref.WeakReference;
 import java.time.Duration;
 import java.time.temporal.ChronoUnit;
 import java.util.ArrayList;
@@ -108,6 +109,16 @@ class StreamAgentTest {
     void aCommandThatIsLongerThanTheWindowGoesAlone() {
         assertFalse(agent.submit(new byte[100_000], FOREVER).isDone());
         assertEquals(new Rejected<Long>(Reason.OVERLOADED), agent.submit(new byte[0], FOREVER).getNow(null));
+    }
+
+    @Test
+    void aStreamThatEndsInAPauseLetsGoOfItsCommands() {
+        underWay(2, FOREVER);
+        attempts.getFirst().complete(new Rejected<>(Reason.NO_LEADER));
+        agent.stop("enough");
+        final WeakReference<byte[]> command = new WeakReference<>(sent.removeLast());
+        System.gc();
+        assertTrue(command.refersTo(null));
     }
 
     @Test

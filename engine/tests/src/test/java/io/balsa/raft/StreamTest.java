@@ -52,6 +52,7 @@ class StreamTest {
         }
         group.elect(1);
         group.runsFor(200);
+        group.parts(3).loopOwner.watch(); // only a watched loop gathers answers, and the seeded runs have none
         stream = group.agent(3).stream();
     }
 

@@ -12,8 +12,10 @@ import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.stream.IntStream;
 
+import io.balsa.raft.internal.SpentBudget;
 import io.balsa.raft.internal.session.Submission;
 import io.balsa.raft.spi.Codec;
+import io.balsa.raft.spi.RaftLog;
 import io.balsa.raft.spi.StateMachine;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -135,5 +137,42 @@ class SubmittedRunsTest {
         assertEquals(Collections.nCopies(70, 1L), replies(first));
         assertEquals(80, applied.size());
         assertEquals(applied.subList(60, 80), replies(second));
+    }
+
+    @Test
+    void thePartOfARunThatAFullLeaderHasNotTakenIsRejected() {
+        SpentBudget.imposeOn(group.parts(1));
+        group.log(1).room = RaftLog.Room.BUSY;
+        final List<CompletableFuture<SubmitOutcome<Long>>> outcomes =
+            IntStream.range(0, 20).mapToObj(value -> group.agent(1).submit(new byte[600], SHORT)).toList();
+        group.runsUntil(() -> outcomes.stream().allMatch(CompletableFuture::isDone), "all timeouts");
+        outcomes.subList(0, 2).forEach(tried -> assertInstanceOf(SubmitOutcome.Unknown.class, tried.resultNow()));
+        outcomes.subList(2, 20).forEach(kept -> assertInstanceOf(SubmitOutcome.Rejected.class, kept.resultNow()));
+        group.log(1).room = RaftLog.Room.YES;
+        group.runsFor(200);
+        assertEquals(1, applied.size());
+    }
+
+    @Test
+    void anAgentsStreamCompletesEachFutureBeforeTheNextCommandIsApplied() {
+        final CommandStream<byte[], Long> stream = group.agent(3).stream();
+        final List<CompletableFuture<Integer>> seen = IntStream.range(0, 100)
+            .mapToObj(value -> stream.submitAsync(new byte[1], LONG).thenApply(outcome -> applied.size())).toList();
+        group.runsUntil(seen.getLast()::isDone, "all outcomes");
+        assertEquals(IntStream.rangeClosed(1, 100).boxed().toList(),
+            seen.stream().map(CompletableFuture::resultNow).toList());
+    }
+
+    @Test
+    void aCallerThatOpensAStreamDuringTheStopLeavesTheGatheredAnswersToTheLoop() {
+        final Submission<Long> gathered = pooled(1);
+        final CompletableFuture<Thread> handedOverBy = gathered.thenApply(outcome -> Thread.currentThread());
+        group.parts(2).submissions().offer(gathered);
+        final CompletableFuture<CommandStream<byte[], Long>> late = submit(2, 2, LONG).thenApply(
+            outcome -> CompletableFuture.supplyAsync(group.agent(2)::stream, Thread::startVirtualThread).join());
+        group.cycle();
+        group.agent(2).close();
+        assertTrue(late.resultNow().failure().isPresent());
+        assertEquals(Thread.currentThread(), handedOverBy.resultNow());
     }
 }

@@ -308,7 +308,7 @@ public final class OrderedStream<R extends @Nullable Object> {
      */
     public void repeatFrom(long sequence) {
         final long first = Math.max(sequence, firstUnanswered);
-        cancelAttempts(first);
+        cancelAttempts(first, firstUnsent);
         firstUnsent = Math.min(firstUnsent, first);
     }
 
@@ -500,9 +500,9 @@ public final class OrderedStream<R extends @Nullable Object> {
         backOff();
     }
 
-    /** Cancels the attempts in flight from sequence {@code first} on, and leaves {@code firstUnsent} unchanged. */
-    private void cancelAttempts(long first) {
-        for (long sequence = first; sequence < firstUnsent; sequence++) {
+    /** Cancels the attempts in flight from sequence {@code first} to before {@code end}. */
+    private void cancelAttempts(long first, long end) {
+        for (long sequence = first; sequence < end; sequence++) {
             route.cancel(at(sequence), sequence);
         }
     }
@@ -559,7 +559,7 @@ public final class OrderedStream<R extends @Nullable Object> {
         failure = reason;
         closed = true;
         ended = true;
-        cancelAttempts(firstUnanswered);
+        cancelAttempts(firstUnanswered, nextSequence); // a route may still hold commands that waited for a retry
         session.end(cycleNs);
         limits.releaseFreed();
         while (firstUnanswered < nextSequence) {
@@ -568,7 +568,9 @@ public final class OrderedStream<R extends @Nullable Object> {
             limits.release(dropBytes(command));
             completions.tell(command, unanswered);
         }
-        completions.handOver();
+        if (nextSequence > 1) { // a stream that is opened during its member's stop ends on the caller's thread
+            completions.handOver();
+        }
         rejectArrivals();
     }
 

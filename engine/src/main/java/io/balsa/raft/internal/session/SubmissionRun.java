@@ -106,6 +106,11 @@ final class SubmissionRun {
         return Long.bitCount(pendingPlaces);
     }
 
+    /** Returns how many places before {@code place} are pending. */
+    int sizeBefore(int place) {
+        return Long.bitCount(pendingPlaces & ((1L << place) - 1));
+    }
+
     boolean isEmpty() {
         return pendingPlaces == 0;
     }
