@@ -38,6 +38,8 @@ final class SubmissionRun {
     /** Has the bit of each place that is still pending. */
     private long pendingPlaces;
 
+    /** Is set once sending has begun. A later command would inherit a history that is not its own. */
+    boolean isSealed;
     /** A lower bound on the deadlines of its submissions. */
     long deadlineNs = Long.MAX_VALUE;
     /** Whether the route has taken its entries since it was last scheduled. {@link PendingRuns} sets it. */
