@@ -133,6 +133,17 @@ class RunHeadersTest {
     }
 
     @Test
+    void aCommandThatGivesUpRepliesBeginsARun() {
+        start(Levels.RUNS);
+        replies(send(1, 1, 2));
+        await(group.agent(1).submit(new CommandId(session, 3, 2), COMMAND, LONG));
+        await(group.agent(1).submit(new CommandId(session, 4, 2), COMMAND, LONG));
+        assertEquals("H+H+", newEntries());
+        assertEquals(new SubmitOutcome.Unknown<>(SubmitOutcome.Cause.REPLY_GONE), await(send(2, 1).getFirst()));
+        assertAllApplied(4);
+    }
+
+    @Test
     void aLongCommandKeepsItsHeader() {
         start(Levels.RUNS);
         long sequence = 0;
