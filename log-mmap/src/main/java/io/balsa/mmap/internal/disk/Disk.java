@@ -112,7 +112,10 @@ public interface Disk {
      * need not exist.
      */
     default long usableBytes(Path file) throws IOException {
-        return Files.getFileStore(file.toAbsolutePath().getParent()).getUsableSpace();
+        final Path directory = file.toAbsolutePath().getParent();
+        // A FileStore reads the table of mounts each time. File does not, but answers 0 for a failure too.
+        final long usable = directory.toFile().getUsableSpace();
+        return usable > 0 ? usable : Files.getFileStore(directory).getUsableSpace();
     }
 
     /**
