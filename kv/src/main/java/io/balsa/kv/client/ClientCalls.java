@@ -6,7 +6,10 @@ import java.net.UnknownHostException;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.HashSet;
 import java.util.List;
+import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.TimeUnit;
 
 import io.balsa.kv.client.CallException.Fate;
@@ -47,7 +50,7 @@ public final class ClientCalls implements AutoCloseable {
         KvReply ask(RespConnection connection, List<byte[]> words, long deadlineNs) throws IOException;
     }
 
-    private final LeaderSearch.Route route;
+    private final SearchRoute route;
     private final Exchange exchange;
     private final Connector connector;
     private final boolean needsLeader;
@@ -74,7 +77,7 @@ public final class ClientCalls implements AutoCloseable {
         if (timeout.compareTo(SHORTEST_TIMEOUT) < 0 || timeout.compareTo(MAX_TIMEOUT) > 0) {
             throw new IllegalArgumentException("timeout: 1 ms to 1 day, not " + timeout);
         }
-        this.route = new LeaderSearch.Route(nodes);
+        this.route = new SearchRoute(nodes, HostPort::allResolved);
         this.timeout = timeout;
         this.clock = clock;
         this.exchange = exchange;
@@ -96,7 +99,8 @@ public final class ClientCalls implements AutoCloseable {
     /** One question to one node and no other. */
     public static KvReply askOne(HostPort address, Duration timeout, Connector connector, String command) {
         final long deadlineNs = System.nanoTime() + timeout.toNanos();
-        try (RespConnection connection = connector.open(address, deadlineNs)) {
+        try (RespConnection connection = AnyAddress.open(address.allResolved(), timeout,
+            (each, share) -> connector.open(address, each, System.nanoTime() + share.toNanos(), deadlineNs, false))) {
             final KvReply reply = ask(connection, List.of(ascii(command)), deadlineNs);
             if (reply instanceof KvReply.Failure failure) {
                 throw new CallException(failure.code() == KvReply.Code.UNAVAILABLE ? Fate.UNAVAILABLE : Fate.REFUSED,
@@ -204,6 +208,8 @@ public final class ClientCalls implements AutoCloseable {
         private final long deadlineNs;
         /** From then on the search includes given addresses that no member has. */
         private final long widenNs;
+        private final Set<HostPort> unreached = new HashSet<>();
+        private boolean wasRedirected;
         private long attemptTimeoutNs;
         private long pauseNs = FIRST_PAUSE_NS;
         /** Whether the reply is no answer, and no attempt was executed. */
@@ -236,8 +242,7 @@ public final class ClientCalls implements AutoCloseable {
             if (connection == null) {
                 final long answerByNs = systemDeadlineNs(clock.nowNs() + attemptTimeoutNs);
                 final long loginByNs = clock.toSystemNs(deadlineNs);
-                connection = needsLeader ? connector.openAtLeader(address, answerByNs, loginByNs)
-                    : connector.open(address, answerByNs, loginByNs);
+                connection = connector.open(address, route.address(), answerByNs, loginByNs, needsLeader);
             }
             final long startNs = clock.nowNs();
             final long untilNs = systemDeadlineNs(startNs + allowedNs(startNs));
@@ -250,7 +255,9 @@ public final class ClientCalls implements AutoCloseable {
 
         @Override
         String onSilence(HostPort address, IOException failure) {
-            if (failure instanceof SocketTimeoutException) {
+            // Behind published ports all addresses that nodes name are silent, and must leave time for the given ones.
+            final boolean seemsOutOfReach = wasRedirected && connection == null && unreached.add(address);
+            if (failure instanceof SocketTimeoutException && !seemsOutOfReach) {
                 attemptTimeoutNs *= 2; // the whole group may be slow, and early repetitions make it slower
             }
             deadEnd = address;
@@ -305,6 +312,18 @@ public final class ClientCalls implements AutoCloseable {
             }
         }
 
+        private void redirect(Optional<HostPort> leader) {
+            wasRedirected = true;
+            if (leader.isEmpty() || !route.tryFollow(leader.get())) {
+                tryAnother();
+                return;
+            }
+            disconnect();
+            if (!leader.get().equals(deadEnd)) {
+                pauseNs = FIRST_PAUSE_NS;
+            }
+        }
+
         private void tryAnother() {
             disconnect();
             route.advance(clock.nowNs() - widenNs >= 0);
@@ -319,10 +338,7 @@ public final class ClientCalls implements AutoCloseable {
             noteTrouble(trouble);
             return switch (failure.code()) {
                 case NOTLEADER -> {
-                    tryAnother();
-                    if (follow(failure).filter(leader -> !leader.equals(deadEnd)).isPresent()) {
-                        pauseNs = FIRST_PAUSE_NS;
-                    }
+                    redirect(hintOf(failure));
                     yield false;
                 }
                 case OVERLOADED -> false;

@@ -18,7 +18,7 @@ final class Denials {
     private String leader = "";
 
     /** Records the failure of an attempt, and tells whether further attempts are useless. */
-    boolean recordAndCheckFinal(HostPort node, IOException failure, List<HostPort> nodes) {
+    boolean recordAndCheckFinal(HostPort node, IOException failure, SearchRoute route) {
         reasons.putIfAbsent(node.toString(), ClientCalls.reason(failure));
         if (!(failure instanceof DeniedException denied)) {
             return false;
@@ -26,7 +26,7 @@ final class Denials {
         if (!denying.contains(node)) {
             denying.add(node);
         }
-        return denied.isEverywhere() || denying.containsAll(nodes);
+        return denied.isEverywhere() || (denying.containsAll(route.nodes.likely()) && !route.hasFurtherAddresses());
     }
 
     void answered(HostPort node) {

@@ -4,6 +4,7 @@ import java.io.IOException;
 import java.net.SocketTimeoutException;
 import java.time.Duration;
 import java.util.List;
+import java.util.Optional;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.LongSupplier;
@@ -54,20 +55,21 @@ public final class GroupCalls {
      * @throws CallException when it refuses, or none answers in time
      */
     public <T extends KvReply> T ask(List<byte[]> words, boolean changes, Class<T> expected) {
-        return expected.cast(
-            new Attempts(new LeaderSearch.Route(new KnownNodes(nodes)), words, changes, expected).run());
+        final SearchRoute route = new SearchRoute(new KnownNodes(nodes), HostPort::allResolved);
+        return expected.cast(new Attempts(route, words, changes, expected).run());
     }
 
     /** The retry rule of administration: patient attempts, each over a new connection. */
     private final class Attempts extends LeaderSearch {
-        private final Route route;
+        private final SearchRoute route;
         private final List<byte[]> words;
         private final Class<? extends KvReply> expected;
         private final long deadlineNs = System.nanoTime() + timeout.toNanos();
         private long giveUpNs = clockNs.getAsLong() + leaderlessNs;
         private long attemptNs = firstAttemptNs;
+        private boolean isNextChosen;
 
-        Attempts(Route route, List<byte[]> words, boolean changes, Class<? extends KvReply> expected) {
+        Attempts(SearchRoute route, List<byte[]> words, boolean changes, Class<? extends KvReply> expected) {
             super(route, changes);
             this.route = route;
             this.words = words;
@@ -86,11 +88,11 @@ public final class GroupCalls {
 
         @Override
         KvReply ask(HostPort node) throws IOException {
-            route.prefer(null);
+            isNextChosen = false;
             final long nowNs = System.nanoTime();
             final long untilNs = Math.min(deadlineNs, nowNs + attemptNs);
             try (RespConnection connection =
-                connector.openAtLeader(node, Math.min(deadlineNs, nowNs + CONNECT_NS), untilNs)) {
+                connector.open(node, route.address(), Math.min(deadlineNs, nowNs + CONNECT_NS), untilNs, true)) {
                 sending();
                 connection.send(words);
                 connection.flush();
@@ -124,11 +126,15 @@ public final class GroupCalls {
                 return expected.isInstance(reply) && !reply.equals(KvReply.Bulk.ABSENT);
             }
             noteTrouble(node + switch (failure.code()) {
-                case NOTLEADER -> follow(failure).map(leader -> " takes " + leader + " for the leader")
-                    .orElse(" does not lead, and knows no leader");
+                case NOTLEADER -> {
+                    final Optional<HostPort> hint = hintOf(failure);
+                    isNextChosen = hint.isPresent() && route.tryFollow(hint.get());
+                    yield hint.map(leader -> " takes " + leader + " for the leader")
+                        .orElse(" does not lead, and knows no leader");
+                }
                 case UNKNOWN -> {
                     noteUnknownOutcome();
-                    route.prefer(node);
+                    isNextChosen = true;
                     keepTrying();
                     yield ": " + failure.message();
                 }
@@ -143,7 +149,7 @@ public final class GroupCalls {
 
         @Override
         void pause() {
-            if (!route.hasHint()) {
+            if (!isNextChosen) {
                 route.advance(true);
             }
             LockSupport.parkNanos(PAUSE_NS);

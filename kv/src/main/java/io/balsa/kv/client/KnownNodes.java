@@ -40,18 +40,17 @@ final class KnownNodes {
     }
 
     /**
-     * Returns the address to try after this one.
+     * Returns the addresses to try, the given ones first.
      *
      * @param widely whether to include given addresses that no member has: each costs a timeout if its computer is gone
      */
-    HostPort after(HostPort last, boolean widely) {
+    List<HostPort> candidates(boolean widely) {
         final Set<HostPort> distinct = new LinkedHashSet<>(given);
         if (!widely && !members.isEmpty()) {
             distinct.retainAll(members);
         }
         distinct.addAll(members);
-        final List<HostPort> candidates = new ArrayList<>(distinct);
-        return candidates.get((candidates.indexOf(last) + 1) % candidates.size());
+        return List.copyOf(distinct);
     }
 
     /** Whether a node that has just served or refused a call should be asked for the members. */

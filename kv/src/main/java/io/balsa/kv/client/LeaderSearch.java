@@ -4,6 +4,7 @@ import java.io.IOException;
 import java.util.Optional;
 
 import io.balsa.kv.data.KvReply;
+import io.balsa.kv.resp.DeniedException;
 import io.balsa.kv.resp.HostPort;
 import io.balsa.kv.resp.NotLeaderException;
 
@@ -12,42 +13,15 @@ import io.balsa.kv.resp.NotLeaderException;
  * subclass is the retry rule: how an attempt is made, which failures are final, and how long to pause and to go on.
  */
 abstract class LeaderSearch {
-    private final Route route;
+    private final SearchRoute route;
     private final boolean hasEffect;
     private final Denials denials = new Denials();
     private boolean sent;
     private boolean unknown;
     private String trouble = "no time was left";
 
-    /** Holds where the next attempt goes. A client keeps it between requests. */
-    static final class Route {
-        final KnownNodes nodes;
-        private HostPort next;
-        /** Asked in place of {@link #next}. Or null. */
-        private HostPort hint;
-
-        Route(KnownNodes nodes) {
-            this.nodes = nodes;
-            this.next = nodes.first();
-        }
-
-        /** Turns to the next node; see {@link KnownNodes#after} for the argument. */
-        void advance(boolean widely) {
-            hint = null;
-            next = nodes.after(next, widely);
-        }
-
-        void prefer(HostPort node) {
-            hint = node;
-        }
-
-        boolean hasHint() {
-            return hint != null;
-        }
-    }
-
     /** @param hasEffect whether it matters that an attempt without an answer may have been executed */
-    LeaderSearch(Route route, boolean hasEffect) {
+    LeaderSearch(SearchRoute route, boolean hasEffect) {
         this.route = route;
         this.hasEffect = hasEffect;
     }
@@ -80,19 +54,22 @@ abstract class LeaderSearch {
             if (endsByInterrupt()) {
                 throw timedOut("the caller was interrupted");
             }
-            final HostPort node = route.hasHint() ? route.hint : route.next;
+            final HostPort node = route.node();
             final KvReply reply = attempt(node);
             if (reply != null) {
+                route.onReached();
                 denials.answered(node);
                 if (reply instanceof KvReply.Failure failure && failure.code() == KvReply.Code.NOTLEADER) {
                     denials.leaderIs(failure.message());
                 }
                 if (handleReply(node, reply)) {
+                    route.onServed();
                     return reply;
                 }
             }
             pause();
         }
+        route.onTimedOut();
         throw timedOut(trouble + denials.aboutTheLeader());
     }
 
@@ -105,19 +82,22 @@ abstract class LeaderSearch {
             return e.reply();
         } catch (IOException e) {
             unknown |= sent && hasEffect;
+            if (e instanceof DeniedException) {
+                route.onReached();
+            }
+            final boolean isFinal = denials.recordAndCheckFinal(node, e, route);
             trouble = onSilence(node, e);
-            if (denials.recordAndCheckFinal(node, e, route.nodes.likely())) {
+            if (isFinal) {
                 throw denied(node + ": " + ClientCalls.reason(e));
             }
             return null;
         }
     }
 
-    /** Turns to the node that a NOTLEADER reply names, and returns it. Other nodes may know where it names none. */
-    final Optional<HostPort> follow(KvReply.Failure notLeader) {
+    /** Returns the node that a NOTLEADER reply names. Other nodes may know where it names none. */
+    static Optional<HostPort> hintOf(KvReply.Failure notLeader) {
         try {
-            route.prefer(HostPort.parse(notLeader.message()));
-            return Optional.of(route.hint);
+            return Optional.of(HostPort.parse(notLeader.message()));
         } catch (IllegalArgumentException none) {
             return Optional.empty();
         }

@@ -6,6 +6,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import java.io.BufferedOutputStream;
 import java.io.EOFException;
 import java.io.IOException;
+import java.net.InetSocketAddress;
 import java.net.Socket;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -29,16 +30,15 @@ public final class RedisConnection implements AutoCloseable {
     private static final String NOT_REDIS = "it does not answer like Redis";
     private static final Pattern DATABASE = Pattern.compile("(?m)^db(\\d{1,9}):keys=([1-9]\\d{0,17})");
 
-    private final Socket socket = new Socket();
+    private final Socket socket;
     private final ReplyReader replies;
     private final RespWriter writer;
 
     /** Connects and logs in; throws a {@link CallException} when the server refuses the login or the database. */
     public RedisConnection(HostPort address, int database, Connector access, Duration timeout) throws IOException {
+        socket = AnyAddress.open(address.allResolved(), timeout, RedisConnection::connect);
         try {
-            final int millis = Math.clamp(timeout.toMillis(), 1, Integer.MAX_VALUE);
-            socket.connect(address.resolved(), millis);
-            socket.setSoTimeout(millis);
+            socket.setSoTimeout(millis(timeout));
             socket.setTcpNoDelay(true);
             final Socket outer = access.tls().isPresent() ? access.tls().get().secure(socket, address) : socket;
             replies = new ReplyReader(outer.getInputStream(), ReplyReader.Sender.REDIS);
@@ -53,6 +53,21 @@ public final class RedisConnection implements AutoCloseable {
             socket.close();
             throw e;
         }
+    }
+
+    private static Socket connect(InetSocketAddress address, Duration timeout) throws IOException {
+        final Socket opened = new Socket();
+        try {
+            opened.connect(address, millis(timeout));
+            return opened;
+        } catch (IOException | RuntimeException | Error e) {
+            opened.close();
+            throw e;
+        }
+    }
+
+    private static int millis(Duration timeout) {
+        return Math.clamp(timeout.toMillis(), 1, Integer.MAX_VALUE);
     }
 
     /** Makes a command of byte arrays, texts and numbers. */

@@ -3,6 +3,7 @@ package io.balsa.kv.resp;
 import static java.nio.charset.StandardCharsets.US_ASCII;
 
 import java.io.IOException;
+import java.net.InetSocketAddress;
 import java.security.cert.CertificateException;
 import java.security.cert.CertificateExpiredException;
 import java.security.cert.CertificateNotYetValidException;
@@ -56,16 +57,21 @@ public record Connector(Optional<TlsContext> tls, Login login) {
      * @throws DeniedException when a certificate, the password or the key is refused, or the node requires TLS
      */
     public RespConnection open(HostPort address, long answerByNs, long loginByNs) throws IOException {
-        return open(address, answerByNs, loginByNs, false);
+        return open(address, address.resolved(), answerByNs, loginByNs, false);
     }
 
-    /** Connects and logs in, as {@code openAtLeader} does if {@code wantsLeader}, and otherwise as {@code open}. */
-    private RespConnection open(HostPort address, long answerByNs, long loginByNs, boolean wantsLeader)
+    /**
+     * Connects and logs in, as {@code openAtLeader} does if {@code wantsLeader}, and otherwise as {@code open}.
+     *
+     * @param resolved one of {@link HostPort#allResolved}; the certificate must name the host of {@code address}
+     */
+    public RespConnection open(HostPort address, InetSocketAddress resolved, long answerByNs, long loginByNs,
+                               boolean wantsLeader)
         throws IOException {
         final long timeoutNs = answerByNs - System.nanoTime();
         final LongSupplier nextAnswerByNs = () -> Math.min(loginByNs, System.nanoTime() + timeoutNs);
         try {
-            final RespConnection connection = new RespConnection(address, tls, answerByNs);
+            final RespConnection connection = new RespConnection(address, resolved, tls, answerByNs);
             try {
                 requireOk(address, connection.ask(nextAnswerByNs.getAsLong(), "BALSA.DIRECT"));
                 if (wantsLeader && login instanceof Login.Password) {
@@ -98,7 +104,7 @@ public record Connector(Optional<TlsContext> tls, Login login) {
      * @throws NotLeaderException if the login is by password, and the node names another as the leader
      */
     public RespConnection openAtLeader(HostPort address, long answerByNs, long loginByNs) throws IOException {
-        return open(address, answerByNs, loginByNs, true);
+        return open(address, address.resolved(), answerByNs, loginByNs, true);
     }
 
     /**

@@ -1,6 +1,10 @@
 package io.balsa.kv.resp;
 
+import java.net.InetAddress;
 import java.net.InetSocketAddress;
+import java.net.UnknownHostException;
+import java.util.List;
+import java.util.stream.Stream;
 
 /** An address as people write it: {@code host:port}, an IPv6 host in brackets. */
 public record HostPort(String host, int port) {
@@ -30,6 +34,15 @@ public record HostPort(String host, int port) {
     /** Resolves the host at each call, since its address may change. An unknown host gives an unresolved address. */
     public InetSocketAddress resolved() {
         return new InetSocketAddress(host, port);
+    }
+
+    /** Returns every address of the host, of which {@link #resolved} returns the first. */
+    public List<InetSocketAddress> allResolved() {
+        try {
+            return Stream.of(InetAddress.getAllByName(host)).map(each -> new InetSocketAddress(each, port)).toList();
+        } catch (UnknownHostException e) {
+            return List.of(InetSocketAddress.createUnresolved(host, port));
+        }
     }
 
     @Override

@@ -5,6 +5,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.io.OutputStream;
+import java.net.InetSocketAddress;
 import java.net.Socket;
 import java.util.List;
 import java.util.Optional;
@@ -45,10 +46,11 @@ public final class RespConnection implements AutoCloseable {
     private Caller caller = Caller.ANONYMOUS;
 
     /** Connects, with TLS if it is given. Logging in and choosing direct mode are left to the {@code Connector}. */
-    RespConnection(HostPort address, Optional<TlsContext> tls, long deadlineNs) throws IOException {
+    RespConnection(HostPort address, InetSocketAddress resolved, Optional<TlsContext> tls, long deadlineNs)
+        throws IOException {
         try {
             socket.setTcpNoDelay(true);
-            socket.connect(address.resolved(), millisUntil(deadlineNs));
+            socket.connect(resolved, millisUntil(deadlineNs));
             socket.setSoTimeout(millisUntil(deadlineNs));
             final Socket outer = tls.isPresent() ? tls.get().secure(socket, address) : socket;
             serverKey = outer instanceof SSLSocket secured

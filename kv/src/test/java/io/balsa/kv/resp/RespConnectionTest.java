@@ -3,6 +3,7 @@ package io.balsa.kv.resp;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import java.net.InetAddress;
+import java.net.InetSocketAddress;
 import java.net.ServerSocket;
 import java.net.Socket;
 import java.util.List;
@@ -23,7 +24,7 @@ final class RespConnectionTest {
         final byte[] value = new byte[1 << 20];
         try (ServerSocket port = new ServerSocket(0, 1, InetAddress.getByName("127.0.0.1"));
              RespConnection client = new RespConnection(HostPort.parse("127.0.0.1:" + port.getLocalPort()),
-                 Optional.empty(), ManualClock.patientDeadlineNs());
+                 (InetSocketAddress) port.getLocalSocketAddress(), Optional.empty(), ManualClock.patientDeadlineNs());
              Socket node = port.accept();
              HeldCarriers held = HeldCarriers.hold()) {
             client.send(List.of(value));
