@@ -17,6 +17,7 @@ import io.balsa.admin.Group;
 import io.balsa.admin.Newcomer;
 import io.balsa.admin.OptionNames;
 import io.balsa.aeron.ClusterKey;
+import io.balsa.aeron.Endpoint;
 import io.balsa.aeron.RequestLink;
 import io.balsa.cli.Admission;
 import io.balsa.cli.ClusterKeyOptions;
@@ -62,6 +63,10 @@ final class CoordinatorCommand implements Callable<Integer> {
         description = "where workers and clients ask this one over UDP (default: ${DEFAULT-VALUE})")
     private String listen;
 
+    @Option(names = "--advertise", paramLabel = "HOST:PORT",
+        description = "where other coordinators send workers and clients of this one (default: --listen)")
+    private Optional<String> advertise = Optional.empty();
+
     @Option(names = "--dir", required = true, paramLabel = "DIR", converter = DataDirectory.OfMember.class,
         description = "the data of this coordinator alone")
     private Path dir;
@@ -103,17 +108,20 @@ final class CoordinatorCommand implements Callable<Integer> {
     }
 
     private int run(Optional<MonitorServer> server) throws InterruptedException {
+        final Optional<Endpoint> advertised = advertised();
         final Path data = SystemPaths.absolute(dir);
         final Optional<ClusterKey> clusterKey = key.load();
         final Optional<Newcomer> newcomer = member.newcomer(id, members, data);
         final boolean hadData = !MmapStorage.isEmpty(data);
         final CoordinatorNode.Options options = options(data, hadData, newcomer, clusterKey);
-        final CoordinatorNode node = CoordinatorNode.start(options);
+        final CoordinatorNode node =
+            advertised.isPresent() ? CoordinatorNode.start(options, advertised.get()) : CoordinatorNode.start(options);
         final MemberEnd end = MemberEnd.watch(() -> stop(node), node::failure,
             why -> Main.say("coordinator " + id + " has stopped: " + OptionNames.translate(why)),
             List.of(RaftNode.class, Coordinator.class, RequestLink.class));
         node.notices().forEach(Main::say);
-        Main.say("coordinator " + id + " is asked at " + node.address() + ", data in " + dir);
+        Main.say("coordinator " + id + " is asked at " + node.address()
+            + advertised.map(address -> ", advertised as " + address).orElse("") + ", data in " + dir);
         server.ifPresent(open -> {
             open.serve(node.monitor().directory(data).start(), Access.OPEN);
             Main.say("coordinator " + id + " serves its page and metrics at " + open.url(id, node.raftAddress())
@@ -134,6 +142,14 @@ final class CoordinatorCommand implements Callable<Integer> {
         }
         awaitEnd(node);
         return end.status();
+    }
+
+    private Optional<Endpoint> advertised() {
+        try {
+            return advertise.map(Endpoint::parse);
+        } catch (IllegalArgumentException e) {
+            throw new UsageException("--advertise: " + e.getMessage());
+        }
     }
 
     private CoordinatorNode.Options options(Path data, boolean hadData, Optional<Newcomer> newcomer,

@@ -111,12 +111,12 @@ public final class CoordinatorNode implements AutoCloseable {
     /** Holds what the start found out, before the directory and the ports became the Raft node's. */
     private record Opened(Storage storage, AeronTransport peers, String raftAddress, String advertised,
                           List<String> notices) {
-        static Opened of(Options options, OpenNode node) {
+        static Opened of(Options options, Optional<Endpoint> advertised, OpenNode node) {
             final String raftAddress = node.members().get(options.id());
             final Endpoint link = Endpoint.parse(options.link());
             final String host = Addresses.advertisedHost(link.host(), Endpoint.parse(raftAddress).host());
             return new Opened(node.storage(), node.transport(), raftAddress,
-                new Endpoint(host, link.port()).toString(), notices(options, node));
+                advertised.orElseGet(() -> new Endpoint(host, link.port())).toString(), notices(options, node));
         }
 
         private static List<String> notices(Options options, OpenNode node) {
@@ -148,6 +148,16 @@ public final class CoordinatorNode implements AutoCloseable {
         return start(options, machine -> machine);
     }
 
+    /**
+     * Starts a coordinator whose peers send workers and clients to {@code advertised} in place of {@link Options#link},
+     * as a published port requires.
+     *
+     * @throws RaftException when it cannot start: one line that says what to do
+     */
+    public static CoordinatorNode start(Options options, Endpoint advertised) {
+        return start(options, Optional.of(advertised), machine -> machine, CoordinatorParts.ELECTION_TIMEOUT);
+    }
+
     /** @param around the machine that the log is applied to, which passes all on to the one it is given */
     static CoordinatorNode start(Options options, UnaryOperator<StateMachine<Answer>> around) {
         return start(options, around, CoordinatorParts.ELECTION_TIMEOUT);
@@ -155,11 +165,16 @@ public final class CoordinatorNode implements AutoCloseable {
 
     static CoordinatorNode start(Options options, UnaryOperator<StateMachine<Answer>> around,
                                  Duration electionTimeout) {
+        return start(options, Optional.empty(), around, electionTimeout);
+    }
+
+    private static CoordinatorNode start(Options options, Optional<Endpoint> advertised,
+                                         UnaryOperator<StateMachine<Answer>> around, Duration electionTimeout) {
         final JobStateMachine machine = new JobStateMachine();
         final RaftNode<Answer> raft;
         final Opened opened;
         try (OpenNode node = CoordinatorParts.openRaft(options, electionTimeout)) {
-            opened = Opened.of(options, node);
+            opened = Opened.of(options, advertised, node);
             node.advertise(opened.advertised); // so that its peers can send clients here
             raft = node.start(around.apply(machine));
         }

@@ -1,12 +1,18 @@
 package io.balsa.mapreduce.wire;
 
 import java.time.Duration;
+import java.util.LinkedHashSet;
 import java.util.List;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.stream.Stream;
 
 import io.balsa.aeron.Endpoint;
 import io.balsa.aeron.RequestLink;
+import io.balsa.client.shared.HostAddresses;
 
 /**
  * Keeps the addresses at which a client looks for the leader: the members that a leader has named, and the addresses
@@ -18,12 +24,28 @@ final class KnownCoordinators {
     private static final byte[] LINKS = GroupMessages.encode(List.of(GroupMessages.GROUP, GroupMessages.LINKS));
 
     private final List<Endpoint> given;
+    private final HostAddresses hosts;
     private final AtomicLong dueNs = new AtomicLong(System.nanoTime());
+    private final AtomicInteger failedSearches = new AtomicInteger();
     private volatile List<Endpoint> all;
 
-    KnownCoordinators(List<Endpoint> given) {
+    /**
+     * Holds the addresses that some names stand for.
+     *
+     * @param usual those in the IP version of each name's first address
+     * @param spare those in the other version, which mostly lead to the same coordinators or to none
+     */
+    record Resolved(List<Endpoint> usual, List<Endpoint> spare) {
+        List<Endpoint> both() {
+            return Stream.concat(usual.stream(), spare.stream()).toList();
+        }
+    }
+
+    KnownCoordinators(List<Endpoint> given, HostAddresses hosts) {
         this.given = given;
+        this.hosts = hosts;
         this.all = given;
+        given.forEach(hosts::of); // begins the look-ups
     }
 
     List<Endpoint> given() {
@@ -32,6 +54,44 @@ final class KnownCoordinators {
 
     List<Endpoint> all() {
         return all;
+    }
+
+    /** Returns the addresses for a search. The spare ones would slow each failover, so they join after much silence. */
+    List<Endpoint> candidates(int silentAttempts) {
+        final Resolved resolved = resolve(all);
+        return silentAttempts < resolved.usual.size() ? resolved.usual : resolved.both();
+    }
+
+    /** Returns another address at each call, so that searches too short for a round reach all addresses together. */
+    Endpoint nextStart() {
+        final List<Endpoint> addresses = resolve(all).both();
+        return addresses.get(Math.floorMod(failedSearches.incrementAndGet(), addresses.size()));
+    }
+
+    /** Waits for the first look-up of each name. One that takes longer than the limit stands for itself. */
+    Resolved awaitAddresses(List<Endpoint> names, Duration limit) {
+        CompletableFuture.allOf(names.stream().map(hosts::resolve).toArray(CompletableFuture<?>[]::new))
+            .completeOnTimeout(null, limit.toNanos(), TimeUnit.NANOSECONDS).join();
+        return resolve(names);
+    }
+
+    private Resolved resolve(List<Endpoint> names) {
+        final Set<Endpoint> usual = new LinkedHashSet<>();
+        final Set<Endpoint> spare = new LinkedHashSet<>();
+        for (final Endpoint name : names) {
+            final List<Endpoint> found = hosts.of(name);
+            final List<Endpoint> alike =
+                found.stream().filter(each -> isIpv6(each) == isIpv6(found.getFirst())).toList();
+            // The link finds a single address by the name, which then stays in messages.
+            usual.addAll(alike.size() == 1 ? List.of(name) : alike);
+            found.stream().filter(each -> !alike.contains(each)).forEach(spare::add);
+        }
+        spare.removeAll(usual);
+        return new Resolved(List.copyOf(usual), List.copyOf(spare));
+    }
+
+    private static boolean isIpv6(Endpoint address) {
+        return address.host().contains(":");
     }
 
     /** Asks a coordinator that has just served a request for the members, if that is due. Does not wait. */

@@ -1,11 +1,13 @@
 package io.balsa.mapreduce.wire;
 
+import java.net.InetAddress;
 import java.time.Duration;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Future;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import java.util.function.Function;
@@ -18,6 +20,7 @@ import io.balsa.aeron.Endpoint;
 import io.balsa.aeron.RequestHandler;
 import io.balsa.aeron.RequestLink;
 import io.balsa.client.shared.Failover;
+import io.balsa.client.shared.HostAddresses;
 import io.balsa.raft.spi.TransportException;
 
 /**
@@ -31,6 +34,8 @@ public final class RemoteCoordination implements Coordination, AutoCloseable {
     private static final long FROZEN_NS = 5 * ATTEMPT_NS;
     /** What is answered later than this is news to nobody: it has been asked thirty times since. */
     private static final Duration LATEST = Duration.ofSeconds(30);
+    /** How long a question to all coordinators waits for the name server. */
+    private static final Duration LOOK_UP = Duration.ofSeconds(2);
 
     private final KnownCoordinators known;
     private final Duration timeout;
@@ -38,18 +43,19 @@ public final class RemoteCoordination implements Coordination, AutoCloseable {
     private final AttemptTimer timer;
     private volatile Endpoint leader;
 
-    RemoteCoordination(List<Endpoint> addresses, Duration timeout, RequestLink link, AttemptTimer timer) {
-        this.known = new KnownCoordinators(addresses);
+    RemoteCoordination(KnownCoordinators known, Duration timeout, RequestLink link, AttemptTimer timer) {
+        this.known = known;
         this.timeout = timeout;
         this.link = link;
         this.timer = timer;
-        leader = addresses.get(0);
+        leader = known.given().getFirst();
     }
 
     /**
      * Opens a link to ask over; says nothing to anybody yet.
      *
-     * @param addresses {@code host:port} of all coordinators, or of some: the leader names the others
+     * @param addresses {@code host:port} of all coordinators, or of some: the leader names the others. A name stands
+     *                 for all its addresses
      * @param timeout  how long to look for one that answers
      * @throws IllegalArgumentException when an address is none
      * @throws TransportException       when this computer cannot
@@ -66,7 +72,9 @@ public final class RemoteCoordination implements Coordination, AutoCloseable {
         }
         final RequestLink link = RequestLink.open(bindFor(endpoints.get(0)), RequestLink.ANY_PORT,
             AeronConfig.defaultDirectoryBase(), key, RequestHandler.NONE);
-        return new RemoteCoordination(endpoints, timeout, link, AttemptTimer.SYSTEM);
+        final HostAddresses hosts = new HostAddresses(InetAddress::getAllByName,
+            lookUp -> Thread.ofPlatform().daemon().name("mr-lookup").start(lookUp), System::nanoTime);
+        return new RemoteCoordination(new KnownCoordinators(endpoints, hosts), timeout, link, AttemptTimer.SYSTEM);
     }
 
     @Override
@@ -94,7 +102,8 @@ public final class RemoteCoordination implements Coordination, AutoCloseable {
 
     /** Asks the known coordinators, and all that they name, for their status. */
     public List<StatusAnswer> statuses(Duration limit) throws InterruptedException {
-        return new StatusPoll(link, limit).of(known.all());
+        final KnownCoordinators.Resolved addresses = known.awaitAddresses(known.all(), LOOK_UP);
+        return new StatusPoll(link, limit, known.given()).of(addresses);
     }
 
     /** Returns where the leader is looked for now. */
@@ -110,10 +119,16 @@ public final class RemoteCoordination implements Coordination, AutoCloseable {
     /** Asks all named coordinators at once for their {@link KeyReport}; empty for one that does not answer in time. */
     public Map<Endpoint, Optional<String>> keyReports() {
         final Map<Endpoint, CompletableFuture<String>> asked = new LinkedHashMap<>();
-        known.given().forEach(address -> asked.put(address, KeyReport.ask(link, address, timeout)));
+        final KnownCoordinators.Resolved addresses = known.awaitAddresses(known.given(), LOOK_UP);
+        addresses.both().forEach(address -> asked.put(address, KeyReport.ask(link, address, timeout)));
         final Map<Endpoint, Optional<String>> reports = new LinkedHashMap<>();
-        asked.forEach((address, report) -> reports.put(address,
-            report.handle((line, failure) -> Optional.ofNullable(line)).join()));
+        asked.forEach((address, report) -> {
+            if (addresses.usual().contains(address)) {
+                reports.put(address, report.handle((line, failure) -> Optional.ofNullable(line)).join());
+            } else if (reports.containsValue(Optional.empty()) && report.state() == Future.State.SUCCESS) {
+                reports.put(address, Optional.of(report.resultNow()));
+            }
+        });
         return reports;
     }
 
@@ -142,8 +157,10 @@ public final class RemoteCoordination implements Coordination, AutoCloseable {
         private final CompletableFuture<T> answer = new CompletableFuture<>();
         /** Guarded by this object. */
         private final Failover<Endpoint> failover;
+        private int silentAttempts;
         private long steppedNs;
         private volatile long deadlineNs;
+        private volatile Endpoint asked = leader;
 
         Asking(byte[] request, Duration limit, Function<byte[], T> decode, Function<T, Optional<String>> redirect) {
             final long nowNs = timer.nanoTime();
@@ -153,7 +170,7 @@ public final class RemoteCoordination implements Coordination, AutoCloseable {
             this.limit = limit;
             this.decode = decode;
             this.redirect = redirect;
-            failover = new Failover<>(known::all, leader, ATTEMPT_NS, nowNs);
+            failover = new Failover<>(() -> known.candidates(silentAttempts), asked, ATTEMPT_NS, nowNs);
         }
 
         /** Begins the attempt that is due, and sets the timer for the next one. */
@@ -167,6 +184,7 @@ public final class RemoteCoordination implements Coordination, AutoCloseable {
                     failover.prolong(Failover.PAUSE_NS, nowNs);
                 }
                 attempt = failover.poll(nowNs);
+                silentAttempts += attempt.isPresent() ? 1 : 0;
                 dueNs = failover.dueNs();
             }
             attempt.ifPresent(this::send);
@@ -198,6 +216,7 @@ public final class RemoteCoordination implements Coordination, AutoCloseable {
                 return;
             }
             if (isOutOfTime()) {
+                leader = known.nextStart();
                 answer.completeExceptionally(new CoordinatorUnavailable(unavailable()));
             } else {
                 advance();
@@ -206,7 +225,10 @@ public final class RemoteCoordination implements Coordination, AutoCloseable {
 
         @SuppressWarnings("FutureReturnValueIgnored") // failures are told through the answer
         private void send(Failover.Attempt<Endpoint> attempt) {
-            leader = attempt.member();
+            if (leader.equals(asked)) { // otherwise another search has moved on, and may have found the leader
+                leader = attempt.member();
+            }
+            asked = attempt.member();
             final CompletableFuture<byte[]> question = link.ask(attempt.member(), request, LATEST);
             question.whenComplete((bytes, failure) -> hear(attempt, bytes, failure));
             answer.whenComplete((given, failure) -> question.cancel(false));
@@ -239,6 +261,7 @@ public final class RemoteCoordination implements Coordination, AutoCloseable {
         /** Passes a refusal on, and returns whether the next attempt is due earlier for it. */
         private synchronized boolean bringsForward(Failover.Attempt<Endpoint> refused, Optional<Endpoint> hint) {
             final long dueNs = failover.dueNs();
+            silentAttempts--;
             failover.onRefused(refused, hint, timer.nanoTime());
             return failover.dueNs() != dueNs;
         }
@@ -247,7 +270,7 @@ public final class RemoteCoordination implements Coordination, AutoCloseable {
             final List<Endpoint> addresses = known.all();
             final String length = limit.toMillis() < 1_000 ? limit.toMillis() + " ms" : limit.toSeconds() + " s";
             final Optional<String> obstacle =
-                addresses.stream().flatMap(each -> link.obstacle(each).stream()).findFirst();
+                known.candidates(0).stream().flatMap(each -> link.obstacle(each).stream()).findFirst();
             if (obstacle.isPresent()) {
                 return "no leader of the coordinators has answered for " + length + "; " + obstacle.get();
             }

@@ -5,6 +5,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Comparator;
+import java.util.HashMap;
 import java.util.HashSet;
 import java.util.LinkedHashSet;
 import java.util.List;
@@ -32,10 +33,11 @@ final class StatusPoll {
 
     private final RequestLink link;
     private final Duration timeout;
+    private final List<Endpoint> given;
     private final BlockingQueue<Map.Entry<Endpoint, String>> arrivals = new LinkedBlockingQueue<>();
     private final Set<Endpoint> asked = new HashSet<>();
     private final Set<Endpoint> silent = new LinkedHashSet<>();
-    private final Set<Endpoint> named = new HashSet<>();
+    private final Map<Endpoint, Identity> named = new HashMap<>();
     /** By identity, since a coordinator may be known by two addresses. */
     private final SortedMap<Identity, StatusAnswer> answers =
         new TreeMap<>(Comparator.comparing(Identity::cluster).thenComparingInt(Identity::node));
@@ -46,14 +48,16 @@ final class StatusPoll {
         }
     }
 
-    StatusPoll(RequestLink link, Duration timeout) {
+    StatusPoll(RequestLink link, Duration timeout, List<Endpoint> given) {
         this.link = link;
         this.timeout = timeout;
+        this.given = given;
     }
 
     /** Returns the answers in the order of ids, and then the addresses that gave none. */
-    List<StatusAnswer> of(List<Endpoint> addresses) throws InterruptedException {
-        addresses.forEach(this::ask);
+    List<StatusAnswer> of(KnownCoordinators.Resolved addresses) throws InterruptedException {
+        addresses.usual().forEach(this::ask);
+        addresses.spare().forEach(this::send);
         final long endNs = System.nanoTime() + timeout.toNanos();
         long deadlineNs = endNs;
         while (!silent.isEmpty()) {
@@ -63,31 +67,50 @@ final class StatusPoll {
                 break;
             }
             take(arrival.getKey(), arrival.getValue());
-            final long graceNs = named.containsAll(silent) ? GRACE_NS : STRANGER_GRACE_NS;
+            final long graceNs = named.keySet().containsAll(silent) ? GRACE_NS : STRANGER_GRACE_NS;
             deadlineNs = isComplete() ? Math.min(deadlineNs, System.nanoTime() + graceNs) : endNs;
         }
+        // Behind published ports a coordinator answers at a given address, and is silent at the one that peers name.
+        named.forEach((address, member) -> {
+            if (answers.containsKey(member) && !given.contains(address)) {
+                silent.remove(address);
+            }
+        });
         final List<StatusAnswer> all = new ArrayList<>(answers.values());
         silent.forEach(address -> all
             .add(new StatusAnswer.Unreachable(link.obstacle(address).orElse(address + " does not answer"))));
         return all;
     }
 
-    @SuppressWarnings("FutureReturnValueIgnored") // a failure leaves the address silent
     private void ask(Endpoint address) {
         if (asked.add(address)) {
             silent.add(address);
-            link.ask(address, STATUS, timeout)
-                .thenAccept(json -> arrivals.add(Map.entry(address, new String(json, UTF_8))));
+            send(address);
         }
+    }
+
+    @SuppressWarnings("FutureReturnValueIgnored") // a failure leaves the address silent
+    private void send(Endpoint address) {
+        link.ask(address, STATUS, timeout)
+            .thenAccept(json -> arrivals.add(Map.entry(address, new String(json, UTF_8))));
     }
 
     private void take(Endpoint address, String json) {
         final NodeStatus node = NodeStatus.parse(json);
-        silent.remove(address);
-        answers.put(Identity.inClusterOf(node, node.id()), new StatusAnswer.Answered(address.toString(), json));
+        final Identity identity = Identity.inClusterOf(node, node.id());
+        if (silent.remove(address) || !answers.containsKey(identity)) {
+            answers.put(identity, new StatusAnswer.Answered(address.toString(), json));
+        }
         if (!node.removed()) {
-            node.peers().stream().filter(peer -> !peer.resp().isEmpty() && !hasAnswered(node, peer))
-                .map(peer -> Endpoint.parse(peer.resp())).filter(named::add).forEach(this::ask);
+            node.peers().stream().filter(peer -> !peer.resp().isEmpty()).forEach(peer -> learn(node, peer));
+        }
+    }
+
+    private void learn(NodeStatus node, NodeStatus.Peer peer) {
+        final Endpoint address = Endpoint.parse(peer.resp());
+        named.put(address, Identity.inClusterOf(node, peer.id()));
+        if (!hasAnswered(node, peer)) {
+            ask(address);
         }
     }
 

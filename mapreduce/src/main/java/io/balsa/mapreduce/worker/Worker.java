@@ -2,9 +2,7 @@ package io.balsa.mapreduce.worker;
 
 import java.security.SecureRandom;
 import java.time.Duration;
-import java.util.ArrayDeque;
 import java.util.ArrayList;
-import java.util.Deque;
 import java.util.Iterator;
 import java.util.LinkedHashSet;
 import java.util.List;
@@ -47,9 +45,8 @@ public final class Worker implements AutoCloseable {
     /** Some of these may be lost before a lease of ten seconds is. */
     private static final long RENEW_NS = TimeUnit.SECONDS.toNanos(1);
     /**
-     * Renewals that wait for an answer at a time; beyond, the oldest is given up, or for minutes without a coordinator
-     * each would keep asking beside all later ones. More than one: each goes on from where the last one asked, and an
-     * answer that takes longer than a second is still heard.
+     * Bounds the renewals that wait for an answer, which would pile up during minutes without a coordinator. With
+     * several, an answer that takes longer than a second is still heard.
      */
     private static final int RENEWALS = 3;
     private static final long LOOK_NS = TimeUnit.MILLISECONDS.toNanos(AwakeClock.LOOK_MS);
@@ -80,7 +77,7 @@ public final class Worker implements AutoCloseable {
     private volatile Optional<String> shortage = Optional.empty();
 
     /** Oldest first. The watch's own. */
-    private final Deque<CompletableFuture<Answer>> renewals = new ArrayDeque<>();
+    private final List<CompletableFuture<Answer>> renewals = new ArrayList<>();
     /** The watch's own. */
     private final List<Vacancy> vacancies = new ArrayList<>();
 
@@ -255,7 +252,7 @@ public final class Worker implements AutoCloseable {
             fail(e instanceof CompletionException ? e.getCause() : e);
         } finally {
             vacancies.forEach(unfilled -> slotsLeft.countDown());
-            giveUpRenewals(0);
+            giveUpRenewals();
         }
     }
 
@@ -297,10 +294,13 @@ public final class Worker implements AutoCloseable {
             .map(RunningTask::id).forEach(alive::add);
         renewals.removeIf(CompletableFuture::isDone);
         if (alive.isEmpty() && !isRemote()) { // a service also lists its idle workers
-            giveUpRenewals(0); // of what does not run any more
+            giveUpRenewals(); // of what does not run any more
             return;
         }
-        giveUpRenewals(RENEWALS - 1);
+        if (renewals.size() == RENEWALS) {
+            // The oldest stays, since a search may need longer than these few seconds to ask every address.
+            renewals.remove(1).cancel(false);
+        }
         final CompletableFuture<Answer> renewal = coordination.ask(new Request.Renew(id, List.copyOf(alive), name));
         renewals.add(renewal);
         final CompletableFuture<?> unused = renewal.thenAccept(answer -> {
@@ -310,10 +310,8 @@ public final class Worker implements AutoCloseable {
         }); // where nobody has heard it, the next word is on its way soon
     }
 
-    private void giveUpRenewals(int butLast) {
-        while (renewals.size() > butLast) {
-            renewals.remove().cancel(false);
-        }
+    private void giveUpRenewals() {
+        renewals.forEach(renewal -> renewal.cancel(false));
     }
 
     private void stop(AttemptId unwanted) {

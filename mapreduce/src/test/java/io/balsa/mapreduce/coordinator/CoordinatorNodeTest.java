@@ -48,7 +48,7 @@ import org.junit.jupiter.api.io.TempDir;
 final class CoordinatorNodeTest {
     @TempDir
     private Path dir;
-    private final int port = FreePorts.neighbours(3);
+    private final int port = FreePorts.neighbours(4);
 
     @Test
     void aCoordinatorThatIsRestartedSaysNothingOfJobsBeforeItKnowsThemAgain() throws Exception {
@@ -94,6 +94,17 @@ final class CoordinatorNodeTest {
     }
 
     @Test
+    void aClientLearnsTheAdvertisedAddress() {
+        final Endpoint published = new Endpoint("127.0.0.1", port + 3);
+        try (CoordinatorNode node = CoordinatorNode.start(options(true), published);
+             RemoteCoordination remote = connect(node)) {
+            assertEquals(0, remote.group().list().leader());
+            Poll.await("the client learns the members", () -> remote.addresses().size() > 1);
+            assertEquals(List.of(published, Endpoint.parse(node.address())), remote.addresses());
+        }
+    }
+
+    @Test
     void theDirectoryOfAnotherGroupIsRefused() {
         MmapStorage.format(dir.resolve("c0"), new Storage.Identity(1, 0, 1, true));
         final String why = assertThrows(RaftException.class, () -> start(false, machine -> machine)).getMessage();
@@ -121,8 +132,12 @@ final class CoordinatorNodeTest {
     }
 
     private CoordinatorNode start(boolean bootstrap, UnaryOperator<StateMachine<Answer>> around) {
-        return CoordinatorNode.start(new CoordinatorNode.Options(0, new TreeMap<>(Map.of(0, "127.0.0.1:" + port)),
-            "127.0.0.1:" + (port + 2), dir.resolve("c0"), bootstrap, false, Coordinator.LEASE), around);
+        return CoordinatorNode.start(options(bootstrap), around);
+    }
+
+    private CoordinatorNode.Options options(boolean bootstrap) {
+        return new CoordinatorNode.Options(0, new TreeMap<>(Map.of(0, "127.0.0.1:" + port)),
+            "127.0.0.1:" + (port + 2), dir.resolve("c0"), bootstrap, false, Coordinator.LEASE);
     }
 
     private static RemoteCoordination connect(CoordinatorNode node) {

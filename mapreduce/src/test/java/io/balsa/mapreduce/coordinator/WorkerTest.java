@@ -438,7 +438,7 @@ final class WorkerTest {
 
     @Test
     @Tag("slow")
-    void ofRenewalsThatNobodyAnswersOnlyTheLatestGoOn() {
+    void ofRenewalsThatNobodyAnswersTheOldestAndTheLatestGoOn() {
         final Play play = Play.of(1, 1);
         final List<CompletableFuture<Answer>> renewals = new CopyOnWriteArrayList<>();
         final List<Boolean> givenUp = new ArrayList<>();
@@ -462,7 +462,7 @@ final class WorkerTest {
                 fourAreSent.await();
             }
         });
-        assertEquals(List.of(true, false, false, false), givenUp);
+        assertEquals(List.of(false, true, false, false), givenUp);
         for (final CompletableFuture<Answer> renewal : renewals) {
             assertTrue(renewal.handle((answer, failure) -> renewal.isCancelled()).join(), "all when the worker ends");
         }

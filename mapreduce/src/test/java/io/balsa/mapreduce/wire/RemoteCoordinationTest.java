@@ -4,6 +4,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import java.net.InetAddress;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
@@ -12,8 +13,10 @@ import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.function.Consumer;
 import java.util.stream.Stream;
 
+import io.balsa.aeron.Endpoint;
 import io.balsa.aeron.RequestHandler;
 import io.balsa.aeron.RequestLink;
+import io.balsa.client.shared.HostAddresses;
 import io.balsa.harness.Poll;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -75,6 +78,29 @@ final class RemoteCoordinationTest {
             refuse(0, leader.address().toString());
             timer.pass(ATTEMPT);
             assertAnswered(answer);
+        }
+    }
+
+    @Test
+    void aSilentHintKeepsNoGivenAddressFromItsTurn() {
+        try (RequestLink inner = holding(); RequestLink published = answering(ANSWER);
+             RequestLink follower = answering(new Answer.NotLeader(inner.address().toString()));
+             RemoteCoordination remote = connect(Poll.NEVER, follower, published)) {
+            final CompletableFuture<Answer> answer = remote.ask(QUESTION);
+            Poll.await("the hint is followed", () -> timer.waiting() == 2 && !held.isEmpty());
+            timer.pass(ATTEMPT);
+            assertAnswered(answer);
+        }
+    }
+
+    @Test
+    void aSearchThatTimesOutLetsTheNextBeginElsewhere() {
+        try (RequestLink silent = holding(); RequestLink leader = answering(ANSWER);
+             RemoteCoordination remote = connect(ATTEMPT, silent, leader)) {
+            final CompletableFuture<Answer> first = remote.ask(QUESTION);
+            timer.pass(ATTEMPT);
+            assertTrue(first.isCompletedExceptionally());
+            assertAnswered(remote.ask(QUESTION));
         }
     }
 
@@ -186,8 +212,9 @@ final class RemoteCoordinationTest {
     }
 
     private RemoteCoordination connect(Duration timeout, RequestLink... coordinators) {
-        return new RemoteCoordination(Stream.of(coordinators).map(RequestLink::address).toList(), timeout,
-            link(RequestHandler.NONE), timer);
+        final List<Endpoint> given = Stream.of(coordinators).map(RequestLink::address).toList();
+        final HostAddresses hosts = new HostAddresses(InetAddress::getAllByName, Runnable::run, () -> 0);
+        return new RemoteCoordination(new KnownCoordinators(given, hosts), timeout, link(RequestHandler.NONE), timer);
     }
 
     private RequestLink link(RequestHandler handler) {

@@ -1,0 +1,43 @@
+package io.balsa.mapreduce.wire;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+
+import java.net.InetAddress;
+import java.net.UnknownHostException;
+import java.time.Duration;
+import java.util.List;
+import java.util.stream.Stream;
+
+import io.balsa.aeron.Endpoint;
+import io.balsa.client.shared.HostAddresses;
+import org.junit.jupiter.api.Test;
+
+final class KnownCoordinatorsTest {
+    private final HostAddresses hosts = new HostAddresses(KnownCoordinatorsTest::lookUp, Runnable::run, () -> 0);
+
+    @Test
+    void aNameStandsForAllItsAddresses() {
+        final KnownCoordinators known = new KnownCoordinators(at("all", "unknown", "127.0.0.2"), hosts);
+        assertEquals(at("127.0.0.1", "127.0.0.2", "unknown"), known.candidates(0));
+        assertEquals(known.candidates(0), known.awaitAddresses(known.given(), Duration.ZERO).usual());
+    }
+
+    @Test
+    void theOtherIpVersionJoinsAfterSilence() {
+        final KnownCoordinators known = new KnownCoordinators(at("dual"), hosts);
+        assertEquals(at("dual"), known.candidates(0));
+        assertEquals(at("dual", "0:0:0:0:0:0:0:1"), known.candidates(1));
+    }
+
+    private static InetAddress[] lookUp(String name) throws UnknownHostException {
+        return new InetAddress[] {InetAddress.getByName("127.0.0.1"), InetAddress.getByName(switch (name) {
+            case "all" -> "127.0.0.2";
+            case "dual" -> "::1";
+            default -> throw new UnknownHostException(name);
+        })};
+    }
+
+    private static List<Endpoint> at(String... names) {
+        return Stream.of(names).map(name -> new Endpoint(name, 7600)).toList();
+    }
+}
