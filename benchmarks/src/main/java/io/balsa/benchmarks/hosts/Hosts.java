@@ -16,7 +16,8 @@ import java.util.stream.Stream;
 public final class Hosts implements AutoCloseable {
     /** RFC 2544 reserves 198.18.0.0/15 for benchmarks. */
     private static final String NETWORK = "198.18.0.";
-    private static final String CALLER = "198.18.1.1";
+    private static final String CALLERS = "198.18.1.";
+    private static final String CALLER = CALLERS + 1;
     private static final List<String> IP = List.of("ip", "-batch", "-");
 
     private final Path scratch;
@@ -25,6 +26,7 @@ public final class Hosts implements AutoCloseable {
     private final List<String> environment = new ArrayList<>();
     private Responder emulator;
     private String routeOptions = "";
+    private boolean hasCaller;
 
     private Hosts(Path scratch) {
         this.scratch = scratch;
@@ -118,6 +120,7 @@ public final class Hosts implements AutoCloseable {
         if (ProcessHandle.current().pid() != 1 || !Files.readString(Path.of("/proc/net/fib_trie")).isBlank()) {
             throw new IllegalStateException("this process has a network already: start it through Hosts.isolated");
         }
+        hasCaller = true;
         Files.writeString(Path.of("/proc/sys/net/ipv4/ip_forward"), "1");
         for (int id = 0; id < holders.size(); id++) {
             final String device = "host" + id;
@@ -125,6 +128,38 @@ public final class Hosts implements AutoCloseable {
                 "link add " + device + " up type veth peer name caller netns " + holders.get(id).pid(),
                 "address add " + CALLER + " peer " + address(id) + " dev " + device));
             configure(id, "link set caller up", "address add " + address(id) + " peer " + CALLER + " dev caller");
+        }
+    }
+
+    /**
+     * Changes the address from which this process reaches a host. Needs {@link #connectCaller}, and rules out
+     * {@link #bypassLink}.
+     *
+     * @param number the last byte of the new address, from 2 to 254
+     */
+    public void moveCaller(int id, int number) throws IOException {
+        configure(id, "route replace " + CALLERS + "0/24 dev caller");
+        configureWithCaller(List.of(), lines("address flush dev host" + id,
+            "address add " + CALLERS + number + " peer " + address(id) + " dev host" + id));
+    }
+
+    /** Hides the route to a host, here and at some other hosts, behind one of a type such as {@code blackhole}. */
+    public void withdrawRoute(Collection<Integer> from, int to, String type) throws IOException {
+        configureWithCaller(from, "route prepend " + type + " " + address(to));
+    }
+
+    /** Undoes the {@link #withdrawRoute} that had these arguments. */
+    public void restoreRoute(Collection<Integer> from, int to, String type) throws IOException {
+        configureWithCaller(from, "route delete " + type + " " + address(to));
+    }
+
+    private void configureWithCaller(Collection<Integer> ids, String request) throws IOException {
+        if (!hasCaller) {
+            throw new IllegalStateException("this process may be in the computer's network: call connectCaller first");
+        }
+        Responder.run(IP, request);
+        for (int id : ids) {
+            configure(id, request);
         }
     }
 

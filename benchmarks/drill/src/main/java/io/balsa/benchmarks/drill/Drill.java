@@ -61,6 +61,9 @@ public final class Drill {
         final Optional<String> obstacle = options.loopback ? Optional.of("--loopback is given") : Hosts.obstacle();
         final Set<Fault> faults = options.wanted();
         obstacle.ifPresent(why -> leaveOut(faults, Fault.NEED_NAMESPACES, why));
+        if (faults.contains(Fault.FORWARDER)) {
+            Forwarder.obstacle().ifPresent(why -> leaveOut(faults, Set.of(Fault.FORWARDER), why));
+        }
         if (Clocks.library().isEmpty()) {
             leaveOut(faults, Set.of(Fault.CLOCK), "install libfaketime, or name it in BALSA_FAKETIME");
         }

@@ -5,13 +5,15 @@ import java.util.Set;
 
 /** Names what the drill does to its nodes. */
 enum Fault {
-    KILL, KILL_ALL, PAUSE, ISOLATE, ONE_WAY, CUT_PAIR, CLOCK, FULL_DISK, WIPE, REPLACE, HAND_OVER, OVERLOAD,
+    KILL, KILL_ALL, PAUSE, ISOLATE, ONE_WAY, CUT_PAIR, CLOCK, FULL_DISK, WIPE, REPLACE, HAND_OVER, OVERLOAD, NO_ROUTE,
+    NEW_ADDRESS, FORWARDER,
     /** Happens once, to the store, since a raised level stays. */
     UPGRADE, NARROW, LOSSY;
 
     /** These affect the link between all hosts. */
     static final Set<Fault> OF_THE_LINK = Set.of(NARROW, LOSSY);
-    static final Set<Fault> NEED_NAMESPACES = Set.of(ISOLATE, ONE_WAY, CUT_PAIR, FULL_DISK, NARROW, LOSSY);
+    static final Set<Fault> NEED_NAMESPACES =
+        Set.of(ISOLATE, ONE_WAY, CUT_PAIR, FULL_DISK, NO_ROUTE, NEW_ADDRESS, FORWARDER, NARROW, LOSSY);
 
     @Override
     public String toString() {

@@ -17,7 +17,6 @@ import io.balsa.raft.spi.RaftException;
 final class Faults {
     private static final List<Long> CLOCK_STEPS_S = List.of(5L, -5L, 3_600L, -3_600L, 400 * 86_400L, -400 * 86_400L);
     private static final Duration CLOCK_LAG = Duration.ofSeconds(2);
-    private static final int PAD_BYTES = 768 << 10;
     private static final int PADS_MISSED = 3;
     private static final Duration MAX_FILL = Duration.ofSeconds(60);
     private static final Duration MIN_FLOOD = Duration.ofSeconds(2);
@@ -30,11 +29,13 @@ final class Faults {
     private final Group group;
     private final Site site;
     private final Journal journal;
+    private final PathFaults paths;
 
     Faults(Group group, Site site, Journal journal) {
         this.group = group;
         this.site = site;
         this.journal = journal;
+        paths = new PathFaults(group, site, journal);
     }
 
     void inject(Schedule.Step step) throws IOException, InterruptedException {
@@ -46,6 +47,8 @@ final class Faults {
         final int variant = step.choice() / followers.size();
         final long clockStep = CLOCK_STEPS_S.get(variant % CLOCK_STEPS_S.size());
         final List<Node> others = group.members().stream().filter(node -> node != victim).toList();
+        final Node neighbour = others.get(step.choice() % others.size());
+        final String routeType = PathFaults.ROUTE_TYPES.get(variant % PathFaults.ROUTE_TYPES.size());
         final String who = (step.atLeader() ? "leader " : "follower ") + victim;
         final Journal.Incident incident = journal.begin(group.name(), step.fault(), switch (step.fault()) {
             case KILL_ALL, OVERLOAD -> "of the " + group.name();
@@ -53,6 +56,8 @@ final class Faults {
             case ONE_WAY -> (variant % 2 == 0 ? "from " : "to ") + who;
             case CLOCK -> String.format(Locale.ROOT, "%+d s at %s", clockStep, who);
             case REPLACE -> (variant % 2 == 0 ? "dead " : "live ") + who;
+            case NO_ROUTE -> "(" + routeType + ") to " + who + " while " + neighbour + " restarts";
+            case NEW_ADDRESS -> "for the clients of the " + group.name();
             default -> who;
         } + group.program().target().map(shard -> " (" + shard + ")").orElse(""));
         switch (step.fault()) {
@@ -78,6 +83,9 @@ final class Faults {
             }
             case HAND_OVER -> handOver(follower);
             case OVERLOAD -> overload(step.length().plus(MIN_FLOOD));
+            case NO_ROUTE -> paths.withdrawRoute(victim, routeType, neighbour, step.length());
+            case NEW_ADDRESS -> paths.moveClients();
+            case FORWARDER -> paths.restartBehindForwarder(victim);
             case UPGRADE, NARROW, LOSSY -> throw new IllegalArgumentException(step.fault() + " is injected apart");
         }
         group.heal();
@@ -163,7 +171,7 @@ final class Faults {
         while (missed < PADS_MISSED && node.runs() && journal.nowNs() < deadlineNs) {
             site.fill(node.place()); // compaction frees space
             try {
-                group.program().pad(PAD_BYTES);
+                group.program().pad(Program.LARGE_PAD_BYTES);
                 final long before = appliedIndex;
                 appliedIndex = group.program().status(node).appliedIndex();
                 missed = appliedIndex == before ? missed + 1 : 0;

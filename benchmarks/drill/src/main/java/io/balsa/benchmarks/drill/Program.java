@@ -11,6 +11,7 @@ interface Program {
     int SEGMENT_BYTES = 16 << 20;
     int SNAPSHOT_EVERY_BYTES = 8 << 20;
     int KEEP_LOG_BYTES = 4 << 20;
+    int LARGE_PAD_BYTES = 768 << 10;
     Duration TIMEOUT = Duration.ofSeconds(5);
 
     /** Says what the directory of a starting member holds. */
@@ -47,11 +48,19 @@ interface Program {
     /** Adds about so many bytes to the log. The state keeps at most the last padding. */
     void pad(int bytes);
 
+    /** Returns about the most that the log holds. A member that misses more needs a snapshot. */
+    default int logBytes() {
+        return SEGMENT_BYTES + SNAPSHOT_EVERY_BYTES + KEEP_LOG_BYTES;
+    }
+
     /** Offers far more than the group can serve for so long, and returns once those callers have left. */
     FloodCount flood(List<Node> members, Duration length, Journal journal) throws InterruptedException;
 
     /** Makes one small write and one read. */
     void probe();
+
+    /** Uses each thing that the group offers its clients, and throws unless all of them work. */
+    void probeAll(List<Node> members, Journal journal);
 
     static String peers(List<Node> members) {
         return members.stream().map(node -> node.id() + "=" + node.place().peerAddress())

@@ -131,6 +131,10 @@ public final class Run {
             journal.note(journal.incidents().size() + " faults, " + journal.findings().size() + " findings; " + load);
         }
         lanes.stop();
+        noteMissedFaults();
+        if (throttled.isPresent() && broken.getCount() > 0) {
+            lanes.once("the last check", () -> throttled.get().awaitAnswers(service));
+        }
         final String silences = throttled.map(client -> ";\n" + client.stop()).orElse("");
         load.stop();
         final long stoppedNs = journal.nowNs();
@@ -145,6 +149,14 @@ public final class Run {
         }
         return new Report(title, load + silences, journal, load.latencies(), resources,
             options.lengthNs() >= Resources.SHORTEST_JUDGED_NS, stoppedNs);
+    }
+
+    private void noteMissedFaults() {
+        final List<Fault> injected = journal.incidents().stream().map(Journal.Incident::fault).toList();
+        final List<Fault> missed = faults.stream().filter(fault -> !injected.contains(fault)).sorted().toList();
+        if (!missed.isEmpty()) {
+            journal.note("the run has ended before the turn of " + missed);
+        }
     }
 
     private void found() throws IOException, InterruptedException {

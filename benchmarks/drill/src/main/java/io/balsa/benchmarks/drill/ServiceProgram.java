@@ -20,6 +20,8 @@ import io.balsa.raft.spi.RaftException;
 
 /** Runs the typed service as {@link LedgerNode}s, and reaches it with a remote client. */
 final class ServiceProgram implements Program {
+    private static final int HOSTED_SEGMENT_BYTES = 2 << 20;
+
     private final List<String> addresses;
     private final BalsaClient.Builder clients;
     private final BalsaClient client;
@@ -115,6 +117,12 @@ final class ServiceProgram implements Program {
     }
 
     @Override
+    public int logBytes() {
+        return shards.size() == 1 ? Program.super.logBytes()
+            : HOSTED_SEGMENT_BYTES + (SNAPSHOT_EVERY_BYTES + KEEP_LOG_BYTES) / shards.size();
+    }
+
+    @Override
     public FloodCount flood(List<Node> members, Duration length, Journal journal) throws InterruptedException {
         final BalsaClient own = clients.cluster(shards.get(target).name()).open();
         return new ServiceFlood(own, floodStreams::decrementAndGet).run(length);
@@ -124,5 +132,14 @@ final class ServiceProgram implements Program {
     public void probe() {
         pad(1);
         shards.get(target).client().query(Ledger.SLOW, 0L, Reading.LEADER, TIMEOUT);
+    }
+
+    /** Uses the client of the load, since a new one would have new sockets. */
+    @Override
+    public void probeAll(List<Node> members, Journal journal) {
+        final int silent = Parallel.map(shards, Shard::feedsAWrite).indexOf(false);
+        if (silent >= 0) {
+            throw new RaftException("the feed of " + shards.get(silent).name() + " does not advance");
+        }
     }
 }

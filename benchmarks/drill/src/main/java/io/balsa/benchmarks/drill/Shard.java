@@ -4,7 +4,9 @@ import java.time.Duration;
 
 import io.balsa.client.BalsaClient;
 import io.balsa.raft.CommandStream;
+import io.balsa.raft.Feed;
 import io.balsa.raft.RaftStatus;
+import io.balsa.raft.Reading;
 import io.balsa.raft.core.Role;
 import io.balsa.raft.spi.Membership;
 
@@ -47,6 +49,14 @@ final class Shard {
         return new Program.Status(name(), status.role() == Role.LEADER,
             status.voter() && members.find(node.id()).filter(Membership.Member::votes).isPresent(), members.level(),
             status.commitIndex(), status.appliedIndex());
+    }
+
+    /** Makes a read and a write, and returns whether the feed then goes beyond that read. */
+    boolean feedsAWrite() {
+        final long index = client.look(Ledger.SLOW, 0L, Reading.LEADER, Program.TIMEOUT).index();
+        pad(1);
+        return client.feed(Feed.Position.after(index), 1 << 20, Program.TIMEOUT) instanceof Feed.Batch<?> batch
+            && batch.next().index() > index;
     }
 
     /** Adds so many bytes to the log. */

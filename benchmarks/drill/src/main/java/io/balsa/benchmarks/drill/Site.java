@@ -11,6 +11,7 @@ import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.stream.Stream;
@@ -29,10 +30,13 @@ final class Site {
     static final String WORK = "work";
     /** Three members and a spare place for the store, then the same for the service. */
     static final int PLACES = 8;
+    /** The first port of every place in a namespace. */
+    static final int FIRST_PORT = 9_000;
+    static final int PORTS = 3;
 
-    private static final int PORTS = 3;
     private static final int VOLUME_MIB = 160;
     private static final int FURTHER_SHARD_MIB = 8;
+    private static final int CLIENT_ADDRESSES = 100;
 
     private final Path dir;
     private final Set<Fault> faults;
@@ -40,6 +44,9 @@ final class Site {
     private final Optional<Hosts> hosts;
     private final List<Place> places = new ArrayList<>();
     private final Map<Place, Child> processes = new HashMap<>();
+    private final Map<Place, Forwarder> forwarders = new HashMap<>();
+    /** Counts the addresses that the clients of each group have had. */
+    private final int[] clientMoves = new int[2];
     private boolean isClosed;
 
     /**
@@ -85,7 +92,7 @@ final class Site {
         }
         for (int number = 0; number < PLACES; number++) {
             final Place place = new Place(number, isolated ? Hosts.address(number) : "127.0.0.1",
-                isolated ? 9_000 : FreePorts.neighbours(PORTS), work.resolve("place-" + number),
+                isolated ? FIRST_PORT : FreePorts.neighbours(PORTS), work.resolve("place-" + number),
                 Files.createDirectories(buffers.resolve("place-" + number)));
             Files.createDirectories(place.volume());
             if (hasVolumes()) {
@@ -94,6 +101,12 @@ final class Site {
             }
             Clocks.set(place.home(), 0);
             places.add(place);
+            if (faults.contains(Fault.FORWARDER)) {
+                forwarders.put(place, new Forwarder(hosts(), number));
+            }
+        }
+        if (faults.contains(Fault.NEW_ADDRESS)) {
+            moveClients(places.getFirst()); // an address that both groups shared would outlive a move
         }
     }
 
@@ -112,6 +125,20 @@ final class Site {
 
     Hosts hosts() {
         return hosts.orElseThrow();
+    }
+
+    Forwarder forwarder(Place place) {
+        return Objects.requireNonNull(forwarders.get(place));
+    }
+
+    /** Gives the clients of this place's group a new address, and removes their old one. */
+    void moveClients(Place place) throws IOException {
+        final int size = PLACES / 2;
+        final int group = place.number() / size;
+        final int address = 2 + group * CLIENT_ADDRESSES + clientMoves[group]++ % CLIENT_ADDRESSES;
+        for (Place reached : places.subList(group * size, (group + 1) * size)) {
+            hosts().moveCaller(reached.number(), address);
+        }
     }
 
     void use(String link) throws IOException {

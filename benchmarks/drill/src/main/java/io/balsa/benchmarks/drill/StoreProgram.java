@@ -20,6 +20,7 @@ import io.balsa.kv.KvGroup;
 import io.balsa.node.GroupMembers;
 import io.balsa.raft.Change;
 import io.balsa.raft.spi.Levels;
+import io.balsa.raft.spi.RaftException;
 
 /** Runs the store through its launcher, in today's version or in the former one. */
 final class StoreProgram implements Program {
@@ -129,5 +130,18 @@ final class StoreProgram implements Program {
     public synchronized void probe() {
         pad(1);
         padding.get(PADDING_KEY);
+    }
+
+    /** Writes at every node, since a follower has connections of its own to the leader. */
+    @Override
+    public void probeAll(List<Node> members, Journal journal) {
+        probe();
+        for (Node node : members) {
+            try (StoreConnection connection = new StoreConnection(node.place()::clientAddress, false, journal)) {
+                if (!(connection.ask(List.of(List.of("SET", "probe", "1"))) instanceof StoreConnection.Done)) {
+                    throw new RaftException(node + " takes no write");
+                }
+            }
+        }
     }
 }

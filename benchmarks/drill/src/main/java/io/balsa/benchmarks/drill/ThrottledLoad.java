@@ -28,17 +28,24 @@ final class ThrottledLoad {
         this.journal = journal;
         process = Launch.of(command).withoutSettings().start();
         Thread.ofPlatform().daemon().name(NAME).start(() -> process.output().lines().forEach(this::onLine));
-        service.await("the first answers to " + NAME, () -> answeredKinds.containsAll(ThrottledClient.KINDS));
+        awaitAnswers(service);
         throttle = new Throttle(process.pid(), runMs);
         final Map<String, Silences> begun = new LinkedHashMap<>();
         ThrottledClient.KINDS.forEach(kind -> begun.put(kind, new Silences(kind, service.name(), journal)));
         silences = begun;
     }
 
+    /** Waits for a further answer to each kind of call. */
+    void awaitAnswers(Group service) throws IOException, InterruptedException {
+        answeredKinds.clear();
+        service.await("answers of each kind to " + NAME, () -> answeredKinds.containsAll(ThrottledClient.KINDS));
+    }
+
     private void onLine(String line) {
         if (silences.containsKey(line)) {
             silences.get(line).onAnswer();
-        } else if (ThrottledClient.KINDS.contains(line)) {
+        }
+        if (ThrottledClient.KINDS.contains(line)) {
             answeredKinds.add(line);
         } else {
             System.getLogger(ThrottledLoad.class.getName()).log(System.Logger.Level.INFO,
