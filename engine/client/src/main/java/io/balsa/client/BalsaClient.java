@@ -2,6 +2,9 @@ package io.balsa.client;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
+import java.io.IOException;
+import java.net.StandardProtocolFamily;
+import java.nio.channels.DatagramChannel;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
@@ -141,13 +144,27 @@ public final class BalsaClient implements AutoCloseable {
             if (hosts.stream().allMatch(host -> host.equals("localhost") || host.startsWith("127."))) {
                 return "127.0.0.1";
             }
-            return hosts.stream().allMatch("::1"::equals) ? "::1" : hosts.getFirst().contains(":") ? "::" : "0.0.0.0";
+            if (!hosts.getFirst().contains(":") || !hasIpv6()) {
+                return "0.0.0.0";
+            }
+            return hosts.stream().allMatch("::1"::equals) ? "::1" : "::";
+        }
+
+        private static boolean hasIpv6() {
+            try {
+                DatagramChannel.open(StandardProtocolFamily.INET6).close();
+                return true;
+            } catch (UnsupportedOperationException | IOException e) { // the link reports a lack of sockets itself
+                return false;
+            }
         }
     }
 
     /**
-     * Returns a client of the group {@code name} at the same ports, which shares this client's key, socket, buffers and
-     * threads. Calls with one name return the same client until that is closed. Closing it leaves the other groups'
+     * Returns a client of the group {@code name} that shares this client's key, socket, buffers and threads. It looks
+     * for its group at the given ports, and then at those that the other groups have learned.
+     *
+     * <p>Calls with one name return the same client until that is closed. Closing it leaves the other groups'
      * clients open; closing the client that {@link Builder#open} returned closes them all. That original client is
      * never the result, even for the name of its own group.
      *

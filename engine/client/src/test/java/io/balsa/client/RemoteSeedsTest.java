@@ -33,6 +33,12 @@ class RemoteSeedsTest {
         remote().run(10);
     }
 
+    /** Few seeds have a call that times out and is applied all the same. */
+    @Test
+    void aCommandWhoseCallTimesOutMayBeApplied() {
+        remote().run(15);
+    }
+
     @Test
     @Tag("slow")
     void alsoWithLeases() throws InterruptedException {

@@ -26,16 +26,20 @@ import org.jspecify.annotations.Nullable;
  *   SHED      its timeout                   DONE (onTimeout)
  *   ASKING    an answer, or its next turn   DONE, after a result or a final refusal (onResult)
  *                                           HOLDING, if another port may have more replies (finishOrHold)
+ *                                           SEARCHING, if no port is left to ask (onUnable)
+ *   SEARCHING the {@link CandidateSearch}   ASKING, if that finds the group, otherwise DONE (resumeOrGiveUp)
+ *                                           DONE or HOLDING, after a late result (onServed)
  *   HOLDING   a better answer               DONE (finishOrHold)
  *   DONE      nothing
  * </pre>
  *
- * <p>The timeout, a cancellation or the client's close ends a call in any state. Only an asking call sends copies.
+ * <p>The timeout, a cancellation or the client's close ends a call in any state, and so does a tombstone unless the
+ * call holds an answer. Only an asking call sends copies.
  *
  * <p>With assertions enabled, each change of state is checked against the table, and these hold after each event:
  * <ol>
  *   <li>The timer is set exactly until the call is done, so no call is forgotten.
- *   <li>A call has copies exactly while it is asking or holding.
+ *   <li>A call has copies exactly while it is asking, searching or holding.
  *   <li>A queued or shed call has a window, and has had no effect.
  *   <li>{@code best} is set exactly while the call is holding, which only a request with replies does.
  *   <li>A port owes one answer at most.
@@ -60,15 +64,16 @@ final class Call implements QueryWindow.Query, Copies.Listener {
     private @Nullable BestAnswer best;
 
     private enum State {
-        NEW, QUEUED, SHED, ASKING, HOLDING, DONE;
+        NEW, QUEUED, SHED, ASKING, SEARCHING, HOLDING, DONE;
 
         boolean mayFollow(State earlier) {
             return switch (this) {
                 case NEW -> false;
                 case QUEUED -> earlier == NEW;
                 case SHED -> earlier == QUEUED || earlier == SHED;
-                case ASKING -> earlier == NEW || earlier == QUEUED;
-                case HOLDING -> earlier == ASKING || earlier == HOLDING;
+                case ASKING -> earlier == NEW || earlier == QUEUED || earlier == SEARCHING;
+                case SEARCHING -> earlier == ASKING;
+                case HOLDING -> earlier == ASKING || earlier == SEARCHING || earlier == HOLDING;
                 case DONE -> earlier != DONE;
             };
         }
@@ -80,6 +85,9 @@ final class Call implements QueryWindow.Query, Copies.Listener {
 
         /** Forgets a call that had begun and is now done. */
         void remove(Call call);
+
+        /** Ends the calls under way, since this port has the tombstone of the client's group. */
+        void onDeleted(Endpoint port, Result refusal);
     }
 
     Call(CallContext context, Owner owner, Request request, @Nullable QueryWindow window, LongConsumer onClusterId) {
@@ -147,6 +155,19 @@ final class Call implements QueryWindow.Query, Copies.Listener {
         finish(retries.asked(), result, kind);
     }
 
+    void onDeleted(Endpoint port, Result refusal) {
+        if (request.isForAnyMember() && state != State.HOLDING && state != State.DONE) {
+            context.ports().prefer(port); // so that later calls end as soon
+            finish(port, refusal, refusal.kind());
+        }
+    }
+
+    void onSearchProgress() {
+        if (state == State.SEARCHING) {
+            timer.setAfter(0);
+        }
+    }
+
     /** Takes a port's close as its refusal of each copy there. */
     void onClosing(Endpoint port, Optional<Endpoint> next) {
         if (request.isForAnyMember()) {
@@ -177,6 +198,8 @@ final class Call implements QueryWindow.Query, Copies.Listener {
         final long nowNs = context.timers().nowNs();
         if (state == State.HOLDING) {
             finishOrHold(Objects.requireNonNull(best), nowNs);
+        } else if (state == State.SEARCHING) {
+            resumeOrGiveUp(nowNs);
         } else if (request.leftNs(nowNs) <= 0) {
             onTimeout(nowNs);
         } else {
@@ -187,6 +210,7 @@ final class Call implements QueryWindow.Query, Copies.Listener {
     }
 
     private void onTimeout(long nowNs) {
+        retries.onTimeout(nowNs);
         if (state != State.ASKING) {
             shed();
         } else if (place != null) {
@@ -214,7 +238,10 @@ final class Call implements QueryWindow.Query, Copies.Listener {
             copies.onNoEffect();
         }
         context.closeWatch().onAnswer(member, answer, nowNs);
-        if (state == State.ASKING) {
+        context.search().onAnswer(answer);
+        if (request.isForAnyMember() && context.envelopes().isOwnTombstone(answer)) {
+            owner.onDeleted(member, result);
+        } else if (state == State.ASKING) {
             onResult(turn, result, leader, nowNs);
         } else if (result.status() == Result.Status.DONE) {
             onServed(member, result, nowNs);
@@ -240,14 +267,37 @@ final class Call implements QueryWindow.Query, Copies.Listener {
     private void onUnable(Failover.Attempt<Endpoint> turn, Result result, boolean followsSilence, long nowNs) {
         refusals().onUnable(turn.member(), result, followsSilence);
         if (refusals().isFinal(result.status())) {
-            if (place != null) {
-                context.windows().onFinalAnswer(place, nowNs);
+            if (request.isForAnyMember() && result.status() == Result.Status.NOT_HERE) {
+                context.search().begin(nowNs);
+                moveTo(State.SEARCHING);
+                resumeOrGiveUp(nowNs);
+            } else {
+                onFinalRefusal(nowNs);
             }
-            giveUp();
         } else {
             retries.onRefused(turn, Optional.empty(), nowNs);
             ask(nowNs);
         }
+    }
+
+    private void resumeOrGiveUp(long nowNs) {
+        final long leftNs = request.leftNs(nowNs);
+        if (leftNs > 0 && !refusals().isFinal(Result.Status.NOT_HERE)) {
+            moveTo(State.ASKING);
+            retries.onFound(nowNs);
+            ask(nowNs);
+        } else if (leftNs > 0 && context.search().isAnswerExpected()) {
+            timer.setAfter(leftNs);
+        } else {
+            onFinalRefusal(nowNs);
+        }
+    }
+
+    private void onFinalRefusal(long nowNs) {
+        if (place != null) {
+            context.windows().onFinalAnswer(place, nowNs);
+        }
+        giveUp();
     }
 
     private void onElsewhere(Failover.Attempt<Endpoint> turn, Result result, Optional<Endpoint> leader, long nowNs) {
@@ -332,9 +382,9 @@ final class Call implements QueryWindow.Query, Copies.Listener {
     /** Asserts the invariants. Returns true, so that the call can stand in an assertion. */
     private boolean checkInvariants() {
         final boolean isWaiting = state == State.QUEUED || state == State.SHED;
-        final boolean isSent = state == State.ASKING || state == State.HOLDING;
+        final boolean isSent = state == State.ASKING || state == State.SEARCHING || state == State.HOLDING;
         assert timer.isSet() == (state != State.DONE) : "the timer is set exactly until the call is done";
-        assert copies.isEmpty() != isSent : "a call has copies exactly while it is asking or holding";
+        assert copies.isEmpty() != isSent : "a call has copies exactly while it is asking, searching or holding";
         assert !isWaiting || (place != null && !copies.mayHaveEffect()) : "a call waits in a window, and unsent";
         assert (best != null) == (state == State.HOLDING) : "a call keeps an answer exactly while it is holding";
         assert best == null || request.policy().hasReplies() : "only replies are worth waiting for";

@@ -4,7 +4,7 @@ import java.util.random.RandomGenerator;
 
 /** Holds the parts of a client that all its calls share. */
 record CallContext(Wire wire, Timers timers, RandomGenerator random, KnownPorts ports, Envelopes envelopes,
-                   KeepAliveSender keepAlives, CloseWatch closeWatch, QueryWindows windows) {
+                   KeepAliveSender keepAlives, CloseWatch closeWatch, QueryWindows windows, CandidateSearch search) {
     private static final int CHECKS_IN_TIMEOUT = 16;
 
     long electionTimeoutNs() {

@@ -57,8 +57,13 @@ public final class ClientAgent {
 
     /** Takes a monotonic clock in nanoseconds that is never negative, and sends nothing yet. */
     public ClientAgent(List<Endpoint> addresses, String group, Wire wire, LongSupplier clock, RandomGenerator random) {
+        this(addresses, new SharedPorts(clock), group, wire, clock, random);
+    }
+
+    ClientAgent(List<Endpoint> addresses, SharedPorts shared, String group, Wire wire, LongSupplier clock,
+                RandomGenerator random) {
         timers = new Timers(clock);
-        requester = new Requester(addresses, group, wire, timers, random);
+        requester = new Requester(addresses, shared, group, wire, timers, random);
         sessions = new RemoteSessions(requester);
     }
 

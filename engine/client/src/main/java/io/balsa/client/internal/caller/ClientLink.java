@@ -18,7 +18,7 @@ import io.balsa.client.shared.HostAddresses;
 import io.balsa.raft.FuturePool;
 import io.balsa.raft.spi.Threads;
 
-/** Holds what the clients of several groups share: a link, a thread for their timers, and a pool for their futures. */
+/** Holds what the clients of several groups share: a link, ports, a thread for timers, and a pool for futures. */
 public final class ClientLink {
     private static final String CLOSED = "the client is closed";
     /** How long closing waits for commands and queries, for the sessions, and for the callers' futures. */
@@ -28,6 +28,7 @@ public final class ClientLink {
 
     private final RequestLink link;
     private final List<Endpoint> addresses;
+    private final SharedPorts shared = new SharedPorts(System::nanoTime);
     private final FuturePool pool;
     /** Runs the client's own work, which must not queue behind the callers' actions. */
     private final FuturePool workers;
@@ -52,7 +53,7 @@ public final class ClientLink {
         if (closing) {
             throw new ClientException(Kind.CLOSED, CLOSED + "; open another for group " + group);
         }
-        final ClientRunner runner = new ClientRunner(link, addresses, group, pool, workers, hosts, timer);
+        final ClientRunner runner = new ClientRunner(link, addresses, shared, group, pool, workers, hosts, timer);
         runners.add(runner);
         return runner;
     }

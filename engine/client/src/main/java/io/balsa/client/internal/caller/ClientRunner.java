@@ -47,12 +47,12 @@ public final class ClientRunner {
     private final AtomicLong timerDueNs = new AtomicLong(NEVER);
 
     /** Takes the thread that calls {@link #keepTime} whenever it is unparked. */
-    ClientRunner(RequestLink link, List<Endpoint> addresses, String group, FuturePool pool, Executor relief,
-                 HostAddresses hosts, Thread timer) {
+    ClientRunner(RequestLink link, List<Endpoint> addresses, SharedPorts shared, String group, FuturePool pool,
+                 Executor relief, HostAddresses hosts, Thread timer) {
         this.link = link;
         this.hosts = hosts;
         this.timer = timer;
-        agent = new ClientAgent(addresses, group, new LinkWire(), this::nowNs,
+        agent = new ClientAgent(addresses, shared, group, new LinkWire(), this::nowNs,
             new SplittableRandom(new SecureRandom().nextLong()));
         share = new FuturePool.Share(pool);
         futures = new GatheringExecutor(share);

@@ -1,8 +1,10 @@
 package io.balsa.client.internal.caller;
 
 import java.util.OptionalLong;
+import java.util.Set;
 import java.util.function.LongConsumer;
 
+import io.balsa.client.internal.message.KeepAlive;
 import io.balsa.client.internal.message.MalformedException;
 import io.balsa.client.internal.message.MessageReader;
 import io.balsa.client.internal.message.PortAnswer;
@@ -51,6 +53,19 @@ final class Envelopes {
     byte[] writeUntimed(int operation, long number, byte[] body) {
         final Ticket ticket = new Ticket(clientId, number, Long.MAX_VALUE);
         return new PortRequest(operation, group, clusterId, seenIndex, body, ticket).encode();
+    }
+
+    /**
+     * Encodes the question whether a port has the group: a keep-alive, which needs no right. Its number is below those
+     * of all requests, so it cancels none if the client also knows that port under another address.
+     */
+    byte[] writeProbe() {
+        return writeUntimed(KeepAlive.OPERATION, 0, KeepAlive.of(0, Set.of()).encode());
+    }
+
+    /** Returns whether the answer says that the generation which this client has used was deleted. */
+    boolean isOwnTombstone(PortAnswer answer) {
+        return clusterId.isPresent() && answer.isTombstoneOf(clusterId.getAsLong());
     }
 
     /** Turns whatever comes from outside the client's group into a refusal. */

@@ -23,10 +23,13 @@ final class KnownPorts {
     private static final int AVOIDED = 100;
 
     private final PortAddresses addresses;
+    private final SharedPorts shared;
     private final Map<Endpoint, Long> heardNs = new HashMap<>();
     private final Map<Endpoint, Long> silentNs = new HashMap<>();
     private final Map<Endpoint, Long> followedNs = new HashMap<>();
     private final Map<Endpoint, Long> closedNs = new HashMap<>();
+    /** When each port was first asked in vain by a call that ended before its turn did. */
+    private final Map<Endpoint, Long> unansweredNs = new HashMap<>();
     private final Comparator<Endpoint> bySilence = Comparator.comparingLong(port -> silentNs.getOrDefault(port, -1L));
     private List<Endpoint> ports;
     private long resolvedNs;
@@ -35,10 +38,11 @@ final class KnownPorts {
     private Endpoint preferred;
     private long timeoutNs = PortAnswer.DEFAULT_TIMEOUT_NS;
 
-    KnownPorts(PortAddresses addresses) {
+    KnownPorts(PortAddresses addresses, SharedPorts shared) {
         this.addresses = addresses;
+        this.shared = shared;
         ports = addresses.resolve(proven);
-        preferred = ports.getFirst();
+        preferred = ports.stream().filter(port -> !shared.isSilent(port)).findFirst().orElse(ports.getFirst());
     }
 
     Endpoint preferred() {
@@ -47,6 +51,27 @@ final class KnownPorts {
 
     List<Endpoint> all() {
         return ports;
+    }
+
+    /** Returns the ports that only other groups of the client know. */
+    List<Endpoint> candidates() {
+        return addresses.unknownAmong(shared.learned());
+    }
+
+    /** Adds a candidate that has answered for the group, and prefers it to the ports that have failed. */
+    void onFound(Endpoint port, long nowNs) {
+        addresses.onFound(port);
+        resolve(nowNs);
+        prefer(port);
+    }
+
+    void prefer(Endpoint port) {
+        preferred = leastSilent(addresses.askedAs(port));
+    }
+
+    /** As {@link PortAddresses#shouldServe}. */
+    boolean shouldServe(Endpoint port) {
+        return addresses.shouldServe(port);
     }
 
     /** As {@link PortAddresses#lastList}. */
@@ -79,12 +104,15 @@ final class KnownPorts {
         }
         heardNs.put(port, nowNs);
         silentNs.remove(port);
+        unansweredNs.remove(port);
+        shared.onHeard(port);
     }
 
     /** A port says that it closes. Returns another that is worth a try at once. */
     Optional<Endpoint> onClosing(Endpoint port, long nowNs) {
         final List<Endpoint> turns = rotation(port, nowNs);
         closedNs.put(port, nowNs);
+        shared.onSilent(port);
         silentNs.put(port, nowNs);
         if (port.equals(preferred)) {
             preferred = leastSilent(turns);
@@ -107,12 +135,23 @@ final class KnownPorts {
         final Long heard = heardNs.get(port);
         if (heard == null || heard - sentNs < 0) {
             silentNs.put(port, nowNs);
+            shared.onSilent(port);
             if (port.equals(preferred)) {
                 preferred = next;
             }
             if (silentNs.keySet().containsAll(ports)) {
                 proven = Optional.empty();
             }
+        }
+    }
+
+    /** Adds up the silence that calls meet whose timeouts are shorter than a turn, or they would all ask one port. */
+    void onTurnCutShort(Endpoint port, long sentNs, long nowNs) {
+        final long sinceNs = unansweredNs.merge(port, sentNs, Math::min);
+        if (nowNs - sinceNs >= timeoutNs) {
+            unansweredNs.remove(port);
+            final List<Endpoint> turns = rotation(port, nowNs);
+            onLeft(port, sinceNs, turns.get((turns.indexOf(port) + 1) % turns.size()), nowNs);
         }
     }
 
@@ -124,6 +163,7 @@ final class KnownPorts {
     /** A member of the client's group has answered. Returns the leader's port, if that is worth a try. */
     Optional<Endpoint> onMember(Endpoint port, PortAnswer answer, long nowNs) {
         if (answer.ports().isPresent()) {
+            answer.ports().ports().forEach(shared::learn);
             addresses.learn(answer.ports(), answer.role() == PortAnswer.Role.LEADS);
             resolve(nowNs);
         }
@@ -144,6 +184,7 @@ final class KnownPorts {
 
     private Endpoint learn(Endpoint leader, long nowNs) {
         if (addresses.learn(leader)) {
+            shared.learn(leader);
             resolve(nowNs);
         }
         return leastSilent(addresses.askedAs(leader));
@@ -159,7 +200,8 @@ final class KnownPorts {
         ports = addresses.resolve(proven);
         resolvedNs = nowNs;
         if (!ports.equals(before)) {
-            List.of(heardNs, silentNs, followedNs, closedNs).forEach(times -> times.keySet().retainAll(ports));
+            List.of(heardNs, silentNs, followedNs, closedNs, unansweredNs)
+                .forEach(times -> times.keySet().retainAll(ports));
         }
     }
 

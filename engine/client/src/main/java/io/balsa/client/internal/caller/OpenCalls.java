@@ -69,6 +69,16 @@ final class OpenCalls implements Call.Owner {
         calls.forEach(call -> call.onClosing(port, next));
     }
 
+    /** Ends the newest call first, or each call that ends would send one that waits for its window. */
+    @Override
+    public void onDeleted(Endpoint port, Result refusal) {
+        List.copyOf(calls).reversed().forEach(call -> call.onDeleted(port, refusal));
+    }
+
+    void onSearchProgress() {
+        calls.forEach(Call::onSearchProgress);
+    }
+
     /** Ends all calls, and those that follow, for this reason. */
     void close(String why) {
         closeReason = why;

@@ -1,12 +1,16 @@
 package io.balsa.client.internal.caller;
 
+import java.util.ArrayList;
+import java.util.Collection;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.SequencedSet;
+import java.util.Set;
 import java.util.function.Function;
 import java.util.stream.Stream;
 
@@ -23,8 +27,11 @@ final class PortAddresses {
     private final Function<Endpoint, List<Endpoint>> names;
     /** The port that was named last comes last. */
     private final SequencedSet<Endpoint> learned = new LinkedHashSet<>();
+    /** The candidates that have answered for the group since its leader last listed the ports. */
+    private final SequencedSet<Endpoint> found = new LinkedHashSet<>();
     private final Map<Endpoint, List<Endpoint>> askedAs = new HashMap<>();
     private PortList lastList = PortList.UNKNOWN;
+    private boolean wasSearchedFor;
 
     /** Takes {@link Wire#addressesOf}. */
     PortAddresses(List<Endpoint> given, Function<Endpoint, List<Endpoint>> names) {
@@ -41,6 +48,7 @@ final class PortAddresses {
     void learn(PortList list, boolean isOfLeader) {
         if (isOfLeader && !list.ports().isEmpty()) {
             learned.clear();
+            found.clear();
         }
         list.ports().forEach(this::add);
         lastList = new PortList(list.digest(), List.of());
@@ -54,6 +62,44 @@ final class PortAddresses {
         add(leader);
         lastList = PortList.UNKNOWN;
         return true;
+    }
+
+    /** Takes a candidate that has answered for the group. */
+    void onFound(Endpoint port) {
+        wasSearchedFor = true;
+        lastList = PortList.UNKNOWN;
+        found.addLast(port);
+        if (found.size() > MAX_LEARNED) {
+            found.removeFirst();
+        }
+    }
+
+    /**
+     * Returns whether this port ought to have the group, so that its refusal suggests that the group is gone. Once the
+     * group was found beyond the given ports, that holds only for those that its members have named.
+     */
+    boolean shouldServe(Endpoint port) {
+        return !wasSearchedFor || learned.stream().anyMatch(named -> askedAs(named).contains(port));
+    }
+
+    /** Returns a port for each address of {@code others} that is no address of the group's own ports. */
+    List<Endpoint> unknownAmong(List<Endpoint> others) {
+        final Set<Endpoint> seen = new HashSet<>();
+        own().forEach(port -> seen.addAll(names.apply(port)));
+        final List<Endpoint> unknown = new ArrayList<>();
+        for (final Endpoint port : others) {
+            final List<Endpoint> all = names.apply(port);
+            for (final Endpoint address : all) {
+                if (seen.add(address)) {
+                    unknown.add(all.size() == 1 ? port : address);
+                }
+            }
+        }
+        return unknown;
+    }
+
+    private List<Endpoint> own() {
+        return Stream.of(given, learned, found).flatMap(Collection::stream).distinct().toList();
     }
 
     private void add(Endpoint port) {
@@ -73,7 +119,7 @@ final class PortAddresses {
         final Optional<Endpoint> model = proven.map(port -> names.apply(port).getFirst());
         final Map<Endpoint, Endpoint> byAddress = new LinkedHashMap<>();
         askedAs.clear();
-        for (final Endpoint port : Stream.concat(given.stream(), learned.stream()).distinct().toList()) {
+        for (final Endpoint port : own()) {
             final List<Endpoint> all = names.apply(port);
             // The link finds the first address by the name, so the port keeps its connection and its name in messages.
             final boolean keepsName = ofFamily(all, all.getFirst()).size() == 1;

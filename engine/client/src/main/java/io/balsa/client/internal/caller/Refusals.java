@@ -34,7 +34,9 @@ final class Refusals {
     /** Notes the refusal of a port that will stay unable to serve the request. */
     void onUnable(Endpoint member, Result result, boolean followsSilence) {
         unable.add(member);
-        silences += followsSilence ? 1 : 0;
+        if (followsSilence && (result.status() == Result.Status.GONE || context.ports().shouldServe(member))) {
+            silences++;
+        }
         if (reason == null || reason.result().status() != Result.Status.GONE) {
             reason = new Response(member, result);
         }
@@ -93,7 +95,7 @@ final class Refusals {
             return unserved(asked, Kind.TIMEOUT,
                 " is busy with this client's requests: it is overloaded, or the path is narrow; allow more time");
         }
-        final Result result = Result.elsewhere("no port of " + candidates() + " answered" + within() + " for group "
+        final Result result = Result.elsewhere("no port of " + ownPorts() + " answered" + within() + " for group "
             + context.envelopes().group() + unreachableReason().orElse("; check that members serve there,"
                 + " that they know this client's key, and that they have room for one more client"));
         return new Response(asked, result, result.kind(), copies.mayHaveEffect());
@@ -107,11 +109,11 @@ final class Refusals {
 
     /** Returns the end of a message about a port whose answers cannot arrive. */
     private Optional<String> unreachableReason() {
-        return candidates().stream().flatMap(port -> context.wire().unreachableReason(port).stream()).findFirst()
+        return ownPorts().stream().flatMap(port -> context.wire().unreachableReason(port).stream()).findFirst()
             .map("; "::concat);
     }
 
-    private List<Endpoint> candidates() {
+    private List<Endpoint> ownPorts() {
         return request.only().map(List::of).orElseGet(context.ports()::all);
     }
 

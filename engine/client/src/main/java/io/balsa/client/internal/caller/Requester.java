@@ -23,6 +23,7 @@ import org.jspecify.annotations.Nullable;
  */
 public final class Requester {
     private final OpenCalls calls;
+    private final SharedPorts shared;
     private final CallContext context;
     private long lastNumber;
 
@@ -31,16 +32,20 @@ public final class Requester {
      *
      * @param random draws the client's id and its pauses, so each client needs a seed of its own
      */
-    public Requester(List<Endpoint> addresses, String group, Wire wire, Timers timers, RandomGenerator random) {
-        final KnownPorts ports = new KnownPorts(new PortAddresses(addresses, wire::addressesOf));
+    Requester(List<Endpoint> addresses, SharedPorts shared, String group, Wire wire, Timers timers,
+              RandomGenerator random) {
+        this.shared = shared;
+        final KnownPorts ports = new KnownPorts(new PortAddresses(addresses, wire::addressesOf), shared);
         calls = new OpenCalls(group);
         final KeepAliveSender keepAlives = new KeepAliveSender(ports, timers, wire::isTransferring,
             (port, body, then) -> sendOnce(port, KeepAlive.OPERATION, body, then));
         final CloseWatch closeWatch = new CloseWatch(timers,
             (port, then) -> sendOnce(port, PortOperation.CLOSE_WATCH, new byte[0], then)::giveUp,
             port -> calls.onClosing(port, ports.onClosing(port, timers.nowNs())));
-        context = new CallContext(wire, timers, random, ports, new Envelopes(group, random.nextLong() | 1, ports),
-            keepAlives, closeWatch, new QueryWindows(timers, ports::electionTimeoutNs));
+        final Envelopes envelopes = new Envelopes(group, random.nextLong() | 1, ports);
+        context = new CallContext(wire, timers, random, ports, envelopes, keepAlives, closeWatch,
+            new QueryWindows(timers, ports::electionTimeoutNs),
+            new CandidateSearch(wire, timers, ports, shared, envelopes, calls::onSearchProgress, calls::onDeleted));
     }
 
     /** Asks any member, the leader first. Cancelling the future ends the request. */
@@ -97,6 +102,7 @@ public final class Requester {
             calls.close(why);
             context.keepAlives().end();
             context.closeWatch().end();
+            context.search().end();
         }
     }
 
@@ -112,7 +118,9 @@ public final class Requester {
     }
 
     private Wire.Attempt sendOnce(Endpoint port, int operation, byte[] body, Consumer<Result> onResult) {
-        return context.wire().send(port, context.envelopes().writeUntimed(operation, ++lastNumber, body),
-            bytes -> onResult.accept(context.envelopes().read(bytes, id -> {}).result()));
+        return context.wire().send(port, context.envelopes().writeUntimed(operation, ++lastNumber, body), bytes -> {
+            shared.onHeard(port); // a port that holds this group's requests may serve other groups
+            onResult.accept(context.envelopes().read(bytes, id -> {}).result());
+        });
     }
 }

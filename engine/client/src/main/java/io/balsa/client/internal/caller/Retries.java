@@ -1,6 +1,7 @@
 package io.balsa.client.internal.caller;
 
 import java.util.List;
+import java.util.Objects;
 import java.util.Optional;
 
 import io.balsa.aeron.Endpoint;
@@ -31,6 +32,7 @@ final class Retries {
     private long queuedNs;
     private Endpoint asked;
     private long askedNs;
+    private Failover.@Nullable Attempt<Endpoint> latest;
     private int transferWaits;
     private int overloads;
     private long pausedUntilNs;
@@ -43,7 +45,7 @@ final class Retries {
         this.copies = copies;
         this.place = place;
         asked = request.only().orElse(context.ports().preferred());
-        failover = new Failover<>(this::candidates, asked, context.electionTimeoutNs(), request.startNs());
+        failover = new Failover<>(this::rotation, asked, context.electionTimeoutNs(), request.startNs());
     }
 
     /** Returns the port of the latest turn, or before any turn the one that the client preferred. */
@@ -55,7 +57,7 @@ final class Retries {
         queuedNs = nowNs - request.startNs();
         if (place != null) { // the client may have learned more while the request waited
             asked = context.ports().preferred();
-            failover = new Failover<>(this::candidates, asked, context.electionTimeoutNs(), nowNs);
+            failover = new Failover<>(this::rotation, asked, context.electionTimeoutNs(), nowNs);
         }
     }
 
@@ -87,6 +89,18 @@ final class Retries {
         failover.onRefused(turn, request.isForAnyMember() ? hint : Optional.empty(), nowNs);
     }
 
+    /** Ends the latest turn in favour of the port that a search has found. */
+    void onFound(long nowNs) {
+        onRefused(Objects.requireNonNull(latest), Optional.of(context.ports().preferred()), nowNs);
+    }
+
+    void onTimeout(long nowNs) {
+        if (request.isForAnyMember() && request.timeoutNs() <= context.electionTimeoutNs() && unanswered > 0
+            && !context.keepAlives().isServing(asked) && !context.wire().isTransferring(asked)) {
+            context.ports().onTurnCutShort(asked, askedNs, nowNs);
+        }
+    }
+
     /** Holds the next turn back, and returns for how long. Chance keeps the refused callers apart. */
     long pauseForOverload(long nowNs) {
         final long longestNs = (context.electionTimeoutNs() / 4) << overloads;
@@ -96,7 +110,7 @@ final class Retries {
         return pauseNs;
     }
 
-    private List<Endpoint> candidates() {
+    private List<Endpoint> rotation() {
         return request.isForAnyMember() ? context.ports().rotation(asked, context.timers().nowNs()) : List.of(asked);
     }
 
@@ -129,6 +143,10 @@ final class Retries {
             // Only a recent answer speaks for the port, or the whole next window would go there again.
             ports.onLeft(asked, Math.max(askedNs, nowNs - electionNs), turn.member(), nowNs);
         }
+        if (request.isForAnyMember()) {
+            context.search().onTurn(turn.member(), nowNs);
+        }
+        latest = turn;
         asked = turn.member();
         askedNs = nowNs;
         transferWaits = 0;

@@ -13,7 +13,8 @@ import org.agrona.concurrent.UnsafeBuffer;
 /**
  * Carries the result of an operation, and what the member knows of its group.
  *
- * @param electionTimeoutMs 0 where the port speaks for no group; the other components then say nothing
+ * @param electionTimeoutMs 0 where the port speaks for no group; the other components then say nothing, except in a
+ *                          {@link #tombstone}
  * @param leader            the address of the leader's port, or empty
  * @param ports             the ports of all members, where they are news to the client
  */
@@ -38,6 +39,16 @@ public record PortAnswer(Result result, long clusterId, int electionTimeoutMs, R
     /** Returns an answer that tells nothing of any group. */
     public static PortAnswer anonymous(Result result) {
         return new PortAnswer(result, 0, 0, Role.LEADERLESS, "");
+    }
+
+    /** Returns a refusal which says that the group with this id was deleted. Older clients take it as anonymous. */
+    public static PortAnswer tombstone(Result refusal, long clusterId) {
+        return new PortAnswer(refusal, clusterId, 0, Role.LEADERLESS, "");
+    }
+
+    /** Returns whether this is a {@link #tombstone} of that id. Older ports send none. */
+    public boolean isTombstoneOf(long id) {
+        return !namesGroup() && result.status() == Result.Status.NOT_HERE && clusterId == id && id != 0;
     }
 
     /** Returns whether the answer comes from a member of the group that was asked for. */

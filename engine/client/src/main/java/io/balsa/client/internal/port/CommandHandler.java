@@ -143,6 +143,9 @@ public final class CommandHandler<R extends @Nullable Object> {
 
     private CompletableFuture<Result> close(long session, Function<SubmitOutcome<Long>, Result> result) {
         sizes.forget(session);
+        if (member.knowsNoGroup()) {
+            return lackOfSessions();
+        }
         return underWay.left() <= 0 ? completedFuture(Result.overloaded(BUSY))
             : underWay.hold(1, () -> member.closeSession(session, FOR_A_SESSION)).thenApply(result);
     }
@@ -158,6 +161,9 @@ public final class CommandHandler<R extends @Nullable Object> {
 
     /** Takes the first commands of a batch, as many as there is room for. The client repeats the rest. */
     private CompletableFuture<Result> submit(PortRequest request) {
+        if (member.leadership().level() < Levels.SESSIONS) { // the stream's session proves that this member is behind
+            return lackOfSessions();
+        }
         final long left = underWay.left();
         if (left <= 0) {
             return completedFuture(Result.overloaded(BUSY));

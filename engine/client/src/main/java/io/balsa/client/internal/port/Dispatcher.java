@@ -1,11 +1,9 @@
 package io.balsa.client.internal.port;
 
 import java.util.Collection;
-import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
-import java.util.SequencedMap;
 import java.util.Set;
 import java.util.concurrent.CancellationException;
 import java.util.concurrent.CompletableFuture;
@@ -39,8 +37,6 @@ public final class Dispatcher implements ClientHandler {
     private static final String NAME_THE_GROUP =
         "; name the group with BalsaClient.Builder.cluster or --cluster-name, as its members do with BalsaNode.cluster"
             + " (on hosts: BalsaClient.group and BalsaHost.group)";
-    /** The port remembers the names of so many groups whose members have ended. */
-    private static final int MAX_ENDED = 4096;
     /** What a request under way counts beside its own bytes. */
     private static final int BYTES_BESIDE = 512;
     /** No refusal, since a client that was only silent goes on. */
@@ -49,7 +45,7 @@ public final class Dispatcher implements ClientHandler {
     private final Map<String, ServedGroup> groups = new ConcurrentHashMap<>();
     /** All groups have the same operations. */
     private final Map<Integer, ClientGrant.Right> rights = new ConcurrentHashMap<>();
-    private final SequencedMap<String, GroupFate> ended = new LinkedHashMap<>();
+    private final EndedGroups ended = new EndedGroups();
     /** Of groups that were replaced. Their clients fall silent there, so each empties in a few election timeouts. */
     private final Set<WatchedRequests> replaced = ConcurrentHashMap.newKeySet();
     private final RequestBytes bytesOfAll = new RequestBytes();
@@ -69,16 +65,14 @@ public final class Dispatcher implements ClientHandler {
         final ServedGroup earlier = groups.put(group.name(), group);
         if (earlier != null && !earlier.equals(group)) {
             replaced.add(earlier.watched());
+            ended.add(earlier);
         }
     }
 
     /** Drops a group whose member has ended. Its clients wait for a successor until it is deleted. Any thread. */
     public synchronized void remove(ServedGroup group) {
         if (groups.remove(group.name(), group)) {
-            ended.putLast(group.name(), group.fate());
-        }
-        if (ended.size() > MAX_ENDED) {
-            ended.pollFirstEntry();
+            ended.add(group);
         }
     }
 
@@ -90,12 +84,31 @@ public final class Dispatcher implements ClientHandler {
     }
 
     private synchronized Result absence(String group) {
-        final GroupFate fate = ended.get(group);
+        final GroupFate fate = ended.fateOf(group).orElse(null);
         if (fate == null) {
             return Result.notHere("the port serves no group " + group + NAME_THE_GROUP);
         }
         return fate.isDeleted() ? Result.ofDeleted(group)
             : Result.elsewhere("its member of group " + group + " has stopped");
+    }
+
+    /**
+     * Returns the refusal for a client whose own generation was deleted. A member that still runs goes on answering for
+     * its status, since a request for one member has no ticket.
+     */
+    private Optional<Result> deletion(@Nullable ServedGroup group, PortRequest request) {
+        if (!request.isWatched() || request.clusterId().isEmpty()) {
+            return Optional.empty();
+        }
+        final long pinned = request.clusterId().getAsLong();
+        if (group != null && group.clusterId() == pinned) {
+            return group.refusalIfDisplaced(request);
+        }
+        if (!ended.isDeleted(request.group(), pinned)) {
+            return Optional.empty();
+        }
+        return Optional.of(group == null ? Result.ofDeleted(request.group())
+            : Result.ofOtherCluster(group.name(), group.clusterId(), pinned));
     }
 
     /**
@@ -122,8 +135,10 @@ public final class Dispatcher implements ClientHandler {
             return;
         }
         final ServedGroup group = groups.get(request.group());
-        if (group != null && request.operation() == KeepAlive.OPERATION && request.isWatched()
-            && request.group().startsWith(grant.groupPrefix())) {
+        final Optional<Result> deletion = deletion(group, request);
+        final boolean isKeepAlive = request.operation() == KeepAlive.OPERATION && request.isWatched()
+            && request.group().startsWith(grant.groupPrefix());
+        if (isKeepAlive && group != null && deletion.isEmpty()) {
             reply.send(group.answer(PortList.NONE, keepAlive(group, grant, request)).encode());
             return;
         }
@@ -134,7 +149,9 @@ public final class Dispatcher implements ClientHandler {
         final ServedGroup.Offer offer = group == null ? null : group.offer(request.operation());
         final Optional<Result> displaced = group == null || offer == null || offer.operation().isAdministration()
             ? Optional.empty() : group.refusalIfDisplaced(request);
-        if (right == null) {
+        if (deletion.isPresent() && (isKeepAlive || (right != null && grant.allows(right, request.group())))) {
+            reply.send(PortAnswer.tombstone(counts.counted(deletion.get()), request.clusterId().getAsLong()).encode());
+        } else if (right == null) {
             reply.send(PortAnswer.anonymous(counts.counted(rights.isEmpty() ? absence(request.group())
                 : Result.notHere("the port does not offer operation " + request.operation() + " for group "
                     + request.group() + "; run the client's version on the members")))

@@ -14,6 +14,7 @@ import io.balsa.raft.RaftConfig;
 import io.balsa.raft.RaftNode;
 import io.balsa.raft.Reading;
 import io.balsa.raft.SubmitOutcome;
+import io.balsa.raft.spi.Levels;
 import org.jspecify.annotations.Nullable;
 
 /** Makes the calls of a port at its member, which is a {@link RaftNode} or a simulated one. None of them waits. */
@@ -23,6 +24,12 @@ public interface LocalMember<R extends @Nullable Object> {
 
     /** As {@link RaftNode#leadership}. */
     Leadership leadership();
+
+    /** Returns whether the member knows neither a leader nor a committed configuration, as before it is admitted. */
+    default boolean knowsNoGroup() {
+        final Leadership known = leadership();
+        return !known.hasLeader() && known.level() < Levels.MEMBERS;
+    }
 
     /** As {@link RaftNode#foundingTrouble}. */
     default Optional<String> foundingTrouble() {

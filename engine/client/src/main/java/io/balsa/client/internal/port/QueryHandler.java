@@ -14,6 +14,7 @@ import io.balsa.client.internal.message.QueryMessages;
 import io.balsa.client.internal.message.Result;
 import io.balsa.raft.LookOutcome;
 import io.balsa.raft.Outcome;
+import io.balsa.raft.Reading;
 import io.balsa.raft.spi.Codec;
 import io.balsa.raft.spi.RaftException;
 import org.jspecify.annotations.Nullable;
@@ -79,6 +80,9 @@ public final class QueryHandler {
             return CompletableFuture.completedFuture(Result.notHere("the port answers no query " + asked.name()
                 + " for group " + group.name() + "; add it with ClientPort's answer"));
         }
+        if (member.knowsNoGroup() && !asked.reading().equals(Reading.STALE)) {
+            return CompletableFuture.completedFuture(Result.elsewhere("it cannot read now: it knows no leader"));
+        }
         if (underWay.left() <= 0) {
             return CompletableFuture.completedFuture(Result.overloaded("too many queries are under way at its port"));
         }
@@ -111,10 +115,12 @@ public final class QueryHandler {
         return result;
     }
 
-    private static Result result(LookOutcome<Result> outcome, long seenIndex) {
+    private Result result(LookOutcome<Result> outcome, long seenIndex) {
         return switch (outcome) {
             case LookOutcome.Seen<Result> seen when seen.index() < seenIndex ->
                 Result.elsewhere("it has applied entry " + seen.index() + ", and the client has seen " + seenIndex);
+            case LookOutcome.Seen<Result> seen when seen.index() == 0 && !member.leadership().leads() ->
+                Result.elsewhere("its member has no state yet");
             case LookOutcome.Seen<Result> seen -> new Result(seen.value().status(), seen.index(), seen.value().body());
             case LookOutcome.NotReadable<Result> no when no.reason() == Outcome.Reason.OVERLOADED ->
                 Result.overloaded("too many reads wait at the member");

@@ -14,7 +14,8 @@ class KnownPortsTest {
 
     @Test
     void aPortThatFallsSilentIsNotAwakeUntilItAnswersAgain() {
-        final KnownPorts ports = new KnownPorts(new PortAddresses(List.of(FIRST, SECOND), List::of));
+        final KnownPorts ports =
+            new KnownPorts(new PortAddresses(List.of(FIRST, SECOND), List::of), new SharedPorts(() -> 0));
         ports.onHeard(FIRST, 1);
         assertTrue(ports.isAwake(FIRST, 2));
 

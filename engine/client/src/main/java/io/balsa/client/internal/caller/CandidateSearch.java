@@ -1,0 +1,124 @@
+package io.balsa.client.internal.caller;
+
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.function.BiConsumer;
+
+import io.balsa.aeron.Endpoint;
+import io.balsa.client.internal.message.PortAnswer;
+import io.balsa.client.internal.message.Result;
+
+/**
+ * Looks for a group at its <i>candidates</i>: the ports that the client has learned only through other groups. They
+ * all get a probe at once, and get requests only after they have answered for the group. So a silent candidate
+ * lengthens no failover, and makes no command unknown. For one thread at a time.
+ */
+final class CandidateSearch {
+    /** A candidate counts as silent after this long, which includes making its connection. */
+    static final long PATIENCE_NS = 3 * PortAnswer.DEFAULT_TIMEOUT_NS;
+    /** A probe stays open this long, and an outage causes one search in this time. */
+    static final long INTERVAL_NS = 3_000_000_000L;
+    /** A group that the client has reached before gets this many election timeouts to elect a leader. */
+    private static final int ELECTION_TIMEOUTS = 4;
+    private static final long NEVER = Long.MAX_VALUE;
+
+    private final Wire wire;
+    private final Timers timers;
+    private final KnownPorts ports;
+    private final SharedPorts shared;
+    private final Envelopes envelopes;
+    private final Runnable onProgress;
+    private final BiConsumer<Endpoint, Result> onDeleted;
+    private final Map<Endpoint, Probe> probes = new LinkedHashMap<>();
+    /** The time of the first turn since a port last served the group or knew its leader. */
+    private long lostNs = NEVER;
+    private long nextSearchNs;
+
+    /** Takes what runs when a candidate has answered or counts as silent, and what takes its tombstone. */
+    CandidateSearch(Wire wire, Timers timers, KnownPorts ports, SharedPorts shared, Envelopes envelopes,
+                    Runnable onProgress, BiConsumer<Endpoint, Result> onDeleted) {
+        this.wire = wire;
+        this.timers = timers;
+        this.ports = ports;
+        this.shared = shared;
+        this.envelopes = envelopes;
+        this.onProgress = onProgress;
+        this.onDeleted = onDeleted;
+    }
+
+    /** Notes that a request goes to one of the group's own ports, and searches if those have failed for too long. */
+    void onTurn(Endpoint port, long nowNs) {
+        lostNs = Math.min(lostNs, nowNs);
+        final int timeouts = envelopes.clusterId().isPresent() ? ELECTION_TIMEOUTS : shared.isSilent(port) ? 0 : 1;
+        if (nowNs - lostNs >= timeouts * ports.electionTimeoutNs() && nowNs >= nextSearchNs) {
+            begin(nowNs);
+        }
+    }
+
+    /** Takes an answer of one of the group's own ports. */
+    void onAnswer(PortAnswer answer) {
+        if (answer.role() != PortAnswer.Role.LEADERLESS || answer.result().status() == Result.Status.DONE) {
+            lostNs = NEVER;
+        }
+    }
+
+    /** Probes each candidate that has no open probe, unless the group's own ports reach it. */
+    void begin(long nowNs) {
+        if (lostNs != NEVER) {
+            nextSearchNs = nowNs + INTERVAL_NS;
+            ports.candidates().forEach(port -> probes.computeIfAbsent(port, Probe::new));
+        }
+    }
+
+    /** Returns whether a candidate that does not count as silent has yet to answer. */
+    boolean isAnswerExpected() {
+        return probes.values().stream().anyMatch(probe -> !probe.isLate && !shared.isSilent(probe.port));
+    }
+
+    void end() {
+        List.copyOf(probes.values()).forEach(Probe::close);
+    }
+
+    private final class Probe {
+        private final Endpoint port;
+        private final Timers.Timer timer = timers.newTimer(this::onDue);
+        private final Wire.Attempt attempt;
+        private boolean isLate;
+
+        Probe(Endpoint port) {
+            this.port = port;
+            timer.setAfter(PATIENCE_NS);
+            attempt = wire.send(port, envelopes.writeProbe(), this::read);
+        }
+
+        private void onDue() {
+            if (isLate) {
+                close();
+            } else {
+                isLate = true;
+                timer.setAfter(INTERVAL_NS - PATIENCE_NS);
+                shared.onSilent(port);
+                onProgress.run();
+            }
+        }
+
+        private void read(byte[] bytes) {
+            close();
+            shared.onHeard(port);
+            final PortAnswer answer = envelopes.read(bytes, id -> {});
+            if (envelopes.isOwnTombstone(answer)) {
+                onDeleted.accept(port, answer.result());
+            } else if (answer.namesGroup()) {
+                ports.onFound(port, timers.nowNs());
+            }
+            onProgress.run();
+        }
+
+        private void close() {
+            probes.remove(port, this);
+            timer.cancel();
+            attempt.giveUp();
+        }
+    }
+}
