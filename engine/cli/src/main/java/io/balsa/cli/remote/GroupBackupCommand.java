@@ -6,7 +6,6 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
 import java.util.concurrent.Callable;
-import java.util.stream.Stream;
 
 import io.balsa.cli.BackupPipes;
 import io.balsa.cli.ClusterChoice;
@@ -63,8 +62,7 @@ final class GroupBackupCommand extends ParentCommand {
 
         private List<String> portsOfOneCluster() throws InterruptedException {
             try (PortPoll poll = options.poll(choice.timeoutWithin(options.timeout()))) {
-                final Clusters found = poll.clustersForBackup(
-                    Stream.concat(options.ports().stream(), Stream.ofNullable(at)).distinct().toList());
+                final Clusters found = poll.clustersForBackup(options.ports(), Optional.ofNullable(at));
                 return choice.forBackup(options.ports(), Optional.ofNullable(at), found, GroupCommand::say);
             }
         }

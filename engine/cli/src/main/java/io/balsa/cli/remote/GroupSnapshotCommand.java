@@ -23,8 +23,9 @@ final class GroupSnapshotCommand implements Callable<Integer> {
     public Integer call() throws InterruptedException {
         return options.namingGroup(() -> {
             try (PortPoll poll = options.poll(choice.timeoutWithin(options.timeout()))) {
-                final Clusters found = Clusters.of(poll.statuses(options.ports()));
-                for (final String port : choice.forSnapshots(options.ports(), found, GroupCommand::say)) {
+                final PortPoll.Polled polled = poll.statuses(options.ports());
+                final Clusters found = Clusters.of(polled.answers());
+                for (final String port : choice.forSnapshots(polled.ports(), found, GroupCommand::say)) {
                     final long index = poll.withNewClient(admin -> admin.takeSnapshot(port, options.timeout()));
                     System.out.println(port + " snapshot " + index);
                     System.out.flush();

@@ -30,7 +30,7 @@ final class GroupStatusCommand implements Callable<Integer> {
 
     /** A check also asks a leader that was not named, which reports on the other members. */
     private List<StatusAnswer> poll(PortPoll ports) throws InterruptedException {
-        final List<StatusAnswer> answers = new ArrayList<>(ports.statuses(options.ports()));
+        final List<StatusAnswer> answers = new ArrayList<>(ports.statuses(options.ports()).answers());
         final List<StatusAnswer> ours = report.choice().filter(answers);
         if (report.isCheck() && StatusAnswer.statuses(ours).stream().noneMatch(NodeStatus::leads)) {
             ours.stream().filter(answer -> answer.status().filter(node -> node.leader() >= 0).isPresent()).findFirst()

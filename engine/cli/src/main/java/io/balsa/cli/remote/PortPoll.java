@@ -1,23 +1,32 @@
 package io.balsa.cli.remote;
 
+import java.net.InetAddress;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.Executor;
+import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.Lock;
 import java.util.concurrent.locks.ReentrantLock;
 import java.util.function.Function;
 import java.util.function.UnaryOperator;
+import java.util.stream.Stream;
 
 import com.google.gson.JsonObject;
 import io.balsa.admin.Json;
 import io.balsa.admin.NodeStatus;
 import io.balsa.admin.StatusAnswer;
+import io.balsa.aeron.Endpoint;
 import io.balsa.aeron.SealStatus;
 import io.balsa.cli.Clusters;
 import io.balsa.cli.StatusPoller;
 import io.balsa.client.Admin;
 import io.balsa.client.AdminException;
 import io.balsa.client.BalsaClient;
+import io.balsa.client.shared.HostAddresses;
 import io.balsa.raft.RaftStatus;
 import io.balsa.raft.spi.Membership;
 import io.balsa.raft.spi.Storage;
@@ -27,11 +36,19 @@ import io.balsa.raft.spi.Storage;
  * the others, so each of those is asked through a new client on the same link.
  */
 final class PortPoll implements AutoCloseable {
+    private static final Executor AFTER_HEAD_START = CompletableFuture.delayedExecutor(1, TimeUnit.SECONDS);
+
     private final BalsaClient client;
     private final String group;
     private final Duration timeout;
     /** {@link BalsaClient#group} returns one client for a name until that is closed. */
     private final Lock newClient = new ReentrantLock();
+    private final HostAddresses hosts =
+        new HostAddresses(InetAddress::getAllByName, Thread::startVirtualThread, System::nanoTime);
+
+    /** Holds a port for each address that the given ports stand for, and the answers in the same order. */
+    record Polled(List<String> ports, List<StatusAnswer> answers) {
+    }
 
     /** Owns the client from here on. */
     PortPoll(BalsaClient client, String group, Duration timeout) {
@@ -40,13 +57,13 @@ final class PortPoll implements AutoCloseable {
         this.timeout = timeout;
     }
 
-    List<StatusAnswer> statuses(List<String> ports) throws InterruptedException {
-        return ask(ports, port -> json(status(port)));
+    Polled statuses(List<String> ports) throws InterruptedException {
+        return ask(ports, Optional.empty(), port -> json(status(port)));
     }
 
     /** Finds the clusters, also with only the right {@code backup}, which shows a cluster id and no status. */
-    Clusters clustersForBackup(List<String> ports) throws InterruptedException {
-        return Clusters.of(ask(ports, port -> {
+    Clusters clustersForBackup(List<String> ports, Optional<String> at) throws InterruptedException {
+        return Clusters.of(ask(ports, at, port -> {
             try {
                 return json(status(port));
             } catch (AdminException e) {
@@ -55,7 +72,7 @@ final class PortPoll implements AutoCloseable {
                 }
                 return Json.write(Map.of("clusterId", Long.toHexString(client.admin().clusterId(port, timeout))));
             }
-        }));
+        }).answers());
     }
 
     /** Asks the leader that the member at {@code port} follows. */
@@ -95,8 +112,25 @@ final class PortPoll implements AutoCloseable {
         }
     }
 
-    private static List<StatusAnswer> ask(List<String> ports, UnaryOperator<String> json) throws InterruptedException {
-        return new StatusPoller<>(json, AdminException.class, AdminException::isRefusal).ask(ports);
+    /** Asks every address of the given ports, and {@code single} as it is written. */
+    private Polled ask(List<String> given, Optional<String> single, UnaryOperator<String> json)
+        throws InterruptedException {
+        final Map<String, CompletableFuture<String>> asked = new ConcurrentHashMap<>();
+        final Function<String, CompletableFuture<String>> askOnce = port -> asked.computeIfAbsent(port,
+            any -> CompletableFuture.supplyAsync(() -> json.apply(port), Thread::startVirtualThread));
+        final NamedPorts named = new NamedPorts(askOnce::apply, AFTER_HEAD_START);
+        final List<CompletableFuture<List<String>>> chosen = Stream.concat(
+            given.stream().map(port -> addressesOf(Endpoint.parse(port)).thenCompose(all -> named.choose(port, all))),
+            single.stream().map(port -> named.choose(port, List.of(Endpoint.parse(port))))).toList();
+        final List<String> ports = chosen.stream().flatMap(some -> some.join().stream()).distinct().toList();
+        // The poller's own future unwraps what join throws.
+        return new Polled(ports,
+            new StatusPoller<>(port -> askOnce.apply(port).join(), AdminException.class, AdminException::isRefusal)
+                .ask(ports));
+    }
+
+    private CompletableFuture<List<Endpoint>> addressesOf(Endpoint port) {
+        return hosts.resolve(port).completeOnTimeout(List.of(port), timeout.toMillis(), TimeUnit.MILLISECONDS);
     }
 
     /** A member that the group counts as a voter, and that does not vote, is being rebuilt. */
