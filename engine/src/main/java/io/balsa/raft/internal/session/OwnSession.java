@@ -72,6 +72,7 @@ final class OwnSession {
     }
 
     /** Gives up the request to open the session, if one is pending. */
+    @SuppressWarnings("FutureReturnValueIgnored") // no caller waits for this request
     void dropRequest() {
         if (opening != null) {
             pending.remove(pending.withRequest(origin, opening.ticket), 0);

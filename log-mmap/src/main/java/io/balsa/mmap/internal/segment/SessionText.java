@@ -66,32 +66,30 @@ public final class SessionText {
 
     private Form parse(ByteBuffer header, boolean followsCommand) {
         final int operation = header.get();
-        switch (operation) {
+        return switch (operation) {
             case NEXT -> {
                 sequence++;
-                return followsCommand ? Form.NAMED : Form.UNNAMED;
+                yield followsCommand ? Form.NAMED : Form.UNNAMED;
             }
             case CLOSE -> {
                 session = header.position(1 + 2 * Long.BYTES).getLong();
-                return Form.CLOSING;
+                yield Form.CLOSING;
             }
             case COMMAND, ORDERED -> {
                 session = header.position(1 + 2 * Long.BYTES).getLong();
                 sequence = header.getLong();
                 header.getLong(); // the first unanswered command
-                return Form.NAMED;
+                yield Form.NAMED;
             }
             case SHORT_COMMAND, SHORT_ORDERED, OWN_COMMAND -> {
                 session = header.position(operation == OWN_COMMAND ? 1 : 1 + Long.BYTES).getLong();
                 final long ticket = shortNumber(header);
                 sequence = operation == OWN_COMMAND ? ticket : shortNumber(header);
                 shortNumber(header); // the first unanswered command
-                return Form.NAMED;
+                yield Form.NAMED;
             }
-            default -> {
-                return Form.OTHER;
-            }
-        }
+            default -> Form.OTHER;
+        };
     }
 
     /** Reads an unsigned varint of at most nine bytes: 7 bits a byte, the lowest first. */
