@@ -61,9 +61,12 @@ public record Connector(Optional<TlsContext> tls, Login login) {
     }
 
     /**
-     * Connects and logs in, as {@code openAtLeader} does if {@code wantsLeader}, and otherwise as {@code open}.
+     * Connects and logs in as {@link #open(HostPort, long, long)} does, at one address of a name.
      *
      * @param resolved one of {@link HostPort#allResolved}; the certificate must name the host of {@code address}
+     * @param wantsLeader whether to ask who leads before sending a password, which saves a slow check at a follower.
+     *     The connection may still be to a follower: with any other login, or if the node knows no leader
+     * @throws NotLeaderException if that question names another node as the leader
      */
     public RespConnection open(HostPort address, InetSocketAddress resolved, long answerByNs, long loginByNs,
                                boolean wantsLeader)
@@ -94,17 +97,6 @@ public record Connector(Optional<TlsContext> tls, Login login) {
         } catch (SSLException e) {
             throw explained(e);
         }
-    }
-
-    /**
-     * Connects and logs in as {@link #open(HostPort, long, long)} does, for a request that only the leader answers.
-     * Before it sends a password, it asks who leads, which saves a slow check at a follower. The connection may still
-     * be to a follower: with any other login, or if the node knows no leader.
-     *
-     * @throws NotLeaderException if the login is by password, and the node names another as the leader
-     */
-    public RespConnection openAtLeader(HostPort address, long answerByNs, long loginByNs) throws IOException {
-        return open(address, address.resolved(), answerByNs, loginByNs, true);
     }
 
     /**
