@@ -3,6 +3,7 @@ package io.balsa.mapreduce.wire;
 import java.time.Duration;
 import java.util.LinkedHashSet;
 import java.util.List;
+import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
@@ -28,6 +29,7 @@ final class KnownCoordinators {
     private final AtomicLong dueNs = new AtomicLong(System.nanoTime());
     private final AtomicInteger failedSearches = new AtomicInteger();
     private volatile List<Endpoint> all;
+    private volatile Optional<Endpoint> hint = Optional.empty();
 
     /**
      * Holds the addresses that some names stand for.
@@ -56,10 +58,20 @@ final class KnownCoordinators {
         return all;
     }
 
-    /** Returns the addresses for a search. The spare ones would slow each failover, so they join after much silence. */
+    /** Notes the leader that a follower names, since following a hint reaches only the first address of its name. */
+    void onHint(Endpoint leader) {
+        hint = Optional.of(leader);
+    }
+
+    /**
+     * Returns the addresses for a search. The spare ones and the further ones of the last hint would slow each
+     * failover, so they join after much silence.
+     */
     List<Endpoint> candidates(int silentAttempts) {
         final Resolved resolved = resolve(all);
-        return silentAttempts < resolved.usual.size() ? resolved.usual : resolved.both();
+        return silentAttempts < resolved.usual.size() ? resolved.usual
+            : Stream.concat(resolved.both().stream(), hint.map(hosts::of).orElse(List.of()).stream().skip(1))
+                .distinct().toList();
     }
 
     /** Returns another address at each call, so that searches too short for a round reach all addresses together. */

@@ -262,6 +262,7 @@ public final class RemoteCoordination implements Coordination, AutoCloseable {
         private synchronized boolean bringsForward(Failover.Attempt<Endpoint> refused, Optional<Endpoint> hint) {
             final long dueNs = failover.dueNs();
             silentAttempts--;
+            hint.ifPresent(known::onHint);
             failover.onRefused(refused, hint, timer.nanoTime());
             return failover.dueNs() != dueNs;
         }

@@ -29,6 +29,14 @@ final class KnownCoordinatorsTest {
         assertEquals(at("dual", "0:0:0:0:0:0:0:1"), known.candidates(1));
     }
 
+    @Test
+    void theFurtherAddressesOfAHintJoinAfterSilence() {
+        final KnownCoordinators known = new KnownCoordinators(at("127.0.0.3"), hosts);
+        known.onHint(new Endpoint("all", 7600));
+        assertEquals(at("127.0.0.3"), known.candidates(0));
+        assertEquals(at("127.0.0.3", "127.0.0.2"), known.candidates(1));
+    }
+
     private static InetAddress[] lookUp(String name) throws UnknownHostException {
         return new InetAddress[] {InetAddress.getByName("127.0.0.1"), InetAddress.getByName(switch (name) {
             case "all" -> "127.0.0.2";
