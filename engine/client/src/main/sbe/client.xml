@@ -34,7 +34,7 @@
     <data name="lastList" id="10" type="varDataEncoding" description="May lack. The digest of the last ports heard"/>
   </sbe:message>
   <sbe:message name="Answer" id="2">
-    <field name="clusterId" id="1" type="int64"/>
+    <field name="clusterId" id="1" type="int64" description="Without an election timeout: a deleted group, or 0"/>
     <field name="index" id="2" type="int64" description="An applied index that the answer shows, or 0"/>
     <field name="electionTimeoutMs" id="3" type="int32" description="0 where the port speaks for no group"/>
     <field name="status" id="4" type="uint8" description="0 done, 1 elsewhere, 2 not here, 3 refused, 4 gone"/>

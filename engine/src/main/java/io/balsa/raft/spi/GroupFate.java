@@ -21,6 +21,11 @@ public interface GroupFate {
         return false;
     }
 
+    /** Returns whether the member's host has deleted the given group, which may be any group of that host. */
+    default boolean hasTombstone(String name, long clusterId) {
+        return false;
+    }
+
     /**
      * Returns a description of the conflict while another host follows a leader of a group with this name and a
      * different cluster id. Otherwise the result is empty.

@@ -5,6 +5,7 @@ import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.Optional;
 import java.util.SequencedMap;
+import java.util.stream.LongStream;
 
 import io.balsa.raft.spi.GroupFate;
 import io.balsa.raft.spi.GroupId;
@@ -18,6 +19,8 @@ import org.jspecify.annotations.Nullable;
 public final class GroupIds {
     /** The host tells others of so many deleted names, the latest ones. Its tombstones on disk have no such bound. */
     static final int MAX_DELETED = 16_384;
+    /** A cluster id is a hash that hides its generation, so this many are tried from a tombstone downwards. */
+    private static final int RECOGNIZED_GENERATIONS = 16;
 
     private final Map<Long, Running> byNameId = new HashMap<>();
     private final Map<Long, Running> byClusterId = new HashMap<>();
@@ -73,6 +76,13 @@ public final class GroupIds {
             @Override
             public boolean isDeleted() {
                 return deletedUpTo(nameId) >= id.generation() || mismatchOf(id).filter(Mismatch::isDeleted).isPresent();
+            }
+
+            @Override
+            public boolean hasTombstone(String name, long clusterId) {
+                final long highest = deletedUpTo(idOf(name));
+                return LongStream.rangeClosed(Math.max(0, highest - RECOGNIZED_GENERATIONS + 1), highest)
+                    .anyMatch(generation -> GroupId.of(name, generation).clusterId() == clusterId);
             }
 
             @Override

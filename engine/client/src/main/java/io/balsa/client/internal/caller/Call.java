@@ -238,7 +238,7 @@ final class Call implements QueryWindow.Query, Copies.Listener {
             copies.onNoEffect();
         }
         context.closeWatch().onAnswer(member, answer, nowNs);
-        context.search().onAnswer(answer);
+        context.search().onAnswer(member, answer, nowNs);
         if (request.isForAnyMember() && context.envelopes().isOwnTombstone(answer)) {
             owner.onDeleted(member, result);
         } else if (state == State.ASKING) {
@@ -286,7 +286,7 @@ final class Call implements QueryWindow.Query, Copies.Listener {
             moveTo(State.ASKING);
             retries.onFound(nowNs);
             ask(nowNs);
-        } else if (leftNs > 0 && context.search().isAnswerExpected()) {
+        } else if (leftNs > 0 && context.search().isWorthWaiting(request)) {
             timer.setAfter(leftNs);
         } else {
             onFinalRefusal(nowNs);

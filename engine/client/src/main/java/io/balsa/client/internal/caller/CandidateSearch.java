@@ -3,11 +3,13 @@ package io.balsa.client.internal.caller;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.OptionalLong;
 import java.util.function.BiConsumer;
 
 import io.balsa.aeron.Endpoint;
 import io.balsa.client.internal.message.PortAnswer;
 import io.balsa.client.internal.message.Result;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Looks for a group at its <i>candidates</i>: the ports that the client has learned only through other groups. They
@@ -34,6 +36,9 @@ final class CandidateSearch {
     /** The time of the first turn since a port last served the group or knew its leader. */
     private long lostNs = NEVER;
     private long nextSearchNs;
+    /** The own port that last answered for the group. Without a leader it pins no id, but it outranks candidates. */
+    private @Nullable Endpoint claimant;
+    private long claimedId;
 
     /** Takes what runs when a candidate has answered or counts as silent, and what takes its tombstone. */
     CandidateSearch(Wire wire, Timers timers, KnownPorts ports, SharedPorts shared, Envelopes envelopes,
@@ -57,9 +62,23 @@ final class CandidateSearch {
     }
 
     /** Takes an answer of one of the group's own ports. */
-    void onAnswer(PortAnswer answer) {
+    void onAnswer(Endpoint port, PortAnswer answer, long nowNs) {
+        noteClaim(port, answer);
         if (answer.role() != PortAnswer.Role.LEADERLESS || answer.result().status() == Result.Status.DONE) {
             lostNs = NEVER;
+        } else if (answer.result().status() == Result.Status.NOT_HERE && nowNs >= nextSearchNs
+            && ports.isAdvertised(port)) { // the group may have moved, and the last refusal awaits no candidate
+            begin(nowNs);
+        }
+    }
+
+    /** Notes for which cluster one of the group's own ports answers, if for any. */
+    void noteClaim(Endpoint port, PortAnswer answer) {
+        if (answer.namesGroup()) {
+            claimant = port;
+            claimedId = answer.clusterId();
+        } else if (port.equals(claimant)) {
+            claimant = null;
         }
     }
 
@@ -71,9 +90,13 @@ final class CandidateSearch {
         }
     }
 
-    /** Returns whether a candidate that does not count as silent has yet to answer. */
-    boolean isAnswerExpected() {
-        return probes.values().stream().anyMatch(probe -> !probe.isLate && !shared.isSilent(probe.port));
+    /**
+     * Returns whether a request that all own ports have refused should wait for a candidate that is not yet silent.
+     * At the group's first use those refusals prove nothing, and the end of a stream cannot be undone.
+     */
+    boolean isWorthWaiting(Request request) {
+        return (envelopes.clusterId().isEmpty() || request.policy().isOfStream())
+            && probes.values().stream().anyMatch(probe -> !probe.isLate && !shared.isSilent(probe.port));
     }
 
     void end() {
@@ -106,7 +129,8 @@ final class CandidateSearch {
         private void read(byte[] bytes) {
             close();
             shared.onHeard(port);
-            final PortAnswer answer = envelopes.read(bytes, id -> {});
+            final PortAnswer answer = envelopes.readProbe(bytes,
+                claimant == null || shared.isSilent(claimant) ? OptionalLong.empty() : OptionalLong.of(claimedId));
             if (envelopes.isOwnTombstone(answer)) {
                 onDeleted.accept(port, answer.result());
             } else if (answer.namesGroup()) {

@@ -3,6 +3,7 @@ package io.balsa.client.internal.caller;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.LongSupplier;
@@ -166,7 +167,11 @@ public final class ClientAgent {
     public void doWork() {
         timers.runDue();
         final long nowNs = timers.nowNs();
+        final Optional<Result> tombstone = requester.takeTombstone();
         for (int place = streams.size() - 1; place >= 0; place--) {
+            if (tombstone.isPresent()) {
+                streams.get(place).onDeleted(tombstone.get());
+            }
             if (closing != null) {
                 streams.get(place).agent().close(new ClientException(Kind.CLOSED, closing.why));
             }

@@ -68,8 +68,17 @@ final class Envelopes {
         return clusterId.isPresent() && answer.isTombstoneOf(clusterId.getAsLong());
     }
 
+    /** Reads a candidate's answer. Until an id is pinned, {@code claimed} takes its place. */
+    PortAnswer readProbe(byte[] bytes, OptionalLong claimed) {
+        return read(bytes, id -> {}, clusterId.isPresent() ? clusterId : claimed);
+    }
+
     /** Turns whatever comes from outside the client's group into a refusal. */
     PortAnswer read(byte[] bytes, LongConsumer onClusterId) {
+        return read(bytes, onClusterId, clusterId);
+    }
+
+    private PortAnswer read(byte[] bytes, LongConsumer onClusterId, OptionalLong expected) {
         final PortAnswer answer;
         try {
             answer = PortAnswer.decode(bytes);
@@ -81,13 +90,13 @@ final class Envelopes {
             return answer;
         }
         onClusterId.accept(answer.clusterId());
+        // The request may have left before the id was pinned, so the port's own check is too little.
+        if (answer.clusterId() != expected.orElse(answer.clusterId())) {
+            return PortAnswer.anonymous(Result.ofOtherCluster(group, answer.clusterId(), expected.getAsLong()));
+        }
         // An empty member without a leader may have been started with the wrong id.
         if (clusterId.isEmpty() && (answer.role() != PortAnswer.Role.LEADERLESS || answer.result().index() > 0)) {
             clusterId = OptionalLong.of(answer.clusterId());
-        }
-        // The request may have left before the id was pinned, so the port's own check is too little.
-        if (answer.clusterId() != clusterId.orElse(answer.clusterId())) {
-            return PortAnswer.anonymous(Result.ofOtherCluster(group, answer.clusterId(), clusterId.getAsLong()));
         }
         ports.learnTimeout(answer);
         return answer;

@@ -74,6 +74,11 @@ final class KnownPorts {
         return addresses.shouldServe(port);
     }
 
+    /** As {@link PortAddresses#isAdvertised}. */
+    boolean isAdvertised(Endpoint port) {
+        return addresses.isAdvertised(port);
+    }
+
     /** As {@link PortAddresses#lastList}. */
     PortList lastList() {
         return addresses.lastList();

@@ -21,6 +21,7 @@ final class OpenCalls implements Call.Owner {
     private final Set<Call> calls = new LinkedHashSet<>();
     private long heldBytes;
     private @Nullable String closeReason;
+    private Optional<Result> tombstone = Optional.empty();
 
     OpenCalls(String group) {
         this.group = group;
@@ -73,6 +74,14 @@ final class OpenCalls implements Call.Owner {
     @Override
     public void onDeleted(Endpoint port, Result refusal) {
         List.copyOf(calls).reversed().forEach(call -> call.onDeleted(port, refusal));
+        tombstone = Optional.of(refusal);
+    }
+
+    /** Returns the tombstone that has come since the last call of this method, if any. */
+    Optional<Result> takeTombstone() {
+        final Optional<Result> taken = tombstone;
+        tombstone = Optional.empty();
+        return taken;
     }
 
     void onSearchProgress() {

@@ -79,7 +79,12 @@ final class PortAddresses {
      * group was found beyond the given ports, that holds only for those that its members have named.
      */
     boolean shouldServe(Endpoint port) {
-        return !wasSearchedFor || learned.stream().anyMatch(named -> askedAs(named).contains(port));
+        return !wasSearchedFor || isAdvertised(port);
+    }
+
+    /** Returns whether a member of the group has named this port. */
+    boolean isAdvertised(Endpoint port) {
+        return learned.stream().anyMatch(named -> askedAs(named).contains(port));
     }
 
     /** Returns a port for each address of {@code others} that is no address of the group's own ports. */

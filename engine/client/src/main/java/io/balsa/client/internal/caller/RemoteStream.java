@@ -7,6 +7,7 @@ import java.util.Queue;
 import java.util.concurrent.CompletableFuture;
 
 import io.balsa.aeron.Endpoint;
+import io.balsa.client.ClientException;
 import io.balsa.client.internal.Cancellation;
 import io.balsa.client.internal.message.MessageReader;
 import io.balsa.client.internal.message.PortOperation;
@@ -137,6 +138,13 @@ final class RemoteStream<R extends @Nullable Object> implements StreamAgent.Dire
         final Attempt<R> attempt = new Attempt<>(id, bytes, receiver);
         unsent.add(attempt);
         return attempt;
+    }
+
+    /** Ends an idle stream. Any other ends through its batches, one of which may still hold replies. */
+    void onDeleted(Result refusal) {
+        if (underWay.isEmpty()) {
+            agent.stop(new ClientException(refusal.kind(), refusal.why()));
+        }
     }
 
     /** Runs the agent, and sends what it has handed over. Returns whether nothing is left to do for the stream. */

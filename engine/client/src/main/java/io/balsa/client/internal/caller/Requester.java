@@ -10,6 +10,7 @@ import java.util.random.RandomGenerator;
 
 import io.balsa.aeron.Endpoint;
 import io.balsa.client.internal.message.KeepAlive;
+import io.balsa.client.internal.message.PortAnswer;
 import io.balsa.client.internal.message.PortOperation;
 import io.balsa.client.internal.message.Result;
 import io.balsa.raft.Reading;
@@ -90,6 +91,11 @@ public final class Requester {
         return List.copyOf(context.ports().all());
     }
 
+    /** As {@link OpenCalls#takeTombstone}. */
+    Optional<Result> takeTombstone() {
+        return calls.takeTombstone();
+    }
+
     /** Returns why no request is sent any more; empty before {@link #end}. */
     public Optional<String> ended() {
         return calls.closeReason();
@@ -120,7 +126,11 @@ public final class Requester {
     private Wire.Attempt sendOnce(Endpoint port, int operation, byte[] body, Consumer<Result> onResult) {
         return context.wire().send(port, context.envelopes().writeUntimed(operation, ++lastNumber, body), bytes -> {
             shared.onHeard(port); // a port that holds this group's requests may serve other groups
-            onResult.accept(context.envelopes().read(bytes, id -> {}).result());
+            final PortAnswer answer = context.envelopes().read(bytes, id -> {});
+            if (operation == KeepAlive.OPERATION) {
+                context.search().noteClaim(port, answer);
+            }
+            onResult.accept(answer.result());
         });
     }
 }

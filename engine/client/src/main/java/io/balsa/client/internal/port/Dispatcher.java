@@ -62,6 +62,7 @@ public final class Dispatcher implements ClientHandler {
     /** Serves a group, in place of one with its name. Any thread. */
     public void add(ServedGroup group) {
         group.offers().forEach(offer -> rights.put(offer.operation().number(), offer.operation().right()));
+        ended.learnHostOf(group);
         final ServedGroup earlier = groups.put(group.name(), group);
         if (earlier != null && !earlier.equals(group)) {
             replaced.add(earlier.watched());

@@ -12,8 +12,16 @@ final class EndedGroups {
 
     private final SequencedMap<String, GroupFate> byName = new LinkedHashMap<>();
     private final SequencedMap<Generation, GroupFate> byGeneration = new LinkedHashMap<>();
+    /** The fate of any hosted member leads to the tombstones from before the port's start. */
+    private GroupFate ofHost = GroupFate.UNKNOWN;
 
     private record Generation(String name, long clusterId) {
+    }
+
+    synchronized void learnHostOf(ServedGroup group) {
+        if (!group.fate().equals(GroupFate.UNKNOWN)) {
+            ofHost = group.fate();
+        }
     }
 
     synchronized void add(ServedGroup group) {
@@ -27,7 +35,8 @@ final class EndedGroups {
     }
 
     synchronized boolean isDeleted(String name, long clusterId) {
-        return byGeneration.getOrDefault(new Generation(name, clusterId), GroupFate.UNKNOWN).isDeleted();
+        final GroupFate served = byGeneration.get(new Generation(name, clusterId));
+        return served == null ? ofHost.hasTombstone(name, clusterId) : served.isDeleted();
     }
 
     private static <K> void put(SequencedMap<K, GroupFate> fates, K key, GroupFate fate) {

@@ -36,6 +36,7 @@ import io.balsa.raft.Reading;
 import io.balsa.raft.SubmitOutcome;
 import io.balsa.raft.spi.Codec;
 import io.balsa.raft.spi.GroupFate;
+import io.balsa.raft.StreamAgent;
 import io.balsa.raft.testkit.Schedule;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -94,6 +95,11 @@ class SeveralGroupsTest {
             @Override
             public boolean isDeleted() {
                 return deletedId == clusterId;
+            }
+
+            @Override
+            public boolean hasTombstone(String name, long id) {
+                return deletedId == id;
             }
         });
         ports.get(host).add(member.group);
@@ -156,6 +162,46 @@ class SeveralGroupsTest {
         assertNotServed(submit(), 2 * HOP_NS);
         pass(CandidateSearch.INTERVAL_NS);
         assertEquals(Long.MAX_VALUE, agent.dueNs());
+    }
+
+    @Test
+    void aSilentCandidateDelaysNoRefusalOfAGroupThatWasReached() {
+        start("a", 5);
+        assertServed(query(), PROMPT_NS);
+        ports.remove("b");
+        start("a", 6);
+        assertNotServed(query(), 2 * HOP_NS);
+    }
+
+    @Test
+    void candidatesHaveTheirTurnWhileTheFormerMembersRefuse() {
+        start("a", 5).advertise("a:1", "b:1");
+        assertServed(query(), PROMPT_NS);
+        ports.put("a", ports.get("b"));
+        start("c", 5);
+        assertServed(query(), 2 * PROMPT_NS);
+    }
+
+    @Test
+    void aStreamAwaitsTheCandidatesBeforeItEnds() {
+        start("a", 5);
+        assertServed(batch(), PROMPT_NS);
+        ports.put("a", ports.get("b"));
+        start("c", 5);
+        assertServed(batch(), PROMPT_NS);
+    }
+
+    @Test
+    void aCandidateOfAnotherClusterGetsNoCommandWhileTheGivenPortAwaitsALeader() {
+        final ScriptedMember own = start("a", 5);
+        final Leadership elected = own.leadership;
+        own.leadership = new Leadership(0, 0, Outcome.Rejected.NO_LEADER, "", 1);
+        final ScriptedMember rival = start("b", 6);
+        final CompletableFuture<?> waiting = submit();
+        pass(3 * TIMEOUT_NS);
+        own.leadership = elected;
+        assertServed(waiting, PROMPT_NS);
+        assertEquals(List.of(1, 0), List.of(own.submitted.size(), rival.submitted.size()));
     }
 
     @Test
@@ -231,6 +277,28 @@ class SeveralGroupsTest {
         assertNotServed(streamed, 0);
         assertEquals(new SubmitOutcome.Unknown<>(SubmitOutcome.Cause.STOPPED), accepted.resultNow());
         assertNotServed(submit(), 2 * HOP_NS);
+    }
+
+    @Test
+    void aTombstoneEndsAnIdleStream() {
+        final ScriptedMember member = start("a", 5);
+        final CompletableFuture<StreamAgent<String>> idle = agent.openStream(Codec.STRING, PATIENCE_NS);
+        assertServed(idle, PROMPT_NS);
+        deletedId = 5;
+        ports.get("a").remove(member.group);
+        assertNotServed(query(), 2 * HOP_NS);
+        assertTrue(idle.resultNow().hasEnded());
+    }
+
+    @Test
+    void aRestartedPortReportsTheTombstoneOfItsHost() {
+        start("a", 5);
+        agent = client(GROUP, "a", "dead");
+        assertServed(query(), PROMPT_NS);
+        deletedId = 5;
+        ports.put("a", new Dispatcher(List.of()));
+        start("a", 6);
+        assertNotServed(query(), 2 * HOP_NS);
     }
 
     @Test

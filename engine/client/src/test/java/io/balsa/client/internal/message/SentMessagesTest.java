@@ -2,6 +2,7 @@ package io.balsa.client.internal.message;
 
 import static org.junit.jupiter.api.Assertions.assertArrayEquals;
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import java.io.IOException;
 import java.nio.file.Files;
@@ -29,6 +30,23 @@ class SentMessagesTest {
     @Test
     void theyAreWrittenAsBefore() {
         assertEquals(recorded, samples.stream().map(SentMessage::line).toList());
+    }
+
+    /** Older clients ignore the cluster id of an answer whose election timeout is 0. */
+    @Test
+    void aTombstoneIsAnAnonymousRefusalWithAClusterId() {
+        final byte[] bytes = HexFormat.of()
+            .parseHex("16000200c00201002d0100000000000000000000000000000000000002000000000003000000776879");
+        assertArrayEquals(bytes, PortAnswer.tombstone(Result.notHere("why"), 301).encode());
+        assertTrue(PortAnswer.decode(bytes).isTombstoneOf(301));
+    }
+
+    @Test
+    void formerPortsSendNoTombstone() {
+        final List<PortAnswer> answers = recorded.stream().filter(line -> line.startsWith("answer-"))
+            .map(line -> PortAnswer.decode(HexFormat.of().parseHex(line.substring(line.indexOf(' ') + 1)))).toList();
+        assertEquals(List.of(false),
+            answers.stream().map(answer -> answer.isTombstoneOf(answer.clusterId())).distinct().toList());
     }
 
     @Test

@@ -343,6 +343,16 @@ class SwitchboardTest {
         assertEquals(1, wire.sent.size(), "the deleted generation is told so");
     }
 
+    @Test
+    void aFateKnowsTheTombstonesOfOtherGroups() {
+        final GroupFate fate = fateOfFirst();
+        assertFalse(fate.hasTombstone("other", GroupId.of("other", 0).clusterId()));
+        switchboard.notices.ids.addDeleted(GroupId.of("other", 2));
+        for (int generation = 0; generation < 4; generation++) {
+            assertEquals(generation <= 2, fate.hasTombstone("other", GroupId.of("other", generation).clusterId()));
+        }
+    }
+
     /** Makes the first group generation 4 of its name. Of its member, notices that ask nothing need the transport. */
     private GroupFate fateOfFirst() {
         final GroupId id = new GroupId("first", 4, 1);
