@@ -112,6 +112,7 @@ final class DeletedGroupsTest {
         open(1);
         final TypedNode<Add, Long> old = start(0, hosts.getFirst().group("g").bootstrap(true));
         final CommandStream<Add, Long> stream = client.group("g").stream(Tally.CODECS, PATIENCE);
+        final CommandStream<Add, Long> idle = client.group("g").stream(Tally.CODECS, PATIENCE);
         final CommandId id = new CommandId(client.group("g").openSession(PATIENCE).orElseThrow(), 1);
         assertEquals(1, client.group("g").submit(id, ONE, Tally.CODECS, PATIENCE).orElseThrow());
         old.backup(dir.resolve("backup"), PATIENCE);
@@ -119,9 +120,12 @@ final class DeletedGroupsTest {
         hosts.getFirst().delete("g", 0);
         assertFalse(Files.exists(dir.resolve("host-0/g")));
         assertEquals(Optional.empty(), old.raft().ended().join());
-        assertFails("group g was deleted", this::sum);
         assertEquals(new SubmitOutcome.Unknown<>(SubmitOutcome.Cause.STOPPED),
             stream.submitAsync(ONE, PATIENCE).join());
+        assertFails("group g was deleted", this::sum);
+        Poll.await("the idle stream's end", () -> idle.failureCause().isPresent());
+        assertEquals(new SubmitOutcome.Rejected<>(SubmitOutcome.Reason.STOPPED),
+            idle.submitAsync(ONE, PATIENCE).join());
 
         hosts.getFirst().close();
         assertFails("is closed", () -> hosts.getFirst().delete("g", 0));
