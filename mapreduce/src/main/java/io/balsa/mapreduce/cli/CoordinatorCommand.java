@@ -146,10 +146,18 @@ final class CoordinatorCommand implements Callable<Integer> {
 
     private Optional<Endpoint> advertised() {
         try {
-            return advertise.map(Endpoint::parse);
+            return advertise.map(Endpoint::parse).map(CoordinatorCommand::requireNoWildcard);
         } catch (IllegalArgumentException e) {
             throw new UsageException("--advertise: " + e.getMessage());
         }
+    }
+
+    private static Endpoint requireNoWildcard(Endpoint address) {
+        if (address.host().matches("[0.:]+")) {
+            throw new IllegalArgumentException("clients cannot reach a coordinator at " + address
+                + "; name the host that they use, and give the wildcard to --listen");
+        }
+        return address;
     }
 
     private CoordinatorNode.Options options(Path data, boolean hadData, Optional<Newcomer> newcomer,

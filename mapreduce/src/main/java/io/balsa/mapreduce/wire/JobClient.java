@@ -59,8 +59,8 @@ public final class JobClient {
             }
             refused = false; // the job may run by now
             final Path work = folder.path();
-            throw Files.exists(work) ? new CoordinatorUnavailable(e.getMessage() + "; its files are in " + work
-                + ": remove them if no coordinator knows job " + JobId.format(id)) : e;
+            throw Files.exists(work) ? new CoordinatorUnavailable(e.getMessage() + " (its files are in " + work
+                + ": remove them if no coordinator knows job " + JobId.format(id) + ")") : e;
         } finally {
             if (refused) {
                 JobFolder.removeAtLast(spec, id); // its plan, and its copies of jars and pipes

@@ -2,10 +2,12 @@ package io.balsa.mapreduce.wire;
 
 import java.net.InetAddress;
 import java.time.Duration;
+import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Future;
 import java.util.concurrent.TimeUnit;
@@ -157,6 +159,9 @@ public final class RemoteCoordination implements Coordination, AutoCloseable {
         private final CompletableFuture<T> answer = new CompletableFuture<>();
         /** Guarded by this object. */
         private final Failover<Endpoint> failover;
+        private final Set<Endpoint> refusers = new HashSet<>();
+        /** The leader that the last refusal named, unless that one has answered too. */
+        private Optional<Endpoint> silentLeader = Optional.empty();
         private int silentAttempts;
         private long steppedNs;
         private volatile long deadlineNs;
@@ -262,6 +267,8 @@ public final class RemoteCoordination implements Coordination, AutoCloseable {
         private synchronized boolean bringsForward(Failover.Attempt<Endpoint> refused, Optional<Endpoint> hint) {
             final long dueNs = failover.dueNs();
             silentAttempts--;
+            refusers.add(refused.member());
+            silentLeader = hint.filter(named -> !refusers.contains(named));
             hint.ifPresent(known::onHint);
             failover.onRefused(refused, hint, timer.nanoTime());
             return failover.dueNs() != dueNs;
@@ -274,6 +281,11 @@ public final class RemoteCoordination implements Coordination, AutoCloseable {
                 known.candidates(0).stream().flatMap(each -> link.obstacle(each).stream()).findFirst();
             if (obstacle.isPresent()) {
                 return "no leader of the coordinators has answered for " + length + "; " + obstacle.get();
+            }
+            if (silentLeader.isPresent()) {
+                return "the coordinators " + addresses + " name a leader at " + silentLeader.get()
+                    + ", which has not answered within " + length
+                    + "; check that it runs, and that its --advertise or --listen address can be reached from here";
             }
             return failover.wasRefused()
                 ? "none of the coordinators " + addresses + " leads, for " + length

@@ -93,6 +93,10 @@ final class CommandsTest {
         saysInOneLine(2, "--out", "run", "wc", "--input", "x");
         saysInOneLine(2, "a command is missing");
         saysInOneLine(2, "'xyz' is no job", "cancel", "xyz");
+        for (final String wildcard : new String[] {"0.0.0.0:17600", "[::]:17600"}) {
+            saysInOneLine(2, "--advertise: clients cannot reach a coordinator at " + wildcard, "coordinator",
+                "--advertise", wildcard, "--dir", dir + "/c");
+        }
         saysInOneLine(2, "id 7 is not among the members", "coordinator", "--id", "7", "--dir", dir + "/c");
     }
 

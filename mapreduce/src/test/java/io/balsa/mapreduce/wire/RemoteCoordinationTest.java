@@ -94,6 +94,19 @@ final class RemoteCoordinationTest {
     }
 
     @Test
+    void aFailureNamesTheSilentAddressOfTheLeader() {
+        try (RequestLink silent = holding();
+             RequestLink follower = answering(new Answer.NotLeader(silent.address().toString()));
+             RemoteCoordination remote = connect(ATTEMPT, follower)) {
+            final CompletableFuture<Answer> answer = remote.ask(QUESTION);
+            Poll.await("the hint is followed", () -> timer.waiting() == 2 && !held.isEmpty());
+            timer.pass(ATTEMPT);
+            final String message = failure(answer);
+            assertTrue(message.contains("a leader at " + silent.address() + ", which has not answered"), message);
+        }
+    }
+
+    @Test
     void aSearchThatTimesOutLetsTheNextBeginElsewhere() {
         try (RequestLink silent = holding(); RequestLink leader = answering(ANSWER);
              RemoteCoordination remote = connect(ATTEMPT, silent, leader)) {
