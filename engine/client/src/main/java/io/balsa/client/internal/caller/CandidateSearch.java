@@ -3,6 +3,7 @@ package io.balsa.client.internal.caller;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.function.BiConsumer;
 
@@ -39,6 +40,8 @@ final class CandidateSearch {
     /** The own port that last answered for the group. Without a leader it pins no id, but it outranks candidates. */
     private @Nullable Endpoint claimant;
     private long claimedId;
+    /** The candidate that last answered that it lacks the group, since any port answered for the group. */
+    private @Nullable Endpoint lacking;
 
     /** Takes what runs when a candidate has answered or counts as silent, and what takes its tombstone. */
     CandidateSearch(Wire wire, Timers timers, KnownPorts ports, SharedPorts shared, Envelopes envelopes,
@@ -76,6 +79,7 @@ final class CandidateSearch {
     void noteClaim(Endpoint port, PortAnswer answer) {
         if (answer.namesGroup()) {
             claimant = port;
+            lacking = null;
             claimedId = answer.clusterId();
         } else if (port.equals(claimant)) {
             claimant = null;
@@ -97,6 +101,11 @@ final class CandidateSearch {
     boolean isWorthWaiting(Request request) {
         return (envelopes.clusterId().isEmpty() || request.policy().isOfStream())
             && probes.values().stream().anyMatch(probe -> !probe.isLate && !shared.isSilent(probe.port));
+    }
+
+    /** Returns a candidate that lacks the group, unless the client has reached the group and so has its right name. */
+    Optional<Endpoint> candidateWithoutGroup() {
+        return envelopes.clusterId().isPresent() || claimant != null ? Optional.empty() : Optional.ofNullable(lacking);
     }
 
     void end() {
@@ -134,7 +143,10 @@ final class CandidateSearch {
             if (envelopes.isOwnTombstone(answer)) {
                 onDeleted.accept(port, answer.result());
             } else if (answer.namesGroup()) {
+                lacking = null;
                 ports.onFound(port, timers.nowNs());
+            } else if (answer.result().status() == Result.Status.NOT_HERE) {
+                lacking = port;
             }
             onProgress.run();
         }

@@ -96,9 +96,16 @@ final class Refusals {
                 " is busy with this client's requests: it is overloaded, or the path is narrow; allow more time");
         }
         final Result result = Result.elsewhere("no port of " + ownPorts() + " answered" + within() + " for group "
-            + context.envelopes().group() + unreachableReason().orElse("; check that members serve there,"
-                + " that they know this client's key, and that they have room for one more client"));
+            + context.envelopes().group() + unreachableReason().orElseGet(this::adviceOnSilence));
         return new Response(asked, result, result.kind(), copies.mayHaveEffect());
+    }
+
+    private String adviceOnSilence() {
+        return context.search().candidateWithoutGroup().filter(port -> request.isForAnyMember())
+            .map(port -> "; " + port + " answered that it lacks the group: check the group's name, and that its"
+                + " hosts run")
+            .orElse("; check that members serve there, that they know this client's key, and that they have room for"
+                + " one more client");
     }
 
     private Response unserved(Endpoint member, Kind kind, String why) {

@@ -87,7 +87,8 @@ public final class Dispatcher implements ClientHandler {
     private synchronized Result absence(String group) {
         final GroupFate fate = ended.fateOf(group).orElse(null);
         if (fate == null) {
-            return Result.notHere("the port serves no group " + group + NAME_THE_GROUP);
+            return Result.notHere("the port serves no group " + group + NAME_THE_GROUP
+                + "; if it runs on other hosts, give the client the address of one");
         }
         return fate.isDeleted() ? Result.ofDeleted(group)
             : Result.elsewhere("its member of group " + group + " has stopped");

@@ -33,10 +33,10 @@ import io.balsa.raft.CommandId;
 import io.balsa.raft.Leadership;
 import io.balsa.raft.Outcome;
 import io.balsa.raft.Reading;
+import io.balsa.raft.StreamAgent;
 import io.balsa.raft.SubmitOutcome;
 import io.balsa.raft.spi.Codec;
 import io.balsa.raft.spi.GroupFate;
-import io.balsa.raft.StreamAgent;
 import io.balsa.raft.testkit.Schedule;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -152,6 +152,23 @@ class SeveralGroupsTest {
         assertServed(query(), 2 * TIMEOUT_NS + PROMPT_NS);
         agent = client(GROUP, "a", "c");
         assertServed(query(), PROMPT_NS);
+    }
+
+    @Test
+    void aRefusalAdvisesTheAddressOfAnotherHost() {
+        final CompletableFuture<?> call = query();
+        assertNotServed(call, PROMPT_NS);
+        assertTrue(call.exceptionNow().toString().contains("if it runs on other hosts, give the client the address"));
+    }
+
+    @Test
+    void aTimeoutAtTheGivenHostSaysThatACandidateLacksTheGroup() {
+        ports.keySet().retainAll(List.of("c"));
+        final CompletableFuture<?> call = query();
+        pass(2 * PATIENCE_NS);
+        final ClientException failure = assertInstanceOf(ClientException.class, call.exceptionNow());
+        assertEquals(Kind.TIMEOUT, failure.kind());
+        assertTrue(failure.toString().contains("; c:1 answered that it lacks the group"), failure::toString);
     }
 
     @Test
