@@ -67,7 +67,7 @@ record ClusterHealth(Optional<Integer> leader, List<GroupMembers.Member> members
             for (final GroupMembers.Member member : membersOf(newest)) {
                 final Optional<NodeStatus> own = answers.stream().filter(node -> node.id() == member.id()).findFirst();
                 if (own.isEmpty()) {
-                    faults.add(new Fault(member.id(), "gave no answer", Kind.ABSENT));
+                    faults.add(new Fault(member.id(), "gave no status", Kind.ABSENT));
                 } else if (own.get().failure() != null) {
                     faults.add(new Fault(member.id(), "has stopped: " + own.get().failure(), Kind.ABSENT));
                 }

@@ -58,8 +58,8 @@ final class ClusterHealthTest {
         final String candidate = leaderAt(9, 9, 9, 9, 9).replace("\"role\":\"leader\"", "\"role\":\"candidate\"");
         final ClusterHealth health = health(candidate,
             SOUND_FOLLOWER.replace("\"id\":1", "\"id\":2").replace("null", "\"the disk is gone\""));
-        assertEquals("not ok; no leader is known; node 1 gave no answer; node 2 has stopped: the disk is gone; node 3 "
-            + "gave no answer", health.line(false));
+        assertEquals("not ok; no leader is known; node 1 gave no status; node 2 has stopped: the disk is gone; node 3 "
+            + "gave no status", health.line(false));
         assertFalse(health.mayImprove());
     }
 

@@ -7,6 +7,7 @@ import java.util.concurrent.Callable;
 import io.balsa.admin.NodeStatus;
 import io.balsa.admin.StatusAnswer;
 import io.balsa.cli.StatusReport;
+import io.balsa.node.ExitStatus;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 
@@ -20,17 +21,26 @@ final class GroupStatusCommand implements Callable<Integer> {
     @Mixin
     private StatusReport report;
 
+    /** Why ports gave no status in the last poll. */
+    private List<String> failures = List.of();
+
     @Override
     public Integer call() throws InterruptedException {
         report.validate();
         try (PortPoll ports = options.poll(options.timeout())) {
-            return report.print(() -> poll(ports), GroupCommand::say);
+            final int status = report.print(() -> poll(ports), GroupCommand::say);
+            if (report.isCheck() && status != ExitStatus.OK) {
+                failures.forEach(GroupCommand::say);
+            }
+            return status;
         }
     }
 
     /** A check also asks a leader that was not named, which reports on the other members. */
     private List<StatusAnswer> poll(PortPoll ports) throws InterruptedException {
-        final List<StatusAnswer> answers = new ArrayList<>(ports.statuses(options.ports()).answers());
+        final PortPoll.Polled polled = ports.statuses(options.ports());
+        failures = polled.failures();
+        final List<StatusAnswer> answers = new ArrayList<>(polled.answers());
         final List<StatusAnswer> ours = report.choice().filter(answers);
         if (report.isCheck() && StatusAnswer.statuses(ours).stream().noneMatch(NodeStatus::leads)) {
             ours.stream().filter(answer -> answer.status().filter(node -> node.leader() >= 0).isPresent()).findFirst()

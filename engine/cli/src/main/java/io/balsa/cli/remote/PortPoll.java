@@ -1,10 +1,13 @@
 package io.balsa.cli.remote;
 
 import java.net.InetAddress;
+import java.net.UnknownHostException;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Executor;
@@ -43,11 +46,23 @@ final class PortPoll implements AutoCloseable {
     private final Duration timeout;
     /** {@link BalsaClient#group} returns one client for a name until that is closed. */
     private final Lock newClient = new ReentrantLock();
-    private final HostAddresses hosts =
-        new HostAddresses(InetAddress::getAllByName, Thread::startVirtualThread, System::nanoTime);
+    private final Set<String> unknownHosts = ConcurrentHashMap.newKeySet();
+    private final HostAddresses hosts = new HostAddresses(this::lookUp, Thread::startVirtualThread, System::nanoTime);
 
     /** Holds a port for each address that the given ports stand for, and the answers in the same order. */
-    record Polled(List<String> ports, List<StatusAnswer> answers) {
+    record Polled(List<String> ports, List<StatusAnswer> answers, Set<String> unknownHosts) {
+        /** Returns a line for each port that gave no status, which says why. */
+        List<String> failures() {
+            final List<String> lines = new ArrayList<>();
+            for (int i = 0; i < ports.size(); i++) {
+                if (answers.get(i) instanceof StatusAnswer.Unreachable(String reason)) {
+                    final String port = ports.get(i);
+                    lines.add(port + ": " + (unknownHosts.contains(Endpoint.parse(port).host())
+                        ? "the name does not resolve; check --cluster and the name server" : reason));
+                }
+            }
+            return lines;
+        }
     }
 
     /** Owns the client from here on. */
@@ -126,7 +141,18 @@ final class PortPoll implements AutoCloseable {
         // The poller's own future unwraps what join throws.
         return new Polled(ports,
             new StatusPoller<>(port -> askOnce.apply(port).join(), AdminException.class, AdminException::isRefusal)
-                .ask(ports));
+                .ask(ports),
+            Set.copyOf(unknownHosts));
+    }
+
+    private InetAddress[] lookUp(String host) throws UnknownHostException {
+        unknownHosts.remove(host);
+        try {
+            return InetAddress.getAllByName(host);
+        } catch (UnknownHostException e) {
+            unknownHosts.add(host);
+            throw e;
+        }
     }
 
     private CompletableFuture<List<Endpoint>> addressesOf(Endpoint port) {
