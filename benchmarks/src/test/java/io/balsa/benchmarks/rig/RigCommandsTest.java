@@ -64,7 +64,8 @@ final class RigCommandsTest {
         "overload --throttle 30 --ways submit,--ways", "overload --size 7,--size",
         "growth picture.svg,REPEATS", "reads often,REPEATS", "pause,persistent|copied", "young 1 raw,raw",
         "--quick lease,lease must be the first word", "--durability none,--durability", "--reads 1,--reads",
-        "--layout hosts --tcp reno,--tcp", "--layout hosts --state 1,--state", "grow,grow"})
+        "--layout hosts --tcp reno,--tcp", "--layout hosts --state 1,--state", "grow,grow",
+        "--baseline=,--baseline needs", "groups --baseline=,--baseline needs"})
     void aMistakeIsRefusedInOneLineThatNamesIt(String line, String named) {
         final String refusal =
             assertThrows(IllegalArgumentException.class, () -> RigCommands.parse(words(line))).getMessage();

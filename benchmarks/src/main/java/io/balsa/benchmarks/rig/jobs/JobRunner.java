@@ -1,10 +1,12 @@
 package io.balsa.benchmarks.rig.jobs;
 
 import java.io.IOException;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
+import java.util.Optional;
 import java.util.Random;
 import java.util.concurrent.CopyOnWriteArrayList;
 
@@ -33,6 +35,16 @@ public final class JobRunner {
     public static void refuse(String obstacle) {
         System.err.println("rig: " + obstacle);
         System.exit(EX_UNAVAILABLE);
+    }
+
+    /** Creates the folder for the jobs' data, and returns one line that says why it cannot be used, if so. */
+    public static Optional<String> prepareFolder(Path dir) {
+        try {
+            Files.delete(Files.createTempDirectory(Files.createDirectories(dir), "rig-"));
+            return Optional.empty();
+        } catch (IOException e) {
+            return Optional.of("--dir " + dir + " cannot be used (" + e.getMessage() + "): name a writable folder");
+        }
     }
 
     /**

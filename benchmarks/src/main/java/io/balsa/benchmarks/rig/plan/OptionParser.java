@@ -50,10 +50,13 @@ public final class OptionParser {
             .forEach(type -> readInLowerCase(command, type));
     }
 
-    /** Drops the list's earlier items, and lets an empty word stand for a list without items. */
+    /** Drops the list's earlier items, and lets an empty word stand for a list without items, except of baselines. */
     private static boolean restartList(Stack<String> words, CommandSpec command, ArgSpec list, Map<String, ?> info) {
         list.setValue(new ArrayList<>());
         if (!words.isEmpty() && words.peek().isEmpty()) {
+            if (list instanceof OptionSpec option && option.longestName().equals("--baseline")) {
+                throw new ParameterException(command.commandLine(), "--baseline needs the folder of a checkout");
+            }
             words.set(words.size() - 1, ","); // splits into no items
         }
         return false; // picocli goes on to read the word

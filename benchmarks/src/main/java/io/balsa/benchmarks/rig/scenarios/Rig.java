@@ -2,7 +2,6 @@ package io.balsa.benchmarks.rig.scenarios;
 
 import java.io.IOException;
 import java.lang.management.ManagementFactory;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Comparator;
@@ -72,7 +71,7 @@ public final class Rig {
             KernelCalls.obstacle().ifPresent(JobRunner::refuse);
         }
         Build.obstacle(plan.baselines()).ifPresent(JobRunner::refuse);
-        Files.createDirectories(plan.dir());
+        JobRunner.prepareFolder(plan.dir()).ifPresent(JobRunner::refuse);
         final String surroundings = Surroundings.describe(plan);
         report(plan, new Rig(plan, args).measureAll(), surroundings);
     }

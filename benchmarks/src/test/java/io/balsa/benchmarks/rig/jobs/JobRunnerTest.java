@@ -3,6 +3,8 @@ package io.balsa.benchmarks.rig.jobs;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import java.io.IOException;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Comparator;
 import java.util.HashSet;
@@ -53,6 +55,13 @@ final class JobRunnerTest {
         }
         assertEquals(Set.of("balsa sealed", "sealed balsa"), orders);
         assertEquals(0, dir.toFile().list().length);
+    }
+
+    @Test
+    void aFolderBelowAFileIsRefused(@TempDir Path dir) throws IOException {
+        final Path below = Files.createFile(dir.resolve("file")).resolve("data");
+        assertTrue(JobRunner.prepareFolder(below).orElseThrow().startsWith("--dir " + below + " cannot be used"));
+        assertTrue(JobRunner.prepareFolder(dir.resolve("new/data")).isEmpty());
     }
 
     @Test

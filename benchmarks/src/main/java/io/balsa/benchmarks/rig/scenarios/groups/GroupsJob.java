@@ -1,7 +1,6 @@
 package io.balsa.benchmarks.rig.scenarios.groups;
 
 import java.io.IOException;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
@@ -31,7 +30,8 @@ public final class GroupsJob {
     public static Results runAll(GroupsPlan plan, List<Contender> systems, List<String> words)
         throws IOException, InterruptedException {
         Build.obstacle(plan.baselines()).ifPresent(JobRunner::refuse);
-        final JobRunner runner = new JobRunner(Files.createDirectories(plan.dir), new Random());
+        JobRunner.prepareFolder(plan.dir).ifPresent(JobRunner::refuse);
+        final JobRunner runner = new JobRunner(plan.dir, new Random());
         final List<Cell> cells = new ArrayList<>();
         for (int repeat = 1; repeat <= plan.repeats; repeat++) {
             System.err.printf(Locale.ROOT, "start %d of %d%n", repeat, plan.repeats);
