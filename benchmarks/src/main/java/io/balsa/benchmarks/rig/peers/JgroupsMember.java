@@ -34,7 +34,6 @@ final class JgroupsMember implements Member {
           <pbcast.NAKACK2 xmit_interval="500" use_mcast_xmit="false"/>
           <UNICAST3 xmit_interval="500" conn_expiry_timeout="0"/>
           <pbcast.STABLE desired_avg_gossip="50000" max_bytes="4M"/>
-          <raft.NO_DUPES/>
           <pbcast.GMS print_local_addr="false" join_timeout="500" view_ack_collection_timeout="100"/>
           <UFC max_credits="10M" min_threshold="0.4"/>
           <MFC max_credits="10M" min_threshold="0.4"/>
