@@ -28,7 +28,7 @@ import io.balsa.raft.spi.GuardedLogger;
  * <li>After an expiry a worker may get a task out of turn. Its failure is logged as an expiry too.
  * <li>A failure in turn always counts, so a task that fails everywhere ends its job.
  * <li>A worker without the shared volume misses every map's output, so a second worker must confirm a loss.
- * <li>Once turns {@link Turns#areFutile are futile}, every failure counts and every loss is believed.
+ * <li>Once turns {@link TaskFailures#isRotationFutile are futile}, every failure counts and every loss is believed.
  * </ul>
  */
 final class Retries {
@@ -41,7 +41,7 @@ final class Retries {
     private final Workers workers;
     private final Map<AttemptId, Held> held = new TreeMap<>();
     /** By {@link #taskOf}, the oldest failure first. */
-    private final SequencedMap<AttemptId, Turns> turnsByTask = new LinkedHashMap<>();
+    private final SequencedMap<AttemptId, TaskFailures> historyByTask = new LinkedHashMap<>();
 
     /**
      * Describes an attempt that has failed, and still runs in the state.
@@ -49,7 +49,7 @@ final class Retries {
      * @param loss   whether it could not read a map's output
      * @param counts whether it spends one of the task's attempts
      */
-    private record Held(AttemptId id, long worker, Turns turns, boolean loss, boolean counts, String line,
+    private record Held(AttemptId id, long worker, TaskFailures history, boolean loss, boolean counts, String line,
                         long sinceNs) {
         Request.Command entry() {
             return counts ? new Request.TaskFailed(id, worker, line) : new Request.Expire(id);
@@ -72,10 +72,11 @@ final class Retries {
             return job == null ? Optional.of(failed) : Optional.empty();
         }
         final long worker = workerOf(id, job);
-        final Turns turns = count(id, job, nowNs);
+        final TaskFailures history = count(id, job, nowNs);
         final String message = signed(failed.message(), worker);
-        final boolean inTurn = turns.areFutile() || !mayHaveFewer(job, turns, turns.failuresOn(worker) - 1);
-        final Held failure = new Held(id, worker, turns, false, inTurn, firstLine(message), nowNs);
+        final boolean inTurn = history.isRotationFutile()
+            || !mayHaveFewer(job, history, history.failuresOn(worker) - 1);
+        final Held failure = new Held(id, worker, history, false, inTurn, firstLine(message), nowNs);
         return hold(failure, job) ? Optional.empty()
             : Optional.of(inTurn ? new Request.TaskFailed(id, failed.worker(), message).shortened() : failure.entry());
     }
@@ -88,29 +89,30 @@ final class Retries {
             return job == null ? Optional.of(lost) : Optional.empty();
         }
         final long worker = workerOf(id, job);
-        final Turns turns = count(id, job, nowNs);
+        final TaskFailures history = count(id, job, nowNs);
         final String message = signed(lost.message(), worker);
-        if (turns.confirmsLoss(worker) || turns.areFutile() || !mayHaveOther(job, worker)) {
+        if (history.confirmsLoss(worker) || history.isRotationFutile() || !mayHaveOther(job, worker)) {
             return Optional.of(new Request.RunLost(id, lost.map(), lost.mapAttempt(), message));
         }
-        final Held failure = new Held(id, worker, turns, true, false, firstLine(message), nowNs);
+        final Held failure = new Held(id, worker, history, true, false, firstLine(message), nowNs);
         return hold(failure, job) ? Optional.empty() : Optional.of(failure.entry());
     }
 
-    private Turns count(AttemptId id, JobState job, long nowNs) {
-        final Turns turns = turnsByTask.computeIfAbsent(taskOf(id), unseen -> new Turns(job.task(id), workers));
-        turnsByTask.putLast(taskOf(id), turns);
-        if (turnsByTask.size() > MAX_TASKS) {
-            turnsByTask.pollFirstEntry();
+    private TaskFailures count(AttemptId id, JobState job, long nowNs) {
+        final TaskFailures history = historyByTask.computeIfAbsent(taskOf(id),
+            unseen -> new TaskFailures(job.task(id), workers));
+        historyByTask.putLast(taskOf(id), history);
+        if (historyByTask.size() > MAX_TASKS) {
+            historyByTask.pollFirstEntry();
         }
         final long worker = workerOf(id, job);
-        if (turns.add(id.attempt(), worker)) {
+        if (history.add(id.attempt(), worker)) {
             workers.countFailure(worker, nowNs);
             workers.toldName(worker).ifPresent(name -> GuardedLogger.of(Retries.class).log(System.Logger.Level.WARNING,
                 "attempt " + id.attempt() + " at " + (id.kind() == TaskKind.MAP ? "map " : "reduce ") + id.task()
                     + " of job " + JobId.format(id.job()) + " has failed on worker " + name + "; its log says why"));
         }
-        return turns;
+        return history;
     }
 
     private boolean hold(Held failure, JobState job) {
@@ -128,7 +130,7 @@ final class Retries {
             return false;
         }
         return failure.loss ? mayHaveOther(job, failure.worker)
-            : mayHaveFewer(job, failure.turns, failure.turns.failuresOn(failure.worker));
+            : mayHaveFewer(job, failure.history, failure.history.failuresOn(failure.worker));
     }
 
     private boolean mayHaveOther(JobState job, long worker) {
@@ -136,8 +138,9 @@ final class Retries {
     }
 
     /** Tells whether a worker may be alive on which the task has failed fewer times than this. */
-    private boolean mayHaveFewer(JobState job, Turns turns, int failures) {
-        return failures > 0 && (workers.areArriving() || workers.any(job, other -> turns.failuresOn(other) < failures));
+    private boolean mayHaveFewer(JobState job, TaskFailures history, int failures) {
+        return failures > 0
+            && (workers.areArriving() || workers.any(job, other -> history.failuresOn(other) < failures));
     }
 
     /** Finds a task that waits for the worker that claims. The caller must log the move. */
@@ -154,7 +157,7 @@ final class Retries {
     private boolean isDue(Held failure, Request.Claim claim, Jobs jobs) {
         final long worker = claim.claimant().worker();
         return worker != failure.worker && jobs.withAttempt(failure.id).filter(job -> job.suits(claim)
-            && (failure.loss || !mayHaveFewer(job, failure.turns, failure.turns.failuresOn(worker)))).isPresent();
+            && (failure.loss || !mayHaveFewer(job, failure.history, failure.history.failuresOn(worker)))).isPresent();
     }
 
     /** Tells whether a worker may get idle tasks. */
@@ -165,20 +168,20 @@ final class Retries {
 
     /** Tells whether this attempt's task is known to have failed on a worker. */
     synchronized boolean hasFailed(AttemptId id, long worker) {
-        final Turns turns = turnsByTask.get(taskOf(id));
-        return turns != null && turns.failuresOn(worker) > 0;
+        final TaskFailures history = historyByTask.get(taskOf(id));
+        return history != null && history.failuresOn(worker) > 0;
     }
 
     /** Forgets all, since another coordinator leads. */
     synchronized void clear() {
         held.clear();
-        turnsByTask.clear();
+        historyByTask.clear();
     }
 
     /** Forgets what has ended, and returns the failures whose wait is over. The caller must log them. */
     synchronized List<Request.Command> release(Supplier<Jobs> state) {
         final Jobs jobs = state.get(); // under the lock, so that it has the attempt of every held failure
-        turnsByTask.keySet().removeIf(id -> jobs.find(id.job())
+        historyByTask.keySet().removeIf(id -> jobs.find(id.job())
             .filter(job -> job.isRunning() && job.knows(id) && !job.task(id).isDone()).isEmpty());
         final List<Request.Command> entries = new ArrayList<>();
         for (final Held failure : List.copyOf(held.values())) {

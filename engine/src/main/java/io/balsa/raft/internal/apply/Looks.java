@@ -14,9 +14,9 @@ import io.balsa.raft.internal.call.Backlog;
 import io.balsa.raft.internal.call.Proposals;
 
 /**
- * Queues each {@link Look} whose state is fresh enough, until it is its {@linkplain Turns turn}. It refuses one that
- * would wait for more than half of its caller's timeout: in a longer queue each look would begin just before its caller
- * leaves, and end too late. It belongs to the loop.
+ * Queues each {@link Look} whose state is fresh enough, until it is its {@linkplain LookScheduler turn}. It refuses one
+ * that would wait for more than half of its caller's timeout: in a longer queue each look would begin just before its
+ * caller leaves, and end too late. It belongs to the loop.
  *
  * <p>A look is a caller's read-only function that runs on the state between two commands.
  */
@@ -25,7 +25,7 @@ public final class Looks {
     private final SequencedSet<Look<?>> waiting = new LinkedHashSet<>();
     /** The looks whose callers have cancelled them. Any thread adds to it. */
     private final Queue<Look<?>> abandoned = new ConcurrentLinkedQueue<>();
-    private final Turns turns = new Turns();
+    private final LookScheduler scheduler = new LookScheduler();
     private final LookTimes times = new LookTimes();
     private Look<?> running;
     private long nowNs;
@@ -65,7 +65,7 @@ public final class Looks {
     /** Begins a cycle: records its time, and drops the cancelled looks. */
     public void beginCycle(long cycleNowNs) {
         nowNs = cycleNowNs;
-        turns.beginCycle(nowNs);
+        scheduler.beginCycle(nowNs);
         dropAbandoned();
     }
 
@@ -110,15 +110,15 @@ public final class Looks {
      * @param commandsWait whether there is a command to be applied
      */
     boolean areDue(boolean commandsWait) {
-        return !waiting.isEmpty() && turns.isLooksTurn(commandsWait);
+        return !waiting.isEmpty() && scheduler.isLooksTurn(commandsWait);
     }
 
     /**
-     * Returns when the pause that {@code Turns} imposes after a slow look ends, or {@code Long.MAX_VALUE} if there is
-     * no pause or no look waits.
+     * Returns when the pause that {@code LookScheduler} imposes after a slow look ends, or {@code Long.MAX_VALUE} if
+     * there is no pause or no look waits.
      */
     public long dueNs() {
-        return waiting.isEmpty() ? Long.MAX_VALUE : turns.dueNs();
+        return waiting.isEmpty() ? Long.MAX_VALUE : scheduler.dueNs();
     }
 
     /**
@@ -144,12 +144,12 @@ public final class Looks {
     void finished(long tookNs) {
         running = null;
         endedNs = Math.max(nowNs, beganNs + tookNs); // the cycle is older than a look that kept the loop
-        times.add(turns.onLook(tookNs));
+        times.add(scheduler.onLook(tookNs));
     }
 
     /** Charges the {@code tookNs} of an applied entry to the commands' share of the time. */
     void onEntry(long tookNs) {
-        turns.onEntry(tookNs, !waiting.isEmpty());
+        scheduler.onEntry(tookNs, !waiting.isEmpty());
     }
 
     /**

@@ -8,7 +8,7 @@
  * the readings of the clock. Each call keeps one compare-and-set in {@code LoopOwner}, so its caller is answered before
  * the next command changes the state, and only by the owner of the loop.
  * <li>{@code look} runs on the loop. A lock would cost every command, and a descheduled reader would block them.
- * <li>{@code Turns} go by time: by number, one slow look would cost each short command its whole length.
+ * <li>{@code LookScheduler} goes by time: by number, one slow look would cost each short command its whole length.
  * <li>Each restore compares the state hash, which exposes an incomplete {@code freeze} or {@code restore} at its first
  * use.
  * </ul>

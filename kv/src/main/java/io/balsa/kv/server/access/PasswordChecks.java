@@ -37,8 +37,8 @@ public final class PasswordChecks {
     private final Protection.Costs costs;
     private final RandomGenerator random;
     private final SlowWork hashing = new SlowWork("resp-passwords");
-    private final Turns<Target> attempts = new Turns<>();
-    private final Turns<String> networks = new Turns<>();
+    private final KeyedLock<Target> attempts = new KeyedLock<>();
+    private final KeyedLock<String> networks = new KeyedLock<>();
     private final RareWarning failures = new RareWarning();
     private final byte[] secret = new byte[Passwords.HASH_BYTES];
     /** The slow hashes of right passwords, by a fast hash under {@link #secret}. */
@@ -72,7 +72,7 @@ public final class PasswordChecks {
             return Optional.of(new Caller(user.get().id(), 0));
         }
         final Passwords passwords = salted(user.map(User::passwords).orElse(Passwords.NONE));
-        return attempts.take(new Target(origin.network(), name), deadlineNs, () -> {
+        return attempts.withLock(new Target(origin.network(), name), deadlineNs, () -> {
             Optional<String> hash = Optional.empty();
             try {
                 hash = matching(passwords, password, origin, deadlineNs);
@@ -91,7 +91,7 @@ public final class PasswordChecks {
             HexFormat.of().formatHex(KeyProof.hmac(secret, (passwords.salt() + password).getBytes(UTF_8)));
         final String known = recognised.get(fast);
         final String hash = known != null ? known
-            : networks.take(origin.network(), deadlineNs, () -> hash(passwords, password, deadlineNs));
+            : networks.withLock(origin.network(), deadlineNs, () -> hash(passwords, password, deadlineNs));
         if (!passwords.contains(hash)) {
             return Optional.empty();
         }

@@ -28,7 +28,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Runs a {@link ClientAgent} over a link, for callers on any thread. The agent has no thread to wake: a caller or the
- * link's thread runs it at once, or leaves its task to the thread that is running it; see {@link Turns}.
+ * link's thread runs it at once, or leaves its task to the thread that is running it; see {@link AgentExecutor}.
  */
 public final class ClientRunner {
     /** Lets the longest message cross a path of 8 KiB a second. The requester gives up most attempts far sooner. */
@@ -43,7 +43,7 @@ public final class ClientRunner {
     private final GatheringExecutor futures;
     private final Thread timer;
     private final long startedNs = System.nanoTime();
-    private final Turns turns;
+    private final AgentExecutor executor;
     private final AtomicLong timerDueNs = new AtomicLong(NEVER);
 
     /** Takes the thread that calls {@link #keepTime} whenever it is unparked. */
@@ -56,7 +56,7 @@ public final class ClientRunner {
             new SplittableRandom(new SecureRandom().nextLong()));
         share = new FuturePool.Share(pool);
         futures = new GatheringExecutor(share);
-        turns = new Turns(this::runAgent, relief);
+        executor = new AgentExecutor(this::runAgent, relief);
     }
 
     /** Returns what completes the callers' futures. Its threads end when idle, so it works after closing too. */
@@ -74,7 +74,7 @@ public final class ClientRunner {
     public <T extends @Nullable Object> CompletableFuture<T> call(Function<ClientAgent, CompletableFuture<T>> call) {
         final CompletableFuture<T> told = new CompletableFuture<>();
         if (!isRunByCaller()) {
-            turns.awaitRoom();
+            executor.awaitRoom();
         }
         execute(() -> {
             try {
@@ -115,17 +115,17 @@ public final class ClientRunner {
 
     /** Has the agent do its work, as after a new command of a stream. */
     public void wake() {
-        turns.wake();
+        executor.wake();
     }
 
     private void execute(Runnable task) {
-        turns.execute(task);
+        executor.execute(task);
     }
 
     private void runAgent() {
         futures.gather();
         try {
-            turns.runTasks();
+            executor.runTasks();
             agent.doWork();
         } catch (RuntimeException | Error e) { // the agent's state is in doubt, and its callers must not wait
             execute(() -> agent.end("the client has stopped: " + Causes.of(e) + "; open another"));
@@ -166,7 +166,7 @@ public final class ClientRunner {
 
     /** Waits until the agent has passed its last outcomes to the pool, and the pool has completed their futures. */
     void awaitFutures(long deadlineNs) {
-        while (turns.isRunning() && System.nanoTime() - deadlineNs < 0) {
+        while (executor.isRunning() && System.nanoTime() - deadlineNs < 0) {
             Threads.pause(POLL_INTERVAL_NS);
         }
         share.await(deadlineNs - System.nanoTime());

@@ -11,7 +11,7 @@ package io.balsa.raft.internal.apply;
  *
  * <p>A look is a caller's read-only function that runs on the state between two commands.
  */
-final class Turns {
+final class LookScheduler {
     /** The time that commands are owed after a look is divided by this to give the length of the one pause. */
     private static final int PAUSES_IN_A_LOOK = 10;
     /** Shorter pauses are skipped, since the loop cannot sleep for less. */

@@ -6,9 +6,9 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import java.util.concurrent.locks.ReentrantLock;
 
-/** Lets threads with the same key go one at a time, in their order. It keeps a key only while a thread uses it. */
-final class Turns<K> {
-    /** Runs in a turn, and may wait for another. */
+/** Provides a fair lock for each key. It keeps a key only while a thread uses it. */
+final class KeyedLock<K> {
+    /** Runs under a lock, and may wait for another lock. */
     interface Work<T> {
         T run() throws TimeoutException;
     }
@@ -20,7 +20,7 @@ final class Turns<K> {
 
     private final Map<K, Line> lines = new HashMap<>();
 
-    <T> T take(K key, long deadlineNs, Work<T> work) throws TimeoutException {
+    <T> T withLock(K key, long deadlineNs, Work<T> work) throws TimeoutException {
         final Line line = join(key);
         try {
             if (!line.lock.tryLock(deadlineNs - System.nanoTime(), TimeUnit.NANOSECONDS)) {

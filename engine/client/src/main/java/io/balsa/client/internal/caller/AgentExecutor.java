@@ -11,10 +11,10 @@ import io.balsa.raft.spi.Threads;
  * Runs the turns of an agent on one thread at a time. The thread that finds the agent at rest runs it, which saves a
  * hand-over. That thread has work of its own, so after a few steps it leaves the rest to a relief thread.
  */
-final class Turns {
-    /** A thread is relieved once it has run so many tasks and turns. A turn has at most as many tasks. */
+final class AgentExecutor {
+    /** The tasks and turns after which the relief thread takes over. It also bounds the tasks of one turn. */
     static final int MAX_STEPS = 128;
-    /** Callers wait while so many tasks do. Other tasks are bounded by the requests under way. */
+    /** Callers block while this many tasks are queued. Other tasks are bounded by the requests under way. */
     static final int MAX_QUEUED = 1024;
 
     private static final long POLL_INTERVAL_NS = 100_000;
@@ -27,20 +27,20 @@ final class Turns {
     private final AtomicInteger wakes = new AtomicInteger();
     private long steps;
 
-    /** Takes a turn that calls {@link #runTasks}, and throws nothing. */
-    Turns(Runnable turn, Executor relief) {
+    /** {@code turn} runs the agent once. It must call {@link #runTasks}, and must not throw. */
+    AgentExecutor(Runnable turn, Executor relief) {
         this.turn = turn;
         this.relief = relief;
     }
 
-    /** Has a turn run the task, after all earlier ones. */
+    /** Queues the task, which runs within a turn, after all earlier tasks. */
     void execute(Runnable task) {
         tasks.add(task);
         queued.incrementAndGet();
         wake();
     }
 
-    /** Holds back a caller that is faster than the agent. It must be outside a turn. */
+    /** Blocks while the queue is full. A call from within a turn would deadlock. */
     void awaitRoom() {
         while (queued.get() >= MAX_QUEUED) {
             Threads.pause(POLL_INTERVAL_NS);

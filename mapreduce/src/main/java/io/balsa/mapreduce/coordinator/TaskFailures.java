@@ -6,12 +6,12 @@ import java.util.Optional;
 import java.util.OptionalLong;
 
 /** Remembers on which workers the last attempts of one task have failed. */
-final class Turns {
+final class TaskFailures {
     private static final int MAX_WORKERS = 16;
     private static final int MAX_GAPS = 8;
 
     private final Workers workers;
-    /** The latest last. */
+    /** The worker of the latest failure comes last. */
     private final List<Tally> tallies = new ArrayList<>();
     private int lastAttempt;
     /** How often attempts have ended without a report between two failures. */
@@ -22,7 +22,7 @@ final class Turns {
     }
 
     /** Begins with what the replicated state knows: the worker of the last failure. */
-    Turns(Task task, Workers workers) {
+    TaskFailures(Task task, Workers workers) {
         this.workers = workers;
         if (task.avoid() != 0) {
             count(task.avoid());
@@ -33,8 +33,8 @@ final class Turns {
         return find(worker).map(Tally::failures).orElse(0);
     }
 
-    /** Tells whether the workers whose turn it is keep dying with the task, so that no word from them will come. */
-    boolean areFutile() {
+    /** Returns whether the workers whose turn it is keep dying with the task, before they can report. */
+    boolean isRotationFutile() {
         return gaps >= MAX_GAPS;
     }
 

@@ -31,7 +31,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 
 /** Every part gets its turn while slow calls of the state machine follow each other. One node is slow in each test. */
 @SuppressWarnings("FutureReturnValueIgnored") // those calls are only the load
-class TurnsTest {
+class StarvationTest {
     private static final Duration LONG = Duration.ofSeconds(15);
     private static final long LOCK_MS = 200;
     private static final int LARGE = 100 << 10;

@@ -15,48 +15,48 @@ import io.balsa.harness.Poll;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-class TurnsTest {
+class AgentExecutorTest {
     private final Queue<Runnable> relief = new ArrayDeque<>();
-    private final Turns turns = new Turns(this::turn, relief::add);
+    private final AgentExecutor executor = new AgentExecutor(this::turn, relief::add);
     private final List<Integer> ran = new ArrayList<>();
     private int wakesLeft;
 
     private void turn() {
-        turns.runTasks();
+        executor.runTasks();
         if (wakesLeft > 0) {
             wakesLeft--;
-            turns.wake();
+            executor.wake();
         }
     }
 
     private List<Integer> flood() {
-        final List<Integer> all = IntStream.range(0, 2 * Turns.MAX_QUEUED).boxed().toList();
-        turns.execute(() -> all.forEach(number -> turns.execute(() -> ran.add(number))));
+        final List<Integer> all = IntStream.range(0, 2 * AgentExecutor.MAX_QUEUED).boxed().toList();
+        executor.execute(() -> all.forEach(number -> executor.execute(() -> ran.add(number))));
         return all;
     }
 
     @Test
     void aCallerRunsItsOwnTaskWithoutAHandOver() {
-        turns.execute(() -> ran.add(1));
+        executor.execute(() -> ran.add(1));
         assertEquals(List.of(1), ran);
         assertTrue(relief.isEmpty());
-        assertFalse(turns.isRunning());
+        assertFalse(executor.isRunning());
     }
 
     @Test
     void aCallerLeavesAFloodOfTasksToTheRelief() {
         final List<Integer> all = flood();
-        assertTrue(ran.size() <= Turns.MAX_STEPS && turns.isRunning());
+        assertTrue(ran.size() <= AgentExecutor.MAX_STEPS && executor.isRunning());
         relief.remove().run();
         assertEquals(all, ran);
-        assertFalse(turns.isRunning());
+        assertFalse(executor.isRunning());
     }
 
     @Test
     void aCallerLeavesAFloodOfWakesToTheRelief() {
-        wakesLeft = 3 * Turns.MAX_STEPS;
-        turns.wake();
-        assertEquals(2 * Turns.MAX_STEPS, wakesLeft);
+        wakesLeft = 3 * AgentExecutor.MAX_STEPS;
+        executor.wake();
+        assertEquals(2 * AgentExecutor.MAX_STEPS, wakesLeft);
         relief.remove().run();
         assertEquals(0, wakesLeft);
     }
@@ -65,7 +65,7 @@ class TurnsTest {
     @Tag("system")
     void aCallerWaitsWhileTheQueueIsFull() throws InterruptedException {
         flood();
-        final Thread caller = Thread.ofPlatform().daemon().start(turns::awaitRoom);
+        final Thread caller = Thread.ofPlatform().daemon().start(executor::awaitRoom);
         Poll.await("the caller waits", () -> caller.getState() == Thread.State.TIMED_WAITING);
         relief.remove().run();
         assertTrue(caller.join(Poll.PATIENCE));
@@ -78,7 +78,7 @@ class TurnsTest {
         final AtomicBoolean keptInterrupt = new AtomicBoolean();
         final Thread caller = Thread.ofPlatform().daemon().start(() -> {
             Thread.currentThread().interrupt();
-            turns.awaitRoom();
+            executor.awaitRoom();
             keptInterrupt.set(Thread.interrupted());
         });
         Poll.await("the caller parks",
