@@ -81,8 +81,8 @@ final class Report {
     }
 
     static String svg(List<Result> results) {
-        final String title = "word count, megabytes a second: median, least to greatest";
-        return Bars.draw(List.of(new Bars.Section(title,
+        final String unit = "megabytes a second: median, least to greatest";
+        return Bars.draw(unit, List.of(new Bars.Section("word count",
             results.stream().map(one -> new Bars.Bar(one.row().name(), one.row().system(), one.speed())).toList())));
     }
 }

@@ -6,6 +6,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Collections;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
@@ -25,6 +26,7 @@ import io.balsa.benchmarks.rig.reports.Results.Topic;
 import io.balsa.harness.report.Bars;
 import io.balsa.harness.report.Chart;
 import io.balsa.harness.report.Spread;
+import io.balsa.harness.report.SystemColour;
 
 /** The results as files: every cell as JSON, and charts of the medians as SVG. */
 public final class Written {
@@ -50,7 +52,7 @@ public final class Written {
                 }
             }
             for (int bytes : plan.sizes()) {
-                writeDurabilities(layout, bytes, files);
+                writeRates(layout, bytes, files);
             }
         }
         return files;
@@ -68,27 +70,39 @@ public final class Written {
         }
     }
 
-    /** Sets the rates of both durabilities side by side, under the widest load, if both were measured. */
-    private void writeDurabilities(Layout layout, int bytes, List<Path> files) throws IOException {
-        final List<Bars.Section> sections =
-            Stream.of(true, false).map(forced -> rates(new Topic(layout, forced, Cell.Kind.WRITE, bytes))).toList();
-        if (sections.stream().noneMatch(section -> section.bars().isEmpty())) {
+    /** Draws the rates of the widest load, if the run covers several kinds of work or both durabilities. */
+    private void writeRates(Layout layout, int bytes, List<Path> files) throws IOException {
+        final int load = Collections.max(plan.outstanding());
+        final List<Bars.Section> sections = Stream.of(true, false)
+            .flatMap(forced -> rates(new Topic(layout, forced, Cell.Kind.WRITE, bytes), load)).toList();
+        if (sections.size() > 1) {
             final Path file = Path.of(plan.out() + "-" + layout + "-" + bytes + ".svg");
-            files.add(Files.writeString(file, Bars.draw(sections)));
+            final String unit = String.format(Locale.ROOT, "writes a second, %,d B each, %,d outstanding", bytes, load);
+            files.add(Files.writeString(file, Bars.draw(unit, sections)));
         }
     }
 
-    private Bars.Section rates(Topic topic) {
-        final int load = Collections.max(plan.outstanding());
-        final List<Bars.Bar> bars = new ArrayList<>();
+    /** Returns a section for each kind of work, since only the systems with the same work took turns. */
+    private Stream<Bars.Section> rates(Topic topic, int load) {
+        final Map<String, List<Bars.Bar>> byWork = new LinkedHashMap<>();
         for (Contender system : plan.systems()) {
             final double[] repeats = results.values(topic, system, load, "opsPerSecond");
             if (!system.isFloor() && repeats.length > 0) {
-                bars.add(new Bars.Bar(system.label(), system.colour(), Spread.of(repeats)));
+                final SystemColour colour = system.isPeer() ? SystemColour.PEER : SystemColour.BALSA;
+                byWork.computeIfAbsent(work(system), any -> new ArrayList<>())
+                    .add(new Bars.Bar(system.label(), colour, Spread.of(repeats)));
             }
         }
-        return new Bars.Section(String.format(Locale.ROOT, "writes a second, %d B, %,d outstanding, %s", topic.bytes(),
-            load, topic.durability()), bars);
+        return byWork.entrySet().stream()
+            .map(work -> new Bars.Section(work.getKey() + ", " + topic.durability(), work.getValue()));
+    }
+
+    private static String work(Contender system) {
+        return switch (system.family()) {
+            case JGROUPSTYPED -> "Typed commands of blocking callers";
+            case JGROUPSSTREAM -> "Typed commands of one thread";
+            default -> "Raw bytes";
+        };
     }
 
     /** Holds what the JSON file of a run says. */

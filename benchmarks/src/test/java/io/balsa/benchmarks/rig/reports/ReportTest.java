@@ -24,6 +24,7 @@ import io.balsa.benchmarks.rig.peers.Trimming;
 import io.balsa.benchmarks.rig.plan.Plan;
 import io.balsa.benchmarks.rig.reports.Results.Topic;
 import io.balsa.benchmarks.rig.watch.Device;
+import io.balsa.harness.report.SystemColour;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -227,10 +228,27 @@ final class ReportTest {
         cells.add(cell(Plan.parse(List.of("--durability", "memory")), Contender.BALSA, 64, 250_000, 90));
         final Path picture = new Written(plan, new Results(cells), "").toFiles().getLast();
         assertEquals(dir.resolve("r-jvm-64.svg"), picture);
-        assertEquals(List.of("writes a second, 64 B, 64 outstanding, forced to disk on a majority", "Balsa", "100,000",
-            "writes a second, 64 B, 64 outstanding, in the memory of a majority", "Balsa", "250,000"),
-            Pattern.compile(">(.*)</text>").matcher(Files.readString(picture)).results().map(text -> text.group(1))
-                .toList());
+        assertEquals(List.of("Raw bytes, forced to disk on a majority", "Balsa", "100,000",
+            "Raw bytes, in the memory of a majority", "Balsa", "250,000",
+            "0", "50,000", "100,000", "150,000", "200,000", "250,000", "writes a second, 64 B each, 64 outstanding"),
+            matches(picture, ">(.*)</text>"));
+    }
+
+    @Test
+    void barsAreGroupedByWorkWithOneColourForBalsaAndOneForPeers(@TempDir Path dir) throws Exception {
+        final Plan plan = Plan.parse(List.of("--size", "64", "--outstanding", "64", "--out", dir + "/r", "--systems",
+            "typed,balsa,aeron,ratis,jgroupstyped"));
+        final List<Cell> cells = plan.systems().stream().map(system -> cell(plan, system, 64, 1_000, 90)).toList();
+        final Path picture = new Written(plan, new Results(cells), "").toFiles().getLast();
+        assertEquals(List.of("Typed commands of blocking callers", "Raw bytes"), matches(picture, "bold\">(.*?),"));
+        final String own = SystemColour.BALSA.rgb();
+        final String peer = SystemColour.PEER.rgb();
+        assertEquals(List.of(own, peer, own, peer, peer), matches(picture, "fill=\"(#.*?)\""));
+    }
+
+    private static List<String> matches(Path picture, String pattern) throws Exception {
+        return Pattern.compile(pattern).matcher(Files.readString(picture)).results().map(match -> match.group(1))
+            .toList();
     }
 
     @Test

@@ -1,6 +1,6 @@
 package io.balsa.harness.report;
 
-/** Gives each measured system its colour, which is the same in every picture and belongs to no other system. */
+/** Gives each measured system a colour that belongs to no other system. */
 public enum SystemColour {
     BALSA("#0b6e4f"),
     // Balsa through another call or with another setting: greens, teals and olives
@@ -33,7 +33,9 @@ public enum SystemColour {
     JDK("#6f86b5"),
     COREUTILS("#a05a2c"),
     DUCKDB("#e3c11b"),
-    SPARK("#f0743a");
+    SPARK("#f0743a"),
+    /** Stands for all other systems in a picture that only sets Balsa apart from them. */
+    PEER("#b9c0ca");
 
     private final String rgb;
 

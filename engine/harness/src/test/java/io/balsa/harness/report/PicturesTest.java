@@ -7,6 +7,7 @@ import java.io.StringReader;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
+import java.util.regex.Pattern;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import javax.xml.parsers.DocumentBuilderFactory;
@@ -30,7 +31,7 @@ final class PicturesTest {
         assertEquals(List.of(ETCD, BALSA), attributes(lines, "polyline", "stroke"));
         assertEquals(List.of("white", ETCD, BALSA), attributes(lines, "rect", "fill"));
 
-        final String bars = Bars.draw(List.of(section(1, 2, 4)));
+        final String bars = Bars.draw("MB/s", List.of(section(1, 2, 4)));
         assertEquals(List.of("white", BALSA), attributes(bars, "rect", "fill"));
     }
 
@@ -47,9 +48,21 @@ final class PicturesTest {
 
     @Test
     void theGreatestRepeatOfAllSectionsSetsTheScale() throws Exception {
-        final String bars = Bars.draw(List.of(section(25), section(40, 50, 100)));
+        final String bars = Bars.draw("MB/s", List.of(section(25), section(40, 50, 100)));
         assertEquals(List.of("100%", "120.0", "240.0"), attributes(bars, "rect", "width"));
-        assertEquals(List.of("380.0", "740.0"), attributes(bars, "line", "x2"));
+        assertEquals(List.of("380.0", "740.0", "740.0"), matches(bars, "x2=\"(.*?)\".*black"), "two spreads, the axis");
+    }
+
+    @Test
+    void theAxisHasRoundNumbersAtTheScaleOfTheBars() {
+        final String bars = Bars.draw("MB/s", List.of(section(16_000)));
+        assertEquals(List.of("0", "5,000", "10,000", "15,000", "MB/s"), matches(bars, "middle\">(.*)<"));
+        assertEquals(List.of("260.0", "410.0", "560.0", "710.0", "500.0"), matches(bars, " x=\"(.*?)\".*middle"));
+        assertEquals(List.of("0", "1", "MB/s"), matches(Bars.draw("MB/s", List.of(section(0))), "middle\">(.*)<"));
+    }
+
+    private static List<String> matches(String svg, String pattern) {
+        return Pattern.compile(pattern).matcher(svg).results().map(match -> match.group(1)).toList();
     }
 
     private static Bars.Section section(double... repeats) {
