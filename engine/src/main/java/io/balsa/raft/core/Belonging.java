@@ -1,10 +1,6 @@
 package io.balsa.raft.core;
 
-/**
- * Tells whether this server belongs to the group or asks to join it, and records what handshakes say about that. A data
- * directory is <em>named</em> once a configuration lists its storage id. A <em>row</em> is a peer's index in the tables
- * of {@code Rows}.
- */
+/** Tells whether this server belongs to the group or asks to join it, and records what handshakes say about that. */
 public final class Belonging {
     private final RaftState state;
     private final Rows rows;
@@ -83,8 +79,9 @@ public final class Belonging {
     }
 
     /**
-     * Returns whether the storage must record that this directory's naming is committed: a crash loses the commit
-     * index. It stays true after {@code onNamingKept(true)}, until another storage id is listed for this server.
+     * Returns whether the storage must record that this directory's {@linkplain Group naming} is committed: a crash
+     * loses the commit index. It stays true after {@code onNamingKept(true)}, until another storage id is listed for
+     * this server.
      */
     public boolean isNamingToBeKept() {
         return group.isNamingToBeKept();
@@ -122,7 +119,8 @@ public final class Belonging {
     }
 
     /**
-     * Records the storage id in the handshake of the peer {@code from}. A peer without a row is ignored.
+     * Records the storage id in the handshake of the peer {@code from}. A peer without a {@linkplain Rows row} is
+     * ignored.
      *
      * @param storeId the id if the peer is a newcomer, which has promised nothing; otherwise 0
      */

@@ -3,10 +3,10 @@ package io.balsa.raft.core;
 import java.util.Arrays;
 
 /**
- * Decides whether a follower keeps pace with the leader. The follower catches up in rounds, each of which lasts until
- * it holds what the log held when the round began. It is <em>close</em> if a round that was shorter than an election
- * timeout ended at most one timeout ago (thesis §4.2.1), so whatever depends on it should wait no longer than that. A
- * <em>row</em> is a follower's index in the tables of {@code Rows}.
+ * Decides whether a follower keeps pace with the leader. The follower catches up in rounds (unrelated to
+ * {@link Rounds}), each of which lasts until it holds what the log held when the round began. It is <em>close</em> if a
+ * round that was shorter than an election timeout ended at most one timeout ago (thesis §4.2.1), so whatever depends on
+ * it should wait no longer than that.
  */
 final class CatchUp implements Rows.Table {
     private final LogTerms log;
@@ -41,11 +41,7 @@ final class CatchUp implements Rows.Table {
         Arrays.fill(closeNs, Long.MIN_VALUE);
     }
 
-    /**
-     * Measures this follower's progress. Call it in every cycle while a change or a hand-over waits for it. The first
-     * call begins a round. A round ends, and the next begins, once the follower holds {@code goalIndex} and was heard
-     * after {@code roundNs}.
-     */
+    /** Measures this follower's progress. Call it in every cycle while a change or a hand-over waits for it. */
     void follow(int row, long nowNs) {
         final boolean hasEnded = peers.matchIndex[row] >= goalIndex[row] && peers.heardNs[row] > roundNs[row];
         if (hasEnded && nowNs - roundNs[row] < timeoutNs) {

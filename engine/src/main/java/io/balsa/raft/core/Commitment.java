@@ -51,7 +51,7 @@ final class Commitment {
         commit(lastIncludedIndex);
     }
 
-    /** Raises the commit index to {@code index}, which must be above it, and reports that to {@code effects}. */
+    /** Commits up to {@code index}, which must be above the commit index. */
     private void commit(long index) {
         state.commitTo(index);
         effects.commitTo(index);

@@ -18,8 +18,8 @@ public interface Configuration {
     int[] learners();
 
     /**
-     * Returns whether a storage id is listed for {@code server}. The id exposes a wiped directory, so a server needs
-     * one to become a voter.
+     * Returns whether a storage id is listed for {@code server}. That id identifies a directory and so exposes a wiped
+     * one; a server needs one to become a voter.
      */
     boolean knowsStoreOf(int server);
 

@@ -4,10 +4,9 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * Holds the configurations in the log by index, and the one in force at the log's base. A configuration is in force
- * from when it is appended, committed or not (thesis §4.1). If its entry is truncated, the previous one applies again.
- *
- * <p>A storage id, or {@code storeId}, identifies a server's directory, and so exposes one that was wiped.
+ * Holds the configurations in the log by index, and the one in force at the log's {@linkplain LogTerms base}. A
+ * configuration is in force from when it is appended, committed or not (thesis §4.1). If its entry is truncated, the
+ * previous one applies again.
  */
 public final class Configurations {
     private record At(long index, Configuration configuration) {
@@ -75,7 +74,10 @@ public final class Configurations {
         return false;
     }
 
-    /** Returns whether any configuration lists a storage id for a server other than {@code server}. */
+    /**
+     * Returns whether any configuration lists a {@linkplain Configuration#knowsStoreOf storage id} for a server other
+     * than {@code server}.
+     */
     boolean nameStoreBeside(int server) {
         for (final At entry : entries) {
             if (namesStoreBeside(entry.configuration, server)) {
@@ -85,7 +87,6 @@ public final class Configurations {
         return false;
     }
 
-    /** Returns whether {@code one} lists a storage id for a server other than {@code server}. */
     private static boolean namesStoreBeside(Configuration one, int server) {
         for (final int[] servers : List.of(one.voters(), one.outgoing(), one.next(), one.learners())) {
             for (final int other : servers) {
@@ -127,7 +128,6 @@ public final class Configurations {
         return false;
     }
 
-    /** Returns whether {@code configuration} lists {@code server} in any role. */
     static boolean names(Configuration configuration, int server) {
         return contains(configuration.voters(), server) || contains(configuration.outgoing(), server)
             || contains(configuration.next(), server) || contains(configuration.learners(), server);

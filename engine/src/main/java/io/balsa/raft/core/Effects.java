@@ -7,9 +7,6 @@ package io.balsa.raft.core;
  * <p>{@link #persistVote} and {@link #promote} alone return only when they are durable, so every message after them may
  * rely on it (thesis §3.8). Appends need no such promise: the core acknowledges an entry only after
  * {@link RaftCore#onPersisted}.
- *
- * <p>A <em>round</em> is a rising number that a leader sends and its followers echo. A read's <em>ticket</em> is the
- * round that a majority must echo before the read may run.
  */
 public interface Effects {
     /** {@link #sendAppendEntries} returns this under back pressure. The core retries in the next cycle. */
@@ -53,7 +50,7 @@ public interface Effects {
 
     /**
      * Reports that {@code configuration} is now in force, after an append, a truncation or a snapshot. Each peer that
-     * it lists already has a row, its index in the tables of {@link Rows}.
+     * it lists already has a {@linkplain Rows row}.
      *
      * @param index the index of its entry, or 0 for the founding configuration
      */
@@ -147,7 +144,10 @@ public interface Effects {
     /** Reports that all entries up to {@code index} are committed. */
     void commitTo(long index);
 
-    /** Reports that a majority has confirmed this leader for every read whose ticket is at most {@code round}. */
+    /**
+     * Reports that a majority has confirmed this leader for every read whose {@linkplain Rounds ticket} is at most
+     * {@code round}.
+     */
     void readsConfirmed(long round);
 
     /** Reports that this leader is about to step down, since no majority has answered for an election timeout. */

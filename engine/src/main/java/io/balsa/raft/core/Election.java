@@ -4,7 +4,7 @@ import java.util.random.RandomGenerator;
 
 /**
  * Runs the election timer, requests votes and counts them (§5.2), with Pre-Vote and leader stickiness (thesis §9.6 and
- * §4.2.3). A <em>row</em> is a peer's index in the tables of {@code Rows}, and its bit in a mask.
+ * §4.2.3).
  */
 final class Election implements Rows.Table {
     private final RaftState state;
@@ -20,7 +20,7 @@ final class Election implements Rows.Table {
     private long heardFromLeaderNs;
     /** The term of the latest {@code requestVotes}; 0 before the first, and after {@code end}. */
     private long candidacyTerm;
-    /** The mask of the servers that have granted a vote in {@code candidacyTerm}. */
+    /** The {@linkplain Rows mask} of the servers that have granted a vote in {@code candidacyTerm}. */
     private long grantedRows;
     /** The term of the latest {@code requestPreVotes}; 0 once a leader is heard or the election has ended. */
     private long askedTerm;
@@ -31,10 +31,6 @@ final class Election implements Rows.Table {
     private long cycleTerm;
     private int cycleVote;
 
-    /**
-     * Starts the election timer. No leader counts as alive until one is heard. It also registers this table with
-     * {@code rows}.
-     */
     Election(RaftState state, LogTerms log, Rows rows, Electorate electorate, Effects effects,
              RandomGenerator random, Settings settings, long nowNs) {
         this.state = state;
@@ -51,7 +47,6 @@ final class Election implements Rows.Table {
         rows.register(this);
     }
 
-    /** Discards the vote and the pre-vote of the peer in {@code row}. */
     @Override
     public void clear(int row) {
         grantedRows &= ~(1L << row);
@@ -77,14 +72,12 @@ final class Election implements Rows.Table {
         return state.currentTerm != cycleTerm || state.votedFor != cycleVote;
     }
 
-    /** Saves the time, the term and the vote, against which {@code onCycle} and {@code hasForced} compare. */
     private void beginCycle(long nowNs) {
         cycleNs = nowNs;
         cycleTerm = state.currentTerm;
         cycleVote = state.votedFor;
     }
 
-    /** Returns whether the election timeout has elapsed. */
     boolean isDue(long nowNs) {
         return nowNs - deadlineNs >= 0;
     }
@@ -101,10 +94,7 @@ final class Election implements Rows.Table {
         deadlineNs = electorate.isMajority(Electorate.SELF) ? nowNs : nowNs + timeoutNs + random.nextLong(timeoutNs);
     }
 
-    /**
-     * Records a message of the leader, which restarts the timer. The next {@code requestPreVotes} then discards the
-     * pre-votes collected so far.
-     */
+    /** Records a message of the leader, which makes the pre-votes collected so far obsolete. */
     void heardFromLeader(long nowNs) {
         heardFromLeaderNs = nowNs;
         askedTerm = 0;
@@ -134,8 +124,7 @@ final class Election implements Rows.Table {
 
     /**
      * Asks the voters whether they would vote for this server in {@code term}. Grants accumulate over repeated requests
-     * for one term until a leader is heard, so answers that take longer than a timeout still count. The call restarts
-     * the election timer.
+     * for one term until a leader is heard, so answers that take longer than a timeout still count.
      */
     void requestPreVotes(long term, long nowNs) {
         if (term != askedTerm) {
@@ -146,8 +135,7 @@ final class Election implements Rows.Table {
     }
 
     /**
-     * Asks for votes in {@code term}, which has just begun here. It counts this server's own vote, and restarts the
-     * election timer.
+     * Asks for votes in {@code term}, which has just begun here.
      *
      * @param handOver whether the leader before has asked this server to campaign
      */
@@ -157,7 +145,6 @@ final class Election implements Rows.Table {
         sendRequests(term, false, handOver, nowNs);
     }
 
-    /** Restarts the election timer, and sends a request to every other voter, old or new. */
     private void sendRequests(long term, boolean preVote, boolean handOver, long nowNs) {
         restartTimer(nowNs);
         for (long rest = electorate.others(); rest != 0; rest &= rest - 1) {
@@ -182,8 +169,7 @@ final class Election implements Rows.Table {
 
     /**
      * Counts the vote of {@code from} in {@code term}, once. Returns whether a majority has now granted votes. A vote
-     * holds for its whole term, so it also counts while this server collects pre-votes for the next. If {@code term}
-     * differs from {@code candidacyTerm}, it counts nothing and returns false.
+     * holds for its whole term, so it also counts while this server collects pre-votes for the next.
      */
     boolean countVote(int from, long term) {
         if (term != candidacyTerm) {

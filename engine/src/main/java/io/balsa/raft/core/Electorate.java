@@ -7,8 +7,8 @@ import java.util.Arrays;
  * half of the voters and, in the joint phase of a change, also more than half of the old voters (thesis §4.3). Without
  * voters there is no majority.
  *
- * <p>A set of servers is a mask over the rows of {@link Peers}; {@link #SELF} is this server. This server counts only
- * toward a set of voters that includes it. A <em>row</em> is a peer's index in the tables of {@code Peers}.
+ * <p>A set of servers is a mask over {@linkplain Rows rows}; {@link #SELF} is this server. This server counts only
+ * toward a set of voters that includes it.
  */
 final class Electorate {
     /** The bit that stands for this server in a mask of rows. */
@@ -77,7 +77,6 @@ final class Electorate {
             }
         }
 
-        /** Returns whether the mask {@code those} holds more than half of this set. */
         private boolean isMajority(long those) {
             return Long.bitCount(mask & those) > sorted.length / 2;
         }

@@ -2,11 +2,13 @@ package io.balsa.raft.core;
 
 /**
  * Implements the follower's half of log replication (§5.3). {@link #accept} runs the receiver's steps 2 to 4 of the
- * AppendEntries RPC in Figure 2. The log's <em>base</em> is the last entry that was compacted away, and a <em>run</em>
- * is a sequence of entries of one term.
+ * AppendEntries RPC in Figure 2.
  */
 final class FollowerReplication {
-    /** A rejection carries at most this many runs of terms. A log has more only after many elections. */
+    /**
+     * A rejection carries at most this many {@linkplain LogTerms runs} of terms. A log has more only after many
+     * elections.
+     */
     static final int RUNS_SHOWN = 64;
 
     private final RaftState state;
@@ -18,8 +20,8 @@ final class FollowerReplication {
     private long verifiedIndex;
     private long acknowledgedIndex;
     /**
-     * The highest round, that is, send time of an AppendEntries, received from the present leader. Answers echo it, so
-     * that the leader can confirm reads.
+     * The highest {@linkplain Rounds round} received from the present leader. Answers echo it, so that the leader can
+     * confirm reads.
      */
     private long newestRound;
     /** Whether a snapshot, or an accepted message without new entries, has yet to be answered. */
@@ -32,10 +34,7 @@ final class FollowerReplication {
         this.effects = effects;
     }
 
-    /**
-     * Forgets what was verified and acknowledged, the newest round and any answer that is owed. They held only for the
-     * previous leader.
-     */
+    /** Forgets what held only for the previous leader. */
     void resetForNewLeader() {
         verifiedIndex = 0;
         acknowledgedIndex = 0;
@@ -45,9 +44,8 @@ final class FollowerReplication {
 
     /**
      * Appends those of {@code entries} that the log lacks, after truncating any conflicting suffix. The answer leaves
-     * later, in {@link #acknowledge}. Appended configurations take effect at once, and {@code verifiedIndex} rises to
-     * the end of the message. A {@code prevLogIndex} before the log's base counts as a match. Even a refused message
-     * raises {@code newestRound}. The caller sends the rejection, or advances the commit index.
+     * later, in {@link #acknowledge}. A {@code prevLogIndex} before the log's {@linkplain LogTerms base} counts as a
+     * match. The caller sends the rejection, or advances the commit index.
      *
      * @return false if the log lacks the entry {@code (prevLogIndex, prevLogTerm)}; the log is then unchanged
      */
@@ -83,8 +81,7 @@ final class FollowerReplication {
 
     /**
      * Returns how many of {@code entries} lie at or before the log's base. They were committed, so every leader has
-     * them (Leader Completeness, §5.4.3). Only the term of the base is left to compare. Throws {@code SafetyViolation}
-     * if {@code entries} has another term there.
+     * them (Leader Completeness, §5.4.3). Only the term of the base is left to compare.
      */
     private int countCompacted(long prevLogIndex, EntryBatch entries) {
         final long base = log.baseIndex();
@@ -100,9 +97,7 @@ final class FollowerReplication {
     /**
      * Adopts a complete, durable snapshot (Figure 13, receiver steps 6 to 8). If the log holds the snapshot's last
      * entry, the log and its configurations stay as they are. Otherwise the log is discarded, and {@code configuration}
-     * is adopted. Whatever the result, {@code verifiedIndex} then covers the snapshot, and the leader is owed an
-     * answer. The caller advances the commit index. Throws {@code SafetyViolation} if a leader would have to discard
-     * its log.
+     * is adopted. The caller advances the commit index.
      *
      * @param configuration the snapshot's configuration, from the entry at {@code configurationIndex}
      * @return false if the snapshot ends at or before the commit index; the log is then unchanged
@@ -127,10 +122,6 @@ final class FollowerReplication {
         return true;
     }
 
-    /**
-     * Removes the entries and configurations from {@code index} on. Throws {@code SafetyViolation} if that entry is
-     * committed.
-     */
     private void truncateFrom(long index) {
         if (index <= state.commitIndex) {
             throw new SafetyViolation("term " + state.currentTerm + " conflicts at index " + index
@@ -147,8 +138,7 @@ final class FollowerReplication {
 
     /**
      * Acknowledges what is both durable here and known to equal the leader's log, never more (thesis §3.8). Called once
-     * per cycle, so that one answer stands for all messages received in it. It sends only if {@code answerIsOwed}, or
-     * the index to acknowledge has risen.
+     * per cycle, so that one answer stands for all messages received in it.
      */
     void acknowledge() {
         final long matchIndex = Math.min(verifiedIndex, log.persistedIndex());

@@ -2,12 +2,11 @@ package io.balsa.raft.core;
 
 /**
  * Tracks who belongs to the group. The newest configuration of the log counts once it is appended (thesis §4.1). Each
- * change gives rows to the new servers, and is passed on to {@link Electorate} and {@link Effects}.
+ * change gives {@linkplain Rows rows} to the new servers, and is passed on to {@link Electorate} and {@link Effects}.
  *
- * <p>A <em>row</em> is a peer's index in the tables of {@code Rows}, and its bit in a mask. A data directory is
- * <em>named</em> once a configuration lists its storage id. A naming that replaces another storage id is <em>open</em>
- * until it is known to be committed, and <em>kept</em> once the storage records that commit. A <em>second founding</em>
- * means that this directory founded a group that already existed.
+ * <p>A data directory is <em>named</em> once a configuration lists its storage id. A naming that replaces another
+ * storage id is <em>open</em> until it is known to be committed, and <em>kept</em> once the storage records that
+ * commit. A <em>second founding</em> means that this directory founded a group that already existed.
  */
 final class Group {
     private final RaftState state;
@@ -40,10 +39,7 @@ final class Group {
     /** Whether the newest configuration lists another storage id for this server. */
     private boolean namesAnother;
 
-    /**
-     * Puts the newest configuration into force without reporting it to {@code effects}. It makes a {@link VotePromise}
-     * for the length of a lease, since this server may have made one just before it restarted.
-     */
+    /** Puts the newest configuration into force without reporting it to {@code effects}. */
     Group(RaftState state, Rows rows, Peers peers, Electorate electorate, Configurations configurations,
           VotePromise promise, Effects effects, long storeId) {
         this.promise = promise;
@@ -60,16 +56,12 @@ final class Group {
         promise.make(leaseNs); // the former incarnation may have promised just now
     }
 
-    /** Puts the configuration that was appended at {@code index} into force. */
     void append(long index, Configuration configuration) {
         configurations.append(index, configuration);
         adoptNewest();
     }
 
-    /**
-     * Rolls back the configurations from {@code index} on, whose entries were truncated. If there are any,
-     * {@code wasNamed} is derived anew from those that remain.
-     */
+    /** Rolls back the configurations from {@code index} on, whose entries were truncated. */
     void truncateFrom(long index) {
         if (configurations.newestIndex() >= index) {
             configurations.truncateFrom(index);
@@ -78,15 +70,13 @@ final class Group {
         }
     }
 
-    /** Drops the configurations that are older than the one in force at {@code baseIndex}. */
     void compactTo(long baseIndex) {
         configurations.compactTo(baseIndex);
     }
 
     /**
      * Replaces all configurations by that of a snapshot which covers the whole log. {@code index} is that of the
-     * configuration's entry. If the naming was open, {@code wasNamed} is derived anew from that configuration. Nothing
-     * is reported to {@code effects} if both the old and the new configuration are the founding one.
+     * configuration's entry.
      */
     void resetTo(long index, Configuration configuration) {
         // Only index 0 proves that two configurations are equal: leaders may write different ones at any other.
@@ -98,10 +88,6 @@ final class Group {
         }
     }
 
-    /**
-     * Puts the newest configuration into force, and reports it to {@link Effects}. It also withdraws a notice of
-     * removal, except after a second founding, and renews {@code promise} for the new lease.
-     */
     private void adoptNewest() {
         removed = secondFounding;
         recompute();
@@ -110,8 +96,8 @@ final class Group {
     }
 
     /**
-     * Recomputes the electorate, the followers and all cached fields from the newest configuration. Followers are only
-     * added here, so a removed peer stays one.
+     * Derives the cached state from the newest configuration. A removed peer stays a follower until
+     * {@link Reconfiguration} releases it.
      */
     private void recompute() {
         final Configuration newest = newest();
@@ -145,16 +131,12 @@ final class Group {
         return those;
     }
 
-    /**
-     * Returns the row of {@code server}, and assigns one if it has none. If all are in use, it evicts a peer for which
-     * {@code isStranger} holds, and throws if there is none.
-     */
+    /** Returns the row of {@code server}, and assigns one if it has none. */
     private int rowOf(int server) {
         final int row = rows.rowOf(server);
         return row >= 0 ? row : rows.give(server, this::isStranger);
     }
 
-    /** Returns whether {@code server} is absent from all configurations that are held, including older ones. */
     private boolean isStranger(int server) {
         return !configurations.name(server);
     }
@@ -190,17 +172,14 @@ final class Group {
         return settled;
     }
 
-    /** Returns whether the newest configuration is committed. */
     boolean isCommitted() {
         return configurations.newestIndex() <= state.commitIndex;
     }
 
-    /** Returns the mask of the peers that the newest configuration lists in any role. */
     long memberRows() {
         return memberRows;
     }
 
-    /** Returns whether the newest configuration lists the peer in {@code row}. */
     boolean isMember(int row) {
         return (memberRows >>> row & 1) != 0;
     }
@@ -222,7 +201,6 @@ final class Group {
             && (electorate.namesSelf() || (!isCommitted() && decides(configurations.beforeNewest(), state.selfId)));
     }
 
-    /** Returns whether {@code server} is a voter in {@code configuration}, old or new. */
     private static boolean decides(Configuration configuration, int server) {
         return Configurations.contains(configuration.voters(), server)
             || Configurations.contains(configuration.outgoing(), server);
@@ -254,7 +232,6 @@ final class Group {
         return secondFounding;
     }
 
-    /** Returns whether a configuration of this log has listed this directory's storage id. */
     boolean wasNamed() {
         return wasNamed;
     }
@@ -314,9 +291,7 @@ final class Group {
 
     /**
      * Returns whether this directory was removed, replaced or founded a second time, by a member's notice or by its own
-     * log. The older configurations that a new directory replays while it catches up prove nothing. The log counts only
-     * once its newest configuration is committed. If that configuration omits this server, the result is true if
-     * {@code wasNamed} or {@code state.voter} holds. If it lists another storage id for this server, both must hold.
+     * log. The older configurations that a new directory replays while it catches up prove nothing.
      */
     boolean isOut() {
         return removed || (isCommitted()

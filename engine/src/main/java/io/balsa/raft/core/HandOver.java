@@ -5,7 +5,7 @@ package io.balsa.raft.core;
  * pace ({@code CatchUp.isClose}) and has applied what was committed when the transfer began. Then they are refused, for
  * an election timeout at most, until the successor has the whole log and this server has committed and applied all of
  * it. The successor is then told to campaign. If it fails to win within another timeout, this leader takes commands
- * again. A hand-over ends with the leadership. A <em>row</em> is a peer's index in the tables of {@code Rows}.
+ * again. A hand-over ends with the leadership.
  */
 final class HandOver {
     /**
@@ -27,7 +27,7 @@ final class HandOver {
     private final long timeoutNs;
     private final long heartbeatNs;
     private Step step = Step.NONE;
-    /** The row of the successor. */
+    /** The {@linkplain Rows row} of the successor. */
     private int target;
     /** Whether this leader chooses {@code target}, and may choose again while it waits. */
     private boolean choosesTarget;
@@ -81,9 +81,8 @@ final class HandOver {
     }
 
     /**
-     * Returns the row of the best successor among the voters with disk space that were heard within an election
-     * timeout, or -1. A shorter time would leave nobody after a pause of the leader. Voters that can serve come first,
-     * and then the longest log.
+     * Returns the row of the best successor, or -1. It need only have been heard within an election timeout, since a
+     * shorter time would leave nobody after a pause of the leader.
      */
     private int bestSuccessorRow(long nowNs) {
         int best = -1;
@@ -97,23 +96,15 @@ final class HandOver {
         return best;
     }
 
-    /**
-     * Returns whether {@code row} beats {@code other}: first by {@code canServe}, then by a higher {@code matchIndex}.
-     */
     private boolean isBetter(int row, int other) {
         return canServe(row) == canServe(other) ? peers.matchIndex[row] > peers.matchIndex[other] : canServe(row);
     }
 
-    /**
-     * Returns whether the peer in {@code row} has answered since {@code begunNs}, has disk space, and has stored and
-     * applied up to {@code neededIndex}.
-     */
     private boolean canServe(int row) {
         return peers.heardNs[row] > begunNs && !peers.full[row] && peers.matchIndex[row] >= neededIndex
             && peers.appliedIndex[row] >= neededIndex;
     }
 
-    /** Returns whether the peer in {@code row} is a voter, old or new, that counts toward majorities. */
     private boolean mayLead(int row) {
         return peers.counts[row] && (electorate.others() >>> row & 1) != 0;
     }
@@ -131,11 +122,7 @@ final class HandOver {
         return step == Step.NONE ? RaftState.NOBODY : rows.id(target);
     }
 
-    /**
-     * Advances the transfer at the end of a cycle. It abandons the transfer when a step has taken an election timeout,
-     * or the successor may no longer lead. While waiting, it may replace a successor that this leader chose. In the
-     * last step it repeats TimeoutNow, and tells {@code lease} each time.
-     */
+    /** Advances the transfer at the end of a cycle. */
     void onTime(long nowNs) {
         if (step == Step.NONE) {
             return;

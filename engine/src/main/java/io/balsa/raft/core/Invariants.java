@@ -17,7 +17,6 @@ final class Invariants {
         this.peers = peers;
     }
 
-    /** Notes that the core handles an input, and throws if it already handles one. */
     void beginInput() {
         if (handling) {
             throw new IllegalStateException("Effects must not call back into the core");
@@ -25,18 +24,12 @@ final class Invariants {
         handling = true;
     }
 
-    /** Notes that the input is handled, and checks the invariants if assertions are enabled. */
     void endInput() {
         handling = false;
         assert hold();
     }
 
-    /**
-     * Asserts the invariants, and saves the state for the next check. The commit index lies within the log, the
-     * persisted index is at most the last index, and no entry has a future term. The term and the commit index never
-     * fall, and a vote stands for its whole term. A candidate or leader has voted for itself. A leader is its own
-     * {@code leaderId}, and satisfies {@code rowsHold}. Returns true, for use in an assertion.
-     */
+    /** Returns true or throws, so that the checks run only where assertions are enabled. */
     private boolean hold() {
         assert state.commitIndex <= log.lastIndex() : "what is committed is in the log";
         assert log.baseIndex() <= state.commitIndex : "a snapshot stands for nothing but what is committed";
@@ -56,10 +49,6 @@ final class Invariants {
         return true;
     }
 
-    /**
-     * Asserts that each peer's {@code nextIndex}, unless it is still 0, is above {@code matchIndex} and at most one
-     * past the log. Returns true, for use in an assertion.
-     */
     private boolean rowsHold() {
         for (int row = 0; row < peers.count(); row++) {
             assert peers.nextIndex[row] == 0 || peers.matchIndex[row] < peers.nextIndex[row]

@@ -5,9 +5,6 @@ package io.balsa.raft.core;
  *
  * <p>The transport repairs the loss of what it holds. Entries go a second time only after a rejection, after a broken
  * connection, or when the transport has let go of them and the answer is overdue.
- *
- * <p>A <em>row</em> is a follower's index in the tables of {@code Peers}. A <em>round</em> is a rising number that
- * followers echo, which confirms this leader for reads.
  */
 final class LeaderReplication {
     /** One follower gets at most this many messages of entries in a cycle, which bounds the wait of the others. */
@@ -22,7 +19,6 @@ final class LeaderReplication {
     private final long heartbeatNs;
     /** How long the leader waits, round trip aside, before it probes again or follows up on entries. */
     private final long resendNs;
-    /** Two heartbeat intervals. */
     private final long silenceNs;
     private long streamLimit = Long.MAX_VALUE;
 
@@ -41,9 +37,8 @@ final class LeaderReplication {
 
     /**
      * Sends each follower what it lacks, and a heartbeat when one is due or {@code roundIsWanted} is set. That flag
-     * means that a read or a quorum probe waits for an echo of {@code round}: a heartbeat is answered at once, and new
-     * entries only when they are durable. A follower whose next entry was compacted away gets a snapshot, and a stalled
-     * one gets no entries. The row of a newly added follower is initialized first.
+     * means that a read or a quorum probe waits for an echo of the {@linkplain Rounds round}: a heartbeat is answered
+     * at once, and new entries only when they are durable.
      */
     void replicate(long round, boolean roundIsWanted, long nowNs) {
         for (int row = 0; row < peers.count(); row++) {
@@ -76,7 +71,6 @@ final class LeaderReplication {
         streamLimit = index;
     }
 
-    /** Returns the log's last index, capped at {@code streamLimit}. */
     private long lastToStream() {
         return Math.min(log.lastIndex(), streamLimit);
     }
@@ -106,7 +100,7 @@ final class LeaderReplication {
     /**
      * Returns when the follower is next due a message other than a heartbeat, or {@code Long.MAX_VALUE} if no timer is
      * needed. The result is at least a quarter of a round trip after {@code nowNs}, which paces retries under back
-     * pressure. A stalled follower needs no timer, nor does a silent one that needs a snapshot.
+     * pressure.
      */
     private long entriesDueNs(int row, long nowNs) {
         // Room in the transport or the window comes with a message, which wakes the node sooner than this.
@@ -128,7 +122,7 @@ final class LeaderReplication {
             ? Math.max(retryNs, Math.min(rewindDueNs(row), followUpDueNs(row))) : Long.MAX_VALUE;
     }
 
-    /** Returns for how long a live follower may be silent: two heartbeat intervals and two round trips. */
+    /** Returns for how long a live follower may be silent. */
     private long silenceTimeoutNs(int row) {
         return silenceNs + 2 * peers.roundTripNs[row];
     }
@@ -151,11 +145,6 @@ final class LeaderReplication {
         return peers.sentNs[row] + resendNs + peers.roundTripNs[row];
     }
 
-    /**
-     * Returns when the next probe is due: {@code resendNs} after the last send if the follower was heard since, and
-     * otherwise {@code silenceNs} after it. While {@code probeIsOut} is set, the wait is a round trip longer, and
-     * counts from {@code stalledNs} if that is later.
-     */
     private long probeDueNs(int row) {
         final long waitNs = hasAnswered(row) ? resendNs : silenceNs;
         return peers.probeIsOut[row]
@@ -165,8 +154,7 @@ final class LeaderReplication {
 
     /**
      * Pipelines entries to the follower in {@code row}: {@code nextIndex} advances by what the transport accepts,
-     * without waiting for answers (thesis §10.2.1). A lost connection or a long silence leads back to probing. It also
-     * sends an empty message when an answer is overdue, or the follower waits for the commit index.
+     * without waiting for answers (thesis §10.2.1).
      */
     private void stream(int row, long round, long nowNs) {
         for (int i = 0; i < MAX_MESSAGES_PER_CYCLE && peers.nextIndex[row] <= lastToStream(); i++) {
@@ -200,9 +188,8 @@ final class LeaderReplication {
 
     /**
      * Sends one message from {@code nextIndex} if a probe is due, to find the last common entry. Repeats are paced by a
-     * timer, since a follower with a slow disk answers at once without accepting entries. While a probe is out, that
-     * timer restarts as long as the transport is still delivering, or the follower lacks only disk space. Such a
-     * follower reports in its answers to heartbeats when it has room again.
+     * timer, since a follower with a slow disk answers at once without accepting entries. A follower that lacks only
+     * disk space needs no repeat: it reports in its answers to heartbeats when it has room again.
      */
     private void probe(int row, long round, long nowNs) {
         final boolean lacksOnlyRoom = peers.full[row] && peers.matchIndex[row] == peers.nextIndex[row] - 1;
@@ -229,8 +216,8 @@ final class LeaderReplication {
 
     /**
      * Sends one message with entries from {@code nextIndex} up to {@code lastIndex} at most, or an empty one if
-     * {@code lastIndex} is lower. Returns as {@link Effects#sendAppendEntries} does. It raises {@code toldIndex} to the
-     * commit index that the message conveys, and leaves {@code nextIndex} to the caller.
+     * {@code lastIndex} is lower. Returns as {@link Effects#sendAppendEntries} does. The caller advances
+     * {@code nextIndex}.
      */
     private long send(int row, long round, long lastIndex) {
         final long prevLogIndex = peers.nextIndex[row] - 1;
@@ -242,8 +229,7 @@ final class LeaderReplication {
 
     /**
      * Sends a heartbeat, and to a non-voter also its readmission once that is due. The heartbeat's {@code prevLogIndex}
-     * is {@code matchIndex}, or 0 if that entry was compacted away, so entries in flight cannot cause a rejection. The
-     * readmission is due once a majority stores both the follower's {@code lossIndex} and the newest configuration.
+     * is {@code matchIndex}, or 0 if that entry was compacted away, so entries in flight cannot cause a rejection.
      */
     private void heartbeat(int row, long round, long nowNs) {
         final long prevLogIndex = heartbeatIndex(row);
@@ -259,17 +245,14 @@ final class LeaderReplication {
         }
     }
 
-    /** Returns a heartbeat's {@code prevLogIndex}: {@code matchIndex}, or 0 if that lies before the log's base. */
     private long heartbeatIndex(int row) {
         return peers.matchIndex[row] < log.baseIndex() ? 0 : peers.matchIndex[row];
     }
 
     /**
      * Records a follower's acknowledgement, and starts streaming if it answers the probe. Returns whether the
-     * follower's stored {@code matchIndex} has advanced. Throws {@code SafetyViolation} if {@code verifiedIndex}, up to
-     * which the follower's log matches whether durable or not, is below the argument {@code matchIndex} or beyond this
-     * log. Every valid answer updates {@code heardNs}. While probing, an answer that does not accept the probe, but
-     * advances {@code matchIndex} to {@code nextIndex - 1}, brings the next probe forward.
+     * follower's stored {@code matchIndex} has advanced. The follower's log matches up to {@code verifiedIndex},
+     * whether durable or not.
      */
     boolean onSuccess(int row, long matchIndex, long verifiedIndex, long nowNs) {
         if (matchIndex > verifiedIndex || verifiedIndex > log.lastIndex()) {
@@ -295,9 +278,7 @@ final class LeaderReplication {
     /**
      * Goes back to probing after the last common entry, unless the rejection is stale. The {@code runs} of equal terms
      * in the follower's log locate that entry at once, where the paper steps back one by one. A voter's rejection is
-     * only a hint: it leaves {@code matchIndex} unchanged, and {@code nextIndex} above it. A non-voter that rejects an
-     * entry which it had acknowledged has its {@code matchIndex} reset to 0. Even a stale rejection updates
-     * {@code heardNs}.
+     * only a hint: it leaves {@code matchIndex} unchanged, and {@code nextIndex} above it.
      */
     void onRejection(int row, long prevLogIndex, long lastLogIndex, TermRuns runs, long nowNs) {
         peers.heardNs[row] = nowNs;
@@ -341,10 +322,7 @@ final class LeaderReplication {
         fallBack(row, Math.min(lastLogIndex, log.lastIndex()), nowNs);
     }
 
-    /**
-     * Excludes the follower from majorities, and records once the {@code lossIndex} that it must reach to return. That
-     * is the log's last index, or {@code firstIndexOfTerm} if it is higher.
-     */
+    /** Excludes the follower from majorities, and records once the {@code lossIndex} that it must reach to return. */
     private void countNoMore(int row, long firstIndexOfTerm) {
         if (peers.counts[row] || peers.lossIndex[row] == Peers.NOT_SAID) {
             peers.counts[row] = false;
@@ -352,7 +330,6 @@ final class LeaderReplication {
         }
     }
 
-    /** Resets the follower's {@code matchIndex} to 0, and makes a probe after {@code lastLogIndex} due. */
     private void fallBack(int row, long lastLogIndex, long nowNs) {
         peers.matchIndex[row] = 0;
         peers.probeFrom(row, lastLogIndex + 1, nowNs - silenceNs);

@@ -1,11 +1,6 @@
 package io.balsa.raft.core;
 
-/**
- * Implements the rules for leaders: accepts commands and reads, replicates, commits, and decides when to step down.
- *
- * <p>A <i>row</i> is a peer's index in the tables and masks of {@code Rows}. A <i>round</i> is the number by which an
- * answer shows when its AppendEntries was sent (see {@code Rounds}).
- */
+/** Implements the rules for leaders: accepts commands and reads, replicates, commits, and decides when to step down. */
 final class Leadership {
     private final RaftState state;
     private final LogTerms log;
@@ -47,7 +42,6 @@ final class Leadership {
         priorities = new Priorities(state, rows, peers, group, catchUp, settings.electionTimeoutNs());
     }
 
-    /** Starts to lead: resets the leader's state, appends the term's no-op if enabled, and contacts all followers. */
     void begin(long nowNs) {
         peers.resetForNewTerm(log.lastIndex(), nowNs, nowNs - settings.electionTimeoutNs());
         rounds.resetForNewTerm(nowNs);
@@ -80,16 +74,11 @@ final class Leadership {
         return ownDisk.asksForAnotherLeader(nowNs) || isRemovalOverdue(nowNs);
     }
 
-    /** Returns whether this leader found its removal committed at least two election timeouts ago. */
     private boolean isRemovalOverdue(long nowNs) {
         return removedNs != 0 && nowNs - removedNs >= 2 * settings.electionTimeoutNs();
     }
 
-    /**
-     * Ends a cycle: advances membership changes and leadership transfers, replicates, and confirms reads. It starts a
-     * transfer by itself once this leader's removal is committed, or a voter of higher priority is due. After a failed
-     * transfer it may append a no-op to regain the lease.
-     */
+    /** Ends a cycle: advances membership changes and leadership transfers, replicates, and confirms reads. */
     void onTime(long nowNs) {
         reconfiguration.onTime(nowNs);
         if (removedNs == 0 && reconfiguration.isRemoved()) {
@@ -119,10 +108,6 @@ final class Leadership {
         return reconfiguration.waitsForRoom() ? nowNs : replication.dueNs(nowNs);
     }
 
-    /**
-     * Keeps CheckQuorum from counting {@code lateNs}, the delay of this leader's heartbeat, as silence of the
-     * followers.
-     */
     void onLateHeartbeat(long lateNs) {
         rounds.onLateHeartbeat(lateNs);
     }
@@ -132,10 +117,6 @@ final class Leadership {
         replication.hastenHeartbeats();
     }
 
-    /**
-     * Returns whether a majority has echoed a round that began no earlier than {@code sinceNs} minus the followers'
-     * longest round trip.
-     */
     boolean isHeardSince(long sinceNs) {
         return rounds.isEchoedSince(sinceNs);
     }
@@ -146,7 +127,6 @@ final class Leadership {
         return log.lastIndex();
     }
 
-    /** Sets the last index that may be streamed to followers; see {@link RaftCore#streamUpTo}. */
     void streamUpTo(long index) {
         replication.streamUpTo(index);
     }
@@ -174,31 +154,19 @@ final class Leadership {
         return reconfiguration.change(wanted, nowNs);
     }
 
-    /**
-     * Records the storage id from the handshake of the peer in {@code row}. The caller passes 0 unless that peer is a
-     * newcomer, which joins with a new directory and has never voted.
-     */
     void onNewcomer(int row, long storeId) {
         reconfiguration.onNewcomer(row, storeId);
     }
 
-    /** Stops replicating to a removed peer that has returned with another storage id. */
     void onOtherDirectory(int row) {
         reconfiguration.onOtherDirectory(row);
     }
 
-    /**
-     * Returns whether a membership change may start: the newest configuration and an entry of this term are committed,
-     * and no joint phase is under way.
-     */
     boolean mayChange() {
         return reconfiguration.isPossible();
     }
 
-    /**
-     * Tells {@link Priorities} that this server, as a follower, has heard its leader. In time, that resets the back-off
-     * for handing over to that leader.
-     */
+    /** Records a message of another leader, which in time resets the back-off for handing over to it. */
     void onLeaderHeard(long nowNs) {
         priorities.onLeaderHeard(nowNs);
     }
@@ -207,7 +175,10 @@ final class Leadership {
         return lease;
     }
 
-    /** Requests a round of heartbeats for a read. Returns the ticket, which is the first round that can confirm it. */
+    /**
+     * Requests a {@linkplain Rounds round} of heartbeats for a read. Returns the ticket, which is the first round that
+     * can confirm it.
+     */
     long requestRead() {
         return rounds.ticket();
     }
@@ -221,9 +192,9 @@ final class Leadership {
     }
 
     /**
-     * Handles a successful answer to AppendEntries, which may extend the lease and advance the commit index. A peer
-     * that answers with {@code voter} false counts toward no majority. The follower's log agrees with this one up to
-     * {@code verifiedIndex}, but only {@code matchIndex} counts toward a commit.
+     * Handles a successful answer to AppendEntries, which may extend the lease and advance the commit index. The
+     * follower's log agrees with this one up to {@code verifiedIndex}, but only {@code matchIndex} counts toward a
+     * commit.
      */
     void onAppendSuccess(int row, long round, long matchIndex, long verifiedIndex, boolean voter, long nowNs) {
         final boolean countsAgain = recordVoterStatus(row, voter, verifiedIndex, nowNs);
@@ -235,9 +206,8 @@ final class Leadership {
     }
 
     /**
-     * Handles a follower's rejection of {@code prevLogIndex}. The rejection still counts as an echo of {@code round},
-     * but extends no lease. {@code lastLogIndex} and {@code runs} describe the follower's log, so that the leader finds
-     * where to resume.
+     * Handles a follower's rejection of {@code prevLogIndex}. {@code lastLogIndex} and {@code runs} describe the
+     * follower's log, so that the leader finds where to resume.
      */
     void onAppendRejection(int row, long round, long prevLogIndex, long lastLogIndex, TermRuns runs, boolean voter,
                            long nowNs) {
@@ -246,10 +216,7 @@ final class Leadership {
         replication.onRejection(row, prevLogIndex, lastLogIndex, runs, nowNs);
     }
 
-    /**
-     * Records whether the peer in {@code row} is a voter. Returns true if it counts now and did not before. A
-     * non-voter's match index is reset if {@code lastLogIndex} is below it.
-     */
+    /** Returns true if the peer counts toward majorities now and did not before. */
     private boolean recordVoterStatus(int row, boolean voter, long lastLogIndex, long nowNs) {
         if (voter) {
             return replication.onVoter(row);

@@ -4,12 +4,9 @@ import java.util.Arrays;
 
 /**
  * Computes the end of the leader's read lease. Until then no later term can have a leader, so this leader may read
- * without a round (thesis §6.4.1). A follower that echoes a round has made a {@link VotePromise} after that round
- * began. The lease ends nine tenths of the promised length after the start of the newest round that a majority has
- * echoed; the last tenth is for clocks of different rates.
- *
- * <p>A <i>row</i> is a peer's index in the tables and masks of {@code Rows}. {@code Rounds} numbers each round of
- * messages by the time of its start.
+ * without a {@linkplain Rounds round} (thesis §6.4.1). A follower that echoes a round has made a {@link VotePromise}
+ * after that round began. The lease ends nine tenths of the promised length after the start of the newest round that a
+ * majority has echoed; the last tenth is for clocks of different rates.
  */
 final class Lease implements Rows.Table {
     /** Stands for no lease as a result of {@code endNs}, and for no echo in {@code promised}. */
@@ -62,8 +59,7 @@ final class Lease implements Rows.Table {
     /**
      * Counts a follower's echo of {@code round} toward the lease, if the follower knows the lease's length. For that,
      * {@code matchIndex} must cover the newest configuration and an entry of this term: until then the follower's log
-     * may end with a configuration of a deposed leader. The first call under a new configuration discards the earlier
-     * echoes of all followers. A round that has not begun is ignored, and nothing happens if leases are off.
+     * may end with a configuration of a deposed leader.
      */
     void onSuccess(int row, long round, long matchIndex) {
         if (group.leaseNs() == 0) {
@@ -88,8 +84,7 @@ final class Lease implements Rows.Table {
 
     /**
      * Appends a no-op after a failed hand-over, unless another entry has followed. The server that was sent TimeoutNow
-     * campaigns only with the log of that moment, so it cannot win once a later entry is committed. It does nothing if
-     * leases are off or the log lacks room.
+     * campaigns only with the log of that moment, so it cannot win once a later entry is committed.
      */
     void recover() {
         if (lastIndexAtTimeoutNow == log.lastIndex() && group.leaseNs() > 0 && effects.mayAppendNoOp()) {
@@ -103,11 +98,7 @@ final class Lease implements Rows.Table {
         droppedRound = rounds.current();
     }
 
-    /**
-     * Returns when the lease ends, which may be in the past. Returns {@code NONE} if leases are off, if no majority has
-     * promised under the newest configuration and since the last {@code drop}, or if no entry after the last TimeoutNow
-     * is committed.
-     */
+    /** Returns when the lease ends, which may be in the past, or {@code NONE} if there is no lease. */
     long endNs() {
         final boolean isCurrent = configurationIndex == group.newestIndex() || electorate.others() == 0;
         if (group.leaseNs() == 0 || !isCurrent || state.commitIndex <= lastIndexAtTimeoutNow) {

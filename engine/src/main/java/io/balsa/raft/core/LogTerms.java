@@ -3,8 +3,8 @@ package io.balsa.raft.core;
 import java.util.Arrays;
 
 /**
- * The log as the core sees it: the term of every entry, as runs of equal terms, and how much of it is durable. A log
- * changes term only at elections, so a few dozen runs describe millions of entries.
+ * The log as the core sees it: the term of every entry, as <em>runs</em> of equal terms, and how much of it is durable.
+ * A log changes term only at elections, so a few dozen runs describe millions of entries.
  *
  * <pre>
  *   index   1 2 3 4 5 6 7        firstIndex  1 4 5
@@ -117,10 +117,7 @@ public final class LogTerms {
         lastIndex += count;
     }
 
-    /**
-     * Removes the entries from {@code index} on, and caps {@code persistedIndex} at the new end. The index must be
-     * above the base and at most {@code lastIndex}.
-     */
+    /** Removes the entries from {@code index} on. The index must be above the base and at most {@code lastIndex}. */
     void truncateFrom(long index) {
         assert baseIndex() < index && index <= lastIndex;
         lastIndex = index - 1;
@@ -151,10 +148,7 @@ public final class LogTerms {
         }
     }
 
-    /**
-     * Discards all entries, and makes {@code (index, term)}, the last entry of a durable snapshot, the base.
-     * {@code persistedIndex} becomes {@code index}.
-     */
+    /** Discards all entries, and makes {@code (index, term)}, the last entry of a durable snapshot, the base. */
     void resetTo(long index, long term) {
         runs = 1;
         runFirst[0] = index;
@@ -217,7 +211,6 @@ public final class LogTerms {
         return Math.max(0, Math.min(end, lastIndex));
     }
 
-    /** Returns the index of the last entry of {@code run}. */
     private long lastOf(int run) {
         return run == runs - 1 ? lastIndex : runFirst[run + 1] - 1;
     }

@@ -4,8 +4,6 @@ package io.balsa.raft.core;
  * Decides when this server's disk makes it unfit to lead. A leader commits through its followers while its own disk is
  * slow (thesis §10.2.1). It should step down if its disk stays stuck, since the group then tolerates one failure fewer,
  * or is full while others have room, since it then accepts no commands.
- *
- * <p>A <i>row</i> is a peer's index in the tables of {@code Peers}.
  */
 final class OwnDisk {
     /** Election timeouts that others are given to campaign before a server whose disk is full or stuck. */
@@ -35,7 +33,6 @@ final class OwnDisk {
         movedNs = nowNs;
     }
 
-    /** Records whether the disk is full. */
     void fill(boolean isFull, long nowNs) {
         if (isFull && !full) {
             fullSinceNs = nowNs;
@@ -56,10 +53,7 @@ final class OwnDisk {
         leadsSinceNs = nowNs;
     }
 
-    /**
-     * Restarts the stall timer if the persisted index has changed or is the last index, unless the disk is behind (see
-     * {@link #fallBehind}). Call it in every cycle.
-     */
+    /** Restarts the stall timer if the disk keeps up. Call it in every cycle. */
     void poll(long nowNs) {
         if (!isBehind && (log.persistedIndex() != persistedIndex || log.persistedIndex() == log.lastIndex())) {
             persistedIndex = log.persistedIndex();
@@ -77,15 +71,13 @@ final class OwnDisk {
 
     /**
      * Returns whether this leader should step down, because its disk is stuck or full and those of a majority are not.
-     * If all disks hang, as with shared storage, leaders would only step down in turn. It is false during the first
-     * election timeout of a leadership, and a full disk counts only once it has been full for that long.
+     * If all disks hang, as with shared storage, leaders would only step down in turn.
      */
     boolean asksForAnotherLeader(long nowNs) {
         return nowNs - leadsSinceNs >= electionTimeoutNs
             && ((isStuck(nowNs) && aMajorityAdvances(nowNs)) || (isKnownToBeFull(nowNs) && aMajorityHasRoom()));
     }
 
-    /** Returns whether this server's disk has made no progress for {@code stallNs}; see {@code poll}. */
     private boolean isStuck(long nowNs) {
         return nowNs - movedNs >= stallNs;
     }
@@ -95,7 +87,6 @@ final class OwnDisk {
         return full && nowNs - fullSinceNs >= electionTimeoutNs;
     }
 
-    /** Returns whether the voting followers for which {@code advances} holds form a majority without this server. */
     private boolean aMajorityAdvances(long nowNs) {
         long advancing = 0;
         for (int row = 0; row < peers.count(); row++) {
@@ -113,7 +104,6 @@ final class OwnDisk {
         return peers.matchIndex[row] == log.lastIndex() || nowNs - peers.advancedNs[row] < stallNs / 2;
     }
 
-    /** Returns whether the voting followers whose disks are not full form a majority without this server. */
     private boolean aMajorityHasRoom() {
         long withRoom = 0;
         for (int row = 0; row < peers.count(); row++) {

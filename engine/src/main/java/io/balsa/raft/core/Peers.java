@@ -3,10 +3,9 @@ package io.balsa.raft.core;
 import java.util.Arrays;
 
 /**
- * Holds what a leader knows of each peer (Figure 2, "Volatile state on leaders"), and how it replicates to that peer:
- * by <em>probing</em> for the last common entry with one message at a time, or by <em>streaming</em> without waiting.
- *
- * <p>A row is the index that {@code Rows} gives a peer in all arrays and masks.
+ * Holds what a leader knows of the peer in each {@linkplain Rows row} (Figure 2, "Volatile state on leaders"), and how
+ * it replicates to that peer: by <em>probing</em> for the last common entry with one message at a time, or by
+ * <em>streaming</em> without waiting.
  */
 final class Peers implements Rows.Table {
     /** The value of {@link #lossIndex} until the peer has said whether it is a voter. */
@@ -61,7 +60,6 @@ final class Peers implements Rows.Table {
         rows.register(this);
     }
 
-    /** Forgets all about the peer in {@code row}, which is then no follower and counts toward no majority. */
     @Override
     public void clear(int row) {
         followerRows &= ~(1L << row);
@@ -90,7 +88,6 @@ final class Peers implements Rows.Table {
         return rows.count();
     }
 
-    /** Returns whether a leader replicates to the peer in {@code row}; see {@code followerRows}. */
     boolean isFollower(int row) {
         return (followerRows >>> row & 1) != 0;
     }
@@ -109,10 +106,7 @@ final class Peers implements Rows.Table {
     }
 
     /**
-     * Resets all rows after an election: {@code nextIndex} is just past the leader's log, and {@code matchIndex} is 0
-     * (Figure 2). Every peer starts out in the probing state, counted as a voter, and heard at {@code nowNs}. Its
-     * {@code lossIndex}, {@code ready}, {@code appliedIndex}, {@code roundTripNs} and {@code stalledNs} are kept, as is
-     * {@code followerRows}.
+     * Resets the peers' progress after an election (Figure 2). Every peer counts as a voter until it answers otherwise.
      *
      * @param longAgoNs a time so far back that the first probes are due at once
      */
@@ -134,7 +128,7 @@ final class Peers implements Rows.Table {
 
     /**
      * Initializes the row of a follower that was added after this leader's election. {@code longAgoNs} is so far back
-     * that its probe and heartbeat are due at once. It leaves {@code counts} unchanged.
+     * that its probe and heartbeat are due at once.
      */
     void meet(int row, long leaderLastIndex, long nowNs, long longAgoNs) {
         nextIndex[row] = leaderLastIndex + 1;
@@ -159,7 +153,6 @@ final class Peers implements Rows.Table {
 
     /**
      * Notes that a caller at the peer in {@code row} waits for the commit of {@code index}, which is the newest entry.
-     * Unless an earlier notice is still owed, it sets {@code toldIndex} just before that entry.
      */
     void awaitCommit(int row, long index) {
         if (toldIndex[row] >= awaitedIndex[row]) {

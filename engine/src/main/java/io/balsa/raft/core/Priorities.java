@@ -8,8 +8,6 @@ import java.util.Arrays;
  *
  * <p>Each attempt doubles the wait for that voter, up to five minutes, until this server has seen it lead for ten
  * timeouts. So a voter that cannot win, or fails as soon as it leads, pauses the group less and less often.
- *
- * <p>A <i>row</i> is a peer's index in the tables and masks of {@code Rows}.
  */
 final class Priorities implements Rows.Table {
     private static final int FIRST_WAIT_TIMEOUTS = 10;
@@ -54,9 +52,8 @@ final class Priorities implements Rows.Table {
     }
 
     /**
-     * Returns the row of the voter that should lead now, or -1. A leader asks in every cycle. The call also samples
-     * whether each preferred voter is ready: it reports that it is ready to lead, counts as a voter, and keeps pace
-     * with the log. A change of the preferred voters restarts all their waits.
+     * Returns the {@linkplain Rows row} of the voter that should lead now, or -1. A leader asks in every cycle, since
+     * the call also samples the voters' readiness.
      */
     int due(long nowNs) {
         if (watchedRows != group.preferredRows()) {
@@ -89,11 +86,7 @@ final class Priorities implements Rows.Table {
         waitNs[row] = Math.max(firstWaitNs, Math.min(2 * waitNs[row], MAX_WAIT_NS));
     }
 
-    /**
-     * Records a message of the leader. Once this server has followed it for {@code firstWaitNs} in one term, the
-     * leader's element of {@code waitNs} returns to {@code firstWaitNs}, provided that some voter has a higher priority
-     * than this server.
-     */
+    /** Records a message of the leader. One that has led for {@code firstWaitNs} has its back-off reset. */
     void onLeaderHeard(long nowNs) {
         if (followedTerm != state.currentTerm) {
             followedTerm = state.currentTerm;

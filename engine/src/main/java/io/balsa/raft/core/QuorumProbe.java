@@ -4,12 +4,10 @@ package io.balsa.raft.core;
  * Checks that both quorums are reachable before a membership change. A joint entry counts once it is appended, so one
  * that needs a dead server stops the group for good.
  *
- * <p>A server is <i>present</i> if it has just echoed a round that began after the quorum probe did, holds the log as
- * it was then, and has disk space. What a new leader assumes of its peers is no evidence.
+ * <p>A server is <i>present</i> if it has just echoed a {@linkplain Rounds round} that began after the quorum probe
+ * did, holds the log as it was then, and has disk space. What a new leader assumes of its peers is no evidence.
  *
- * <p>A <i>row</i> is a peer's index in the tables and masks of {@code Rows}. A <i>round</i> is the send time that an
- * AppendEntries carries and its answer echoes. A <i>newcomer</i> is a future voter that is not among the current
- * voters.
+ * <p>A <i>newcomer</i> is a future voter that is not among the current voters.
  */
 final class QuorumProbe {
     /**
@@ -47,7 +45,6 @@ final class QuorumProbe {
         heartbeatNs = settings.heartbeatNs();
     }
 
-    /** Forgets the quorum probe under way. */
     void reset() {
         ticket = NONE;
     }
@@ -63,7 +60,7 @@ final class QuorumProbe {
     /**
      * Begins a quorum probe unless one is under way, and returns its state. The caller must repeat the call in every
      * cycle while the result is {@code OPEN}. A result other than {@code OPEN} is given once, and the next call begins
-     * a new probe. A new probe asks {@code Rounds} for a new round.
+     * a new probe.
      *
      * @param wanted         its {@link Configuration#voters} and its {@link Configuration#next} need a majority each
      * @param needsNewcomers false while newcomers are only to be sent the log: they are then taken to be present
@@ -84,10 +81,6 @@ final class QuorumProbe {
         return present ? Result.PRESENT : Result.ABSENT;
     }
 
-    /**
-     * Returns whether more than half of {@code servers} are present. This server always is, and so are newcomers unless
-     * {@code needsNewcomers} is set.
-     */
     private boolean isMajority(int[] servers, Configuration wanted, boolean needsNewcomers, long nowNs) {
         int present = 0;
         for (final int server : servers) {
@@ -98,11 +91,6 @@ final class QuorumProbe {
         return present > servers.length / 2;
     }
 
-    /**
-     * Returns whether the peer has echoed a recent round of this probe, has persisted {@code neededIndex}, and reports
-     * no full disk. A round is recent for two heartbeat intervals plus two round trips. The peer must also count as a
-     * voter, unless it is a newcomer.
-     */
     private boolean isPresent(int row, boolean isNewcomer, long nowNs) {
         // Rounds are named by this leader's clock. An early answer does not last while the probe waits for others.
         final long oldestRound = Math.max(ticket, nowNs - 2 * (heartbeatNs + peers.roundTripNs[row]));

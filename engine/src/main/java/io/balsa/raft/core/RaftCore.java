@@ -8,13 +8,11 @@ import java.util.random.RandomGenerator;
  * in the same order. This class decides <em>which</em> rules apply, and in what order. Read it next to Figure 2.
  *
  * <p>One thread at a time. The parameter {@code nowNs} is the time, in nanoseconds of one monotonic clock that starts
- * at 0 or above: rounds are named by it. A driver calls {@code onCycle}, passes all inputs of the cycle and then calls
- * {@link #onTime} once: acknowledgements and entries leave there, so that one message stands for everything that
- * arrived together.
+ * at 0 or above: {@linkplain Rounds rounds} are named by it. A driver calls {@code onCycle}, passes all inputs of the
+ * cycle and then calls {@link #onTime} once: acknowledgements and entries leave there, so that one message stands for
+ * everything that arrived together.
  *
- * <p>A <i>row</i> is a peer's index in the tables and masks of {@code Rows}. The parameters {@code from} and
- * {@code server} are ids. A <i>round</i> is the send time that an AppendEntries carries and its answer echoes. An
- * <i>incarnation</i> is one run of a server, from a start to its stop.
+ * <p>The parameters {@code from} and {@code server} are ids, as opposed to {@linkplain Rows rows}.
  */
 public final class RaftCore {
     /** {@link #propose} and {@link #requestRead} return this on a server that does not lead. */
@@ -52,7 +50,6 @@ public final class RaftCore {
             log, snapshotIndex, effects, random, nowNs);
     }
 
-    /** Returns the fixed configuration whose voters are this server and the peers in {@code settings}. */
     private static Configuration founders(Settings settings) {
         final int[] ids = Arrays.copyOf(settings.peerIds(), settings.peerIds().length + 1);
         ids[ids.length - 1] = settings.selfId();
@@ -125,9 +122,9 @@ public final class RaftCore {
     /**
      * Ends a cycle. A leader replicates or steps down. Any other server acknowledges entries, and campaigns if it may
      * lead and its election timeout has elapsed. A full or stuck disk delays the campaign if there are other voters. A
-     * follower that cannot campaign forgets a silent leader. In every role it first polls the state of the disk and the
-     * right to vote. A leader or candidate that was told of its removal steps down, unless its own log shows that
-     * removal as committed. In that case a leader tries to hand over before it steps down.
+     * follower that cannot campaign forgets a silent leader. A leader or candidate that was told of its removal steps
+     * down, unless its own log shows that removal as committed. In that case a leader tries to hand over before it
+     * steps down.
      */
     public void onTime(long nowNs) {
         begin();
@@ -179,7 +176,6 @@ public final class RaftCore {
             ? election.leaderIsGoneNs() : Long.MAX_VALUE;
     }
 
-    /** Returns whether this server has the right to vote, and its place in the group lets it campaign. */
     private boolean mayLead() {
         return state.voter && group.mayLead();
     }
@@ -402,9 +398,8 @@ public final class RaftCore {
     /**
      * Returns whether a leader's message must be ignored because it comes from another founding, that is, a separate
      * bootstrap of the group. That is so if this server leads as the sole voter and {@code leadersTerm} is at least its
-     * own: within one founding, no leader can succeed a sole voter without its vote. If this server's founding has
-     * never grown, the call then records it as the second one, which takes this server out of the group. Once a second
-     * founding is recorded, the result is always true.
+     * own: within one founding, no leader can succeed a sole voter without its vote. The call may take this server out
+     * of the group, as a {@linkplain Group second founding}.
      */
     private boolean detectAnotherFounding(long leadersTerm) {
         final boolean isForeign = state.is(Role.LEADER) && leadersTerm >= state.currentTerm && electorate.others() == 0;
@@ -572,12 +567,10 @@ public final class RaftCore {
         end();
     }
 
-    /** Tells {@code Invariants} that an input begins. */
     private void begin() {
         invariants.beginInput();
     }
 
-    /** Checks the invariants after an input. */
     private void end() {
         invariants.endInput();
     }

@@ -18,9 +18,8 @@ final class Readiness {
     }
 
     /**
-     * Samples the state machine's progress, and returns whether this server could lead now. It could if the last sample
-     * is younger than {@code timeoutNs}, and {@code OwnDisk} would not delay its campaign for a full or stuck disk.
-     * Call this method in every cycle while this server has a priority.
+     * Samples the state machine's progress, and returns whether this server could lead now. Call this method in every
+     * cycle while this server has a priority.
      */
     boolean pollReady(long nowNs) {
         if (effects.hasApplied(sampledIndex)) {

@@ -10,14 +10,15 @@ package io.balsa.raft.core;
  * may count again once that entry is held both by the server itself and by a majority without it. Each candidate that
  * the server voted for has reached the term of that vote. So the other voters' terms bound its forgotten votes, and it
  * never votes in those terms again.
- *
- * <p>A <i>row</i> is a peer's index in the tables and masks of {@code Rows}.
  */
 final class Readmission implements Rows.Table {
     private final RaftState state;
     private final Electorate electorate;
     private boolean forgotVotes;
-    /** The mask of the peers, voters or not, whose terms {@code onTerm} has recorded in {@code termOf}. */
+    /**
+     * The {@linkplain Rows mask} of the peers, voters or not, whose terms {@code onTerm} has recorded in
+     * {@code termOf}.
+     */
     private long heardRows;
     private boolean pending;
     private final long[] termOf = new long[Rows.MAX];
@@ -40,10 +41,7 @@ final class Readmission implements Rows.Table {
         termOf[row] = 0;
     }
 
-    /**
-     * Records the term of a member that knows this server's present incarnation. The highest term that each member has
-     * reported is kept.
-     */
+    /** Records the term of a member that knows this server's present incarnation. */
     void onTerm(int row, long term) {
         heardRows |= 1L << row;
         termOf[row] = Math.max(termOf[row], term);
@@ -61,17 +59,13 @@ final class Readmission implements Rows.Table {
         return pending;
     }
 
-    /**
-     * Returns whether this server still waits to hear the term of the member in {@code row}. Only a waiting server that
-     * lost its vote does, and only for voters.
-     */
+    /** Returns whether this server still waits to hear the term of the member in {@code row}. */
     boolean awaitsTermOf(int row) {
         return pending && forgotVotes && (unheardRows() & 1L << row) != 0;
     }
 
     /**
-     * Returns whether this server waits and may vote again, for which {@code heldIndex} must reach
-     * {@code confirmedIndex}. If it lost its vote, it must also have heard and reached the terms of all other voters.
+     * Returns whether this server waits and may now vote again.
      *
      * @param confirmedIndex the index up to which, by the leader's word, a majority without this server holds the log
      * @param heldIndex the index up to which this server durably holds the leader's log
@@ -102,7 +96,6 @@ final class Readmission implements Rows.Table {
         return highest;
     }
 
-    /** Returns the mask of the other voters whose terms have not been reported yet. */
     private long unheardRows() {
         return electorate.others() & ~heardRows;
     }
@@ -132,10 +125,7 @@ final class Readmission implements Rows.Table {
         return forgotVotes;
     }
 
-    /**
-     * Grants the right to vote. A server that lost its vote votes for itself, unless it has voted in the current term
-     * since.
-     */
+    /** Grants the right to vote. A forgotten vote may be of the current term, so that term's vote counts as spent. */
     private void vote() {
         state.voter = true;
         if (forgotVotes && state.votedFor == RaftState.NOBODY) {

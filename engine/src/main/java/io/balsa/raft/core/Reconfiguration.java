@@ -15,8 +15,6 @@ import java.util.Arrays;
  *
  * {@link CatchUp} says who is close. A server that lost its promises, that is, its vote or acknowledged entries, is
  * never close, since it could not vote. {@link QuorumProbe} says whether both majorities are there.
- *
- * <p>A <i>row</i> is a peer's index in the tables and masks of {@code Rows}.
  */
 final class Reconfiguration implements Rows.Table {
     private final RaftState state;
@@ -31,7 +29,10 @@ final class Reconfiguration implements Rows.Table {
     private final Effects effects;
     private final long timeoutNs;
 
-    /** The storage id of each peer whose handshake says that it is a newcomer that has never voted, by row; else 0. */
+    /**
+     * The storage id of each peer whose handshake says that it is a newcomer that has never voted, by
+     * {@linkplain Rows row}; else 0.
+     */
     private final long[] newStore = new long[Rows.MAX];
     /**
      * A removed server that echoes a later round than this one has been told that it is removed. The value is
@@ -64,17 +65,14 @@ final class Reconfiguration implements Rows.Table {
         toldAfterRound[row] = Long.MAX_VALUE;
     }
 
-    /**
-     * Records the storage id of the peer in {@code row} in {@code newStore}. The caller passes 0 unless the peer joins
-     * with a new directory and has never voted.
-     */
+    /** Records the storage id of a peer that joins with a new directory and has never voted; 0 for any other peer. */
     void onNewcomer(int row, long storeId) {
         newStore[row] = storeId;
     }
 
     /**
      * Stops telling this peer of its removal: it now has other storage, whose log may be from a separate bootstrap of
-     * the group. It does nothing for a peer that is still a member.
+     * the group.
      */
     void onOtherDirectory(int row) {
         if (!group.isMember(row)) {
@@ -98,12 +96,10 @@ final class Reconfiguration implements Rows.Table {
         return hadNoRoom && !group.isSettled();
     }
 
-    /** Returns whether a change may start: {@link #isNextPossible} holds, and no joint phase is under way. */
     boolean isPossible() {
         return isNextPossible() && group.newest().outgoing().length == 0;
     }
 
-    /** Returns whether the newest configuration is committed, and an entry of this leader's own term as well. */
     private boolean isNextPossible() {
         return group.isCommitted() && state.commitIndex >= firstIndexOfTerm;
     }
@@ -111,9 +107,7 @@ final class Reconfiguration implements Rows.Table {
     /**
      * Appends {@code wanted}, or at once its joint phase if it only removes voters. A change of the voters is given as
      * {@link Configuration#next}, and must pass a {@link QuorumProbe} first, unless the same change is under way. While
-     * that probe is open, the caller must repeat the call in every cycle. The result is {@code AT_RISK} if the probe
-     * fails, and {@code NOT_NOW} if it is open, {@code isPossible} is false or the log lacks room. Throws
-     * {@code SafetyViolation} if {@code wanted} alters the present voters directly or is joint already.
+     * that probe is open, the caller must repeat the call in every cycle.
      *
      * @return the index of the entry, or {@link Administration#NOT_NOW} or {@link Administration#AT_RISK}
      */
@@ -136,7 +130,6 @@ final class Reconfiguration implements Rows.Table {
         };
     }
 
-    /** Returns whether some peer is a future voter of {@code wanted} and no present one. */
     private boolean bringsNewcomers(Configuration wanted) {
         for (final int server : wanted.next()) {
             if (server != state.selfId && !Configurations.contains(wanted.voters(), server)) {
@@ -146,10 +139,7 @@ final class Reconfiguration implements Rows.Table {
         return false;
     }
 
-    /**
-     * Appends {@code next} and returns its index, or {@link Administration#NOT_NOW} if the log lacks room. An appended
-     * configuration is in force at once, and removed servers must be told anew. Each call updates {@code hadNoRoom}.
-     */
+    /** Appends {@code next} and returns its index, or {@link Administration#NOT_NOW} if the log lacks room. */
     private long append(Configuration next) {
         hadNoRoom = !effects.mayAppend(next);
         if (hadNoRoom) {
@@ -174,12 +164,6 @@ final class Reconfiguration implements Rows.Table {
         quorumProbe.onTime();
     }
 
-    /**
-     * Appends the next phase of the unsettled configuration {@code newest}, once {@code isNextPossible} holds. The
-     * settled phase then follows the joint one at once. The joint phase also waits for {@code areClose} and a
-     * successful quorum probe; a failed probe is repeated. In the learning phase, each call samples the newcomers'
-     * progress.
-     */
     private void appendNextStep(Configuration newest, long nowNs) {
         if (newest.next().length > 0) {
             final long newcomers = newcomers(newest);
@@ -195,9 +179,6 @@ final class Reconfiguration implements Rows.Table {
         }
     }
 
-    /**
-     * Appends the joint form of {@code learning} if the log has room, and then suspends CheckQuorum for one timeout.
-     */
     private void beginJointPhase(Configuration learning, long nowNs) {
         if (append(learning.joint()) != Administration.NOT_NOW) {
             rounds.awaitNewVoters(nowNs);
@@ -216,9 +197,7 @@ final class Reconfiguration implements Rows.Table {
     }
 
     /**
-     * Returns whether all {@code newcomers} could vote, hold the newest configuration and keep pace with the leader. A
-     * newcomer could vote if {@code configuration} lists a storage id for it. That id must match {@code newStore};
-     * where that is 0, the peer must count as a voter instead.
+     * Returns whether all {@code newcomers} could vote, hold the newest configuration and keep pace with the leader.
      */
     private boolean areClose(long newcomers, Configuration configuration, long nowNs) {
         for (long rest = newcomers; rest != 0; rest &= rest - 1) {
@@ -236,8 +215,8 @@ final class Reconfiguration implements Rows.Table {
 
     /**
      * Stops replicating to each peer in the mask {@code leaving} that knows its removal to be committed, or has been
-     * silent for an election timeout. The call sends nothing: it sets {@code toldAfterRound} once the peer holds the
-     * committed configuration, and later rounds carry the commit index.
+     * silent for an election timeout. It needs no message of its own, since later {@linkplain Rounds rounds} carry the
+     * commit index.
      */
     private void releaseRemoved(long leaving, long nowNs) {
         for (long rest = leaving; rest != 0; rest &= rest - 1) {
@@ -252,16 +231,12 @@ final class Reconfiguration implements Rows.Table {
         }
     }
 
-    /** Stops replicating to the removed peer in {@code row}. */
     private void stopReplicatingTo(int row) {
         peers.followerRows &= ~(1L << row);
         toldAfterRound[row] = Long.MAX_VALUE; // it may be added and removed again
     }
 
-    /**
-     * Returns whether the newest configuration no longer lists this leader as a voter, and {@code isNextPossible}
-     * holds, so that its removal is committed.
-     */
+    /** Returns whether this leader's removal from the voters is committed. */
     boolean isRemoved() {
         return !electorate.namesSelf() && isNextPossible();
     }

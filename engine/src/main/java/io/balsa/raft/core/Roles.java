@@ -1,10 +1,6 @@
 package io.balsa.raft.core;
 
-/**
- * Changes this server's term and role (Figure 4 of the Raft paper). The <em>vote promise</em> keeps this server from
- * voting and campaigning while a leader's lease may rely on its answer. A newcomer, or a server that lost its stored
- * state, lacks <em>voting rights</em> until it is admitted as a voter.
- */
+/** Changes this server's term and role (Figure 4 of the Raft paper). */
 final class Roles {
     private final RaftState state;
     private final Effects effects;
@@ -31,7 +27,7 @@ final class Roles {
 
     /**
      * Becomes a follower in {@code term} and persists it, if it exceeds {@code currentTerm} (Figure 2, rules for all
-     * servers). Returns whether it did. The election timer restarts only if this server was the leader.
+     * servers). Returns whether it did.
      */
     boolean adoptTermIfNewer(long term, long nowNs) {
         final boolean newer = enterTermIfNewer(term, nowNs);
@@ -59,10 +55,8 @@ final class Roles {
     }
 
     /**
-     * Follows {@code leaderId}, restarts the election timer and renews the vote promise. Each AppendEntries and
-     * InstallSnapshot of the leader leads here. Throws {@code SafetyViolation} if this server leads the same term. If
-     * it did not follow that leader already, it also forgets how far its log was verified, and withdraws a notice of
-     * its removal through {@code Group.onCalled}. Every call is reported to {@code Priorities}.
+     * Follows {@code leaderId}, restarts the election timer and renews the {@linkplain VotePromise vote promise}. Each
+     * AppendEntries and InstallSnapshot of the leader leads here.
      */
     void becomeFollowerOf(int leaderId, long nowNs) {
         if (state.is(Role.LEADER)) {
@@ -89,17 +83,16 @@ final class Roles {
         become(Role.FOLLOWER);
     }
 
-    /** Forgets a silent leader and reports that by {@code Effects.roleChanged}, on a follower that cannot campaign. */
+    /** Forgets a silent leader, on a follower that cannot campaign. */
     void forgetLeader() {
         state.leaderId = RaftState.NOBODY;
         become(Role.FOLLOWER);
     }
 
     /**
-     * Starts a pre-vote, or an election if pre-votes are off, provided that the vote promise and the voting rights
-     * allow it. The caller checks that the election timeout has passed. Hearing a leader ends a campaign, so the
-     * promise is checked only here. A refusal by the voting rights restarts the election timer. A pre-vote forgets the
-     * leader; a sole voter wins it and the election within this call.
+     * Starts a pre-vote, or an election if pre-votes are off, provided that the vote promise and the
+     * {@linkplain VotingRights voting rights} allow it. The caller checks that the election timeout has passed. Hearing
+     * a leader ends a campaign, so the promise is checked only here. A sole voter becomes leader within this call.
      */
     void campaign(long nowNs) {
         if (promise.holds()) {
@@ -136,7 +129,6 @@ final class Roles {
         }
     }
 
-    /** Ends the election, reports the new role, and runs {@code Leadership.begin}, which contacts the followers. */
     void becomeLeader(long nowNs) {
         state.follow(state.selfId);
         election.end();
@@ -144,7 +136,6 @@ final class Roles {
         leadership.begin(nowNs);
     }
 
-    /** Sets the role and calls {@code Effects.roleChanged}, even if the role is the same as before. */
     private void become(Role role) {
         state.role = role;
         effects.roleChanged(role, state.currentTerm, state.leaderId);

@@ -3,15 +3,15 @@ package io.balsa.raft.core;
 import java.util.Arrays;
 
 /**
- * Tracks when a majority last heard this leader. Every AppendEntries carries a round, and every answer echoes it. A
- * round's number is the leader's clock at its start and strictly increases, so an echo tells both the order and the
- * send time: a late answer of the same term proves nothing about a later round.
+ * Tracks when a majority last heard this leader. A <em>round</em> is the number that every AppendEntries carries and
+ * every answer <em>echoes</em>. A leader begins a round in each cycle. The number is the leader's clock at that time,
+ * raised where needed so that it strictly increases. An echo therefore tells both the order and the send time: a late
+ * answer of the same term proves nothing about a later round.
  *
  * <p>Two rules use rounds. CheckQuorum (thesis §6.2): a leader that no majority has echoed for an election timeout
  * steps down. ReadIndex (thesis §6.4): a read is confirmed by a majority's echo of a round that began after the read
- * was asked; one round confirms every read that came before it.
- *
- * <p>A <i>row</i> is a peer's index in the tables and masks of {@code Rows}.
+ * was asked; one round confirms every read that came before it. A read's <em>ticket</em> is the first round that can
+ * confirm it.
  */
 final class Rounds implements Rows.Table {
     private final Peers peers;
@@ -49,7 +49,6 @@ final class Rounds implements Rows.Table {
         confirmed = current;
     }
 
-    /** Starts the next round. */
     void begin(long nowNs) {
         current = Math.max(current + 1, nowNs);
     }
@@ -58,9 +57,7 @@ final class Rounds implements Rows.Table {
         return current;
     }
 
-    /**
-     * Registers a read and returns its ticket, the least round that can confirm it. The current round began too early.
-     */
+    /** Registers a read and returns its ticket. The current round began too early to confirm it. */
     long ticket() {
         lastTicket = current + 1;
         return lastTicket;
@@ -137,9 +134,8 @@ final class Rounds implements Rows.Table {
     }
 
     /**
-     * Returns whether no majority has echoed a round of the last election timeout. That span is extended by twice the
-     * longest round trip, and at most doubled. The result is false during the time that {@code awaitNewVoters} or
-     * {@code onLateHeartbeat} grants.
+     * Returns whether no majority has echoed a round of the last election timeout, with an allowance for round trips.
+     * The result is false while CheckQuorum is suspended.
      */
     boolean quorumIsLost(long nowNs) {
         if (nowNs < graceEndNs) {

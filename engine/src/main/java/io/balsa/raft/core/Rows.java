@@ -6,11 +6,14 @@ import java.util.List;
 import java.util.function.IntPredicate;
 
 /**
- * Gives each peer the row under which all tables keep it. A row that was taken back may be given to another peer: then
- * every {@link Table} forgets what it holds there, so that nobody inherits acknowledgements or votes.
+ * Gives each peer a <em>row</em>: its index in all tables of the core and the runtime. Unlike an id, a row is below
+ * {@link #MAX} and has a meaning only on this server, which has no row itself. A row that was taken back may be given
+ * to another peer: then every {@link Table} forgets what it holds there, so that nobody inherits acknowledgements or
+ * votes.
  *
- * <p>Tables are arrays of length {@link #MAX}, or sets of rows as the bits of a {@code long} whose name ends in
- * {@code Rows}. Each class that has one registers it here.
+ * <p>A table is an array of length {@link #MAX}, or a <em>mask</em>: a {@code long} whose bit {@code i} stands for row
+ * {@code i}, and whose name ends in {@code Rows}. Where a mask includes this server, it is bit 63. Each class that has
+ * a table registers it here.
  */
 public final class Rows {
     /** The most peers that can have rows. With this server, they fill the 64 bits of a mask. */

@@ -12,8 +12,6 @@ package io.balsa.raft.core;
  * they may have joined later and hold the most. It then votes and campaigns only for logs that <i>cover</i> the best
  * one, that is, are at least as up-to-date. It is durably a voter once it knows a leader and its own log covers the
  * best one, since the check of §5.4.1 then has the same effect.
- *
- * <p>A <i>row</i> is a peer's index in the tables and masks of {@code Rows}.
  */
 final class UnsafeRecovery implements Rows.Table {
     private final Electorate electorate;
@@ -57,8 +55,9 @@ final class UnsafeRecovery implements Rows.Table {
     }
 
     /**
-     * Records the voters of a member's configuration, and whether it has others that lack a row here. The mask
-     * {@code voterRows} adds to all earlier reports, while {@code andStrangers} replaces this member's last one.
+     * Records the voters of a member's configuration, and whether it has others that lack a {@linkplain Rows row} here.
+     * The mask {@code voterRows} adds to all earlier reports, while {@code andStrangers} replaces this member's last
+     * one.
      */
     void onVoters(int row, long voterRows, boolean andStrangers) {
         namedRows |= voterRows;
@@ -74,8 +73,7 @@ final class UnsafeRecovery implements Rows.Table {
     }
 
     /**
-     * Returns the mask of the voters that have reported neither that they vote nor that they wait for this recovery. It
-     * covers the other voters of this server's configuration, and {@code namedRows}.
+     * Returns the mask of the voters that have reported neither that they vote nor that they wait for this recovery.
      */
     private long silentRows() {
         return (electorate.others() | namedRows) & ~votingRows & ~recoveringRows;
@@ -83,8 +81,7 @@ final class UnsafeRecovery implements Rows.Table {
 
     /**
      * Returns whether the requested recovery may begin: all voters have reported, and those that still vote are no
-     * majority. A majority would elect a leader, which readmits this server safely. It is also false while the recovery
-     * is under way, or a member lists a voter that has no row here.
+     * majority. A majority would elect a leader, which readmits this server safely.
      */
     boolean isDue() {
         return asked && !open && silentRows() == 0 && namingStrangersRows == 0 && !electorate.isMajority(votingRows);

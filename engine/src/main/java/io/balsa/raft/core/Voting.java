@@ -8,7 +8,6 @@ final class Voting {
     private final Election election;
     private final VotingRights rights;
     private final Roles roles;
-    /** Keeps this server from voting while a leader may hold a lease that rests on this server's answer. */
     private final VotePromise promise;
     private final boolean preVoteIsOn;
 
@@ -25,13 +24,12 @@ final class Voting {
     }
 
     /**
-     * Answers a request for a vote or a pre-vote. Either is refused if {@code VotingRights} forbids it or a
-     * {@code VotePromise} holds; otherwise {@code grantVote} or {@code wouldVote} decides. With Pre-Vote on, a server
-     * whose leader is alive ignores a request for a real vote in a newer term, except in a leadership transfer. Any
-     * other request for a real vote makes it adopt a newer term, even if it refuses. A new term or vote is durable
-     * before the answer leaves. A newcomer may vote if {@code admitted} is set, which means that the candidate lists
-     * its storage id as a voter's, and becomes a voter by a real vote. {@code handOver} marks a transfer, in which a
-     * real vote also overrides the {@code VotePromise}.
+     * Answers a request for a vote or a pre-vote. With Pre-Vote on, a server whose leader is alive ignores a request
+     * for a real vote in a newer term, except in a leadership transfer. Any other request for a real vote makes it
+     * adopt a newer term, even if it refuses. A new term or vote is durable before the answer leaves. A newcomer may
+     * vote if {@code admitted} is set, which means that the candidate lists its storage id as a voter's, and becomes a
+     * voter by a real vote. {@code handOver} marks a transfer, in which a real vote also overrides the
+     * {@code VotePromise}.
      */
     void onRequestVote(int from, long term, long lastLogIndex, long lastLogTerm, boolean preVote, boolean admitted,
                        boolean handOver, long nowNs) {
@@ -55,18 +53,14 @@ final class Voting {
         }
     }
 
-    /**
-     * Returns whether a pre-vote may be granted: {@code term} is newer, no leader is known to be alive, and the
-     * candidate's log is at least as up-to-date as this one. It changes no state and no timer.
-     */
+    /** Returns whether a pre-vote may be granted. It must change no state and no timer. */
     private boolean wouldVote(long term, long lastLogIndex, long lastLogTerm, long nowNs) {
         return term > state.currentTerm && !election.leaderIsAlive(nowNs) && log.isCoveredBy(lastLogIndex, lastLogTerm);
     }
 
     /**
-     * Votes for {@code candidateId}, and returns whether it did. It refuses a stale term, a second candidate in one
-     * term, and a log that is less up-to-date than this one (receiver steps 1 and 2). The caller makes the vote durable
-     * before it answers. A granted vote restarts the election timer.
+     * Votes for {@code candidateId} if receiver steps 1 and 2 allow it, and returns whether it did. The caller makes
+     * the vote durable before it answers.
      */
     private boolean grantVote(int candidateId, long term, long lastLogIndex, long lastLogTerm, long nowNs) {
         if (term < state.currentTerm) {
@@ -82,9 +76,8 @@ final class Voting {
     }
 
     /**
-     * Counts a granted vote or pre-vote, and becomes leader or candidate once a majority has granted. Any answer with a
-     * newer term, except a granted pre-vote, makes this server a follower. A pre-candidate may still win by late votes
-     * of its current term.
+     * Counts a granted vote or pre-vote, and becomes leader or candidate once a majority has granted. A pre-candidate
+     * may still win by late votes of its current term.
      */
     void onVote(int from, long term, boolean granted, boolean preVote, long nowNs) {
         if (preVote && granted) {

@@ -22,7 +22,6 @@ final class VotingRights {
     private boolean joining;
     private boolean asksToBeNamed;
 
-    /** Creates the rights. A requested unsafe recovery begins at once if there is no other voter to hear. */
     VotingRights(RaftState state, LogTerms log, Rows rows, Electorate electorate, Group group, Effects effects,
                  Settings settings) {
         this.state = state;
@@ -39,9 +38,8 @@ final class VotingRights {
     }
 
     /**
-     * Returns whether this server may vote for a candidate with this last entry. This server must be a voter, or a
-     * newcomer that is admitted. During an unsafe recovery, the candidate's log must also be at least as up-to-date as
-     * the best reported one. Raft's usual comparison with this server's own log is left to the caller.
+     * Returns whether this server may vote for a candidate with this last entry. Raft's usual comparison with this
+     * server's own log is left to the caller.
      *
      * @param admitted whether the candidate's configuration lists this storage id as a voter's
      */
@@ -65,10 +63,6 @@ final class VotingRights {
         effects.promote(state.currentTerm, state.votedFor);
     }
 
-    /**
-     * Durably makes a newcomer a voter if the newest configuration lists its storage id as a voter's. If it has not
-     * voted in this term, it spends that vote on itself.
-     */
     private void joinIfNamed() {
         if (group.isVoter() && group.knowsOwnStore() && group.isOwnStore(storeId)) {
             if (state.votedFor == RaftState.NOBODY) {
@@ -78,7 +72,6 @@ final class VotingRights {
         }
     }
 
-    /** Returns whether this server is a newcomer that waits for a configuration to list its storage id as a voter's. */
     boolean asksToJoin() {
         return joining;
     }
@@ -108,10 +101,6 @@ final class VotingRights {
         }
     }
 
-    /**
-     * Records a member's last entry, whether it votes, and whether it waits for {@link UnsafeRecovery}. Begins that
-     * recovery if it is now due. A sender that {@code Rows} does not know is ignored.
-     */
     void onMember(int from, long lastLogIndex, long lastLogTerm, boolean votes, boolean recovers) {
         final int row = rows.rowOf(from);
         if (row >= 0) {
@@ -120,11 +109,6 @@ final class VotingRights {
         }
     }
 
-    /**
-     * Records the voters in the configuration of the member {@code from}, for an unsafe recovery. {@code voterRows} is
-     * the mask of those that have a row here, and {@code andStrangers} tells whether there are others. A sender without
-     * a row is ignored.
-     */
     void onVoters(int from, long voterRows, boolean andStrangers) {
         final int row = rows.rowOf(from);
         if (row >= 0) {
@@ -132,11 +116,6 @@ final class VotingRights {
         }
     }
 
-    /**
-     * Returns whether this server, which has lost data, still needs a handshake of the peer with the id {@code member}
-     * before it votes again. {@link Readmission} needs each voter's term if this server has lost its vote, and
-     * {@link UnsafeRecovery} needs each voter's last entry.
-     */
     boolean awaitsWordOf(int member) {
         if (!readmission.isPending()) {
             return false;
@@ -145,10 +124,6 @@ final class VotingRights {
         return readmission.awaitsTermOf(row) || (!state.voter && unsafeRecovery.awaits(row));
     }
 
-    /**
-     * Begins an unsafe recovery if it is due, which makes this server a voter in memory. A server that lost its vote
-     * also persists its term and vote.
-     */
     private void beginUnsafeRecoveryIfDue() {
         if (!state.voter && unsafeRecovery.isDue()) {
             unsafeRecovery.begin(log.lastIndex(), log.lastTerm());
@@ -159,8 +134,7 @@ final class VotingRights {
     }
 
     /**
-     * Makes this server a voter if its joining or its unsafe recovery is complete. The core calls it in every cycle. It
-     * also withdraws a voter's request to be named once its storage id is listed.
+     * Makes this server a voter if its joining or its unsafe recovery is complete. The core calls it in every cycle.
      */
     void poll() {
         if (joining) {
@@ -172,10 +146,6 @@ final class VotingRights {
         endUnsafeRecoveryIfDue();
     }
 
-    /**
-     * Ends an unsafe recovery once a leader is known, and this log is at least as up-to-date as the best reported one.
-     * This server then durably becomes a voter, and asks to be named if another storage id is listed for it.
-     */
     private void endUnsafeRecoveryIfDue() {
         if (unsafeRecovery.isOpen() && state.leaderId != RaftState.NOBODY && mayCampaign()) {
             unsafeRecovery.close();
@@ -187,7 +157,7 @@ final class VotingRights {
     /**
      * Handles the leader's readmission. Once {@link Readmission} allows it, this server becomes a voter, or first asks
      * to have its storage id listed. A server that votes already, but whose storage id was never listed, may ask too;
-     * see {@code askToBeNamed}. A notice whose index lies before the newest configuration is ignored.
+     * see {@code askToBeNamed}.
      *
      * @param confirmedIndex the index that this server must hold to vote again
      * @param heldIndex the index up to which this server durably holds the leader's log
@@ -221,7 +191,6 @@ final class VotingRights {
         asksToBeNamed = true;
     }
 
-    /** Ends the readmission, and durably records that this server is a voter. */
     private void complete() {
         readmission.complete();
         effects.promote(state.currentTerm, state.votedFor);
