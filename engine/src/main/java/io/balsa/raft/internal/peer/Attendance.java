@@ -10,12 +10,7 @@ import io.balsa.raft.core.Rows;
 import io.balsa.raft.internal.status.Members;
 import io.balsa.raft.spi.Transport;
 
-/**
- * Queues one log message each time a follower falls silent or answers again, or the leader loses its majority.
- *
- * <p>A row is a peer's index in this node's tables. A host runs members of several groups in one process, and those
- * members are called hosted.
- */
+/** Queues one log message each time a follower falls silent or answers again, or the leader loses its majority. */
 public final class Attendance implements Rows.Table {
     /**
      * The capacity of {@code notices}. Further ones are dropped: a node without threads of its own has no reader for
@@ -65,7 +60,6 @@ public final class Attendance implements Rows.Table {
         }
     }
 
-    /** Makes the table and registers it with the rows of {@code links}. */
     public Attendance(Links links, Transport transport, long electionTimeoutNs) {
         this.links = links;
         this.transport = transport;
@@ -78,7 +72,6 @@ public final class Attendance implements Rows.Table {
         hosts = silentHosts;
     }
 
-    /** Forgets the silence of the peer in {@code row}, without a notice. */
     @Override
     public void clear(int row) {
         expectedNs[row] = NEVER;
@@ -87,9 +80,7 @@ public final class Attendance implements Rows.Table {
 
     /**
      * Queues a notice for each follower that has been silent for two election timeouts, or is back. Call it at
-     * intervals, after reading the frames that have arrived. Unless this node {@code leads}, it forgets all silences
-     * instead. After {@code deferTo}, it omits the silences that are left to the host. A silence counts at the earliest
-     * from the first call that finds this node leading that peer.
+     * intervals, after reading the frames that have arrived.
      */
     public void poll(boolean leads, Members members, long nowNs) {
         for (int row = 0; row < links.rows().count(); row++) {
@@ -103,10 +94,6 @@ public final class Attendance implements Rows.Table {
         }
     }
 
-    /**
-     * Queues {@code LOST} once for a silent peer that is in {@code members} and not left to the host, and {@code BACK}
-     * when that peer is heard again.
-     */
     private void pollFollower(int row, Members members, long nowNs) {
         final long heardNs = Math.max(expectedNs[row], links.heardNs(row));
         if (lostNs[row] == NEVER && nowNs - heardNs >= 2 * electionTimeoutNs && members.isMember(links.id(row))
@@ -129,8 +116,7 @@ public final class Attendance implements Rows.Table {
 
     /**
      * Returns whether {@code notice} reports a majority that was lost to silent hosts alone. The call reports the hosts
-     * of its peers to {@link SilentHosts} for logging, and stops at the first that is not silent. It returns false
-     * without {@code deferTo}, or if the notice lists no peer. Any thread may call this.
+     * of its peers to {@link SilentHosts} for logging. Any thread may call this.
      */
     public boolean isLeftToHost(Notice notice) {
         return hosts != null && notice.kind == Kind.NO_MAJORITY && !notice.peers.isEmpty()

@@ -121,7 +121,6 @@ public record ChangeFields(ChangeKind kind, int member, int leaving, String addr
         };
     }
 
-    /** Parses {@code address} into priorities by node id. */
     private Map<Integer, Integer> priorities() {
         final Map<Integer, Integer> priorities = new TreeMap<>();
         address.lines().map(line -> line.split("=", 2))
@@ -129,7 +128,6 @@ public record ChangeFields(ChangeKind kind, int member, int leaving, String addr
         return priorities;
     }
 
-    /** Returns these fields as a {@code Change}. Throws for a lease or priorities. */
     private Change change() {
         return switch (kind) {
             case ADD -> Change.add(member, address);

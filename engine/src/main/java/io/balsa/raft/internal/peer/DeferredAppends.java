@@ -34,7 +34,6 @@ public final class DeferredAppends {
     private int entryBytes;
 
     private record Frame(UnsafeBuffer buffer, long prevLogIndex, int partOffset, int commandBytes) {
-        /** Returns whether this frame is strictly earlier, by {@code prevLogIndex} and then by {@code partOffset}. */
         boolean precedes(long otherIndex, int otherOffset) {
             return prevLogIndex < otherIndex || (prevLogIndex == otherIndex && partOffset < otherOffset);
         }
@@ -102,9 +101,8 @@ public final class DeferredAppends {
     }
 
     /**
-     * Copies an AppendEntries without entries into {@code commitNotice}, if its {@code commitIndex} exceeds
-     * {@code noticeCommitIndex}. {@link #defer} may have dropped that message as a duplicate, and the leader tells of a
-     * commit only once. The method does nothing while the queue is empty.
+     * Keeps an AppendEntries without entries that brings a newer commit index. {@link #defer} may have dropped that
+     * message as a duplicate, and the leader tells of a commit only once.
      */
     public void keepWordOf(long commitIndex, DirectBuffer buffer, int offset, int length) {
         if (areWaiting() && commitIndex > noticeCommitIndex) {
@@ -119,16 +117,11 @@ public final class DeferredAppends {
         return new UnsafeBuffer(copy);
     }
 
-    /** Returns whether any frames are queued. */
     public boolean areWaiting() {
         return !frames.isEmpty();
     }
 
-    /**
-     * Passes up to {@code limit} queued frames to {@code handler} while the log has room, and returns their number.
-     * Drops all frames instead once the leader has been silent for half an election timeout. After the last frame it
-     * passes on {@code commitNotice} too, which is not counted.
-     */
+    /** Passes up to {@code limit} queued frames to {@code handler} while the log has room, and returns their number. */
     public int replay(Transport.FrameHandler handler, int limit, long nowNs) {
         if (areWaiting() && nowNs - heardNs >= electionTimeoutNs / 2) {
             clear(); // each would count as a sign of life, and put off the election
@@ -154,7 +147,6 @@ public final class DeferredAppends {
         replaying = false;
     }
 
-    /** Drops the queued frames and {@code commitNotice}, and returns their memory to the budget. */
     private void clear() {
         frames.clear();
         bytes = 0;

@@ -87,8 +87,7 @@ public final class FieldRanges {
     }
 
     /**
-     * Returns whether a leader of {@code leaderTerm} can have this entry after one of {@code termBefore}. {@code term}
-     * must be positive and between those two, inclusive. A time entry must have one of its two lengths. An unknown
+     * Returns whether a leader of {@code leaderTerm} can have this entry after one of {@code termBefore}. An unknown
      * {@code kind} passes.
      */
     public static boolean isEntry(long termBefore, long term, long leaderTerm, byte kind, int length) {

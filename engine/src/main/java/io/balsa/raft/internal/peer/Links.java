@@ -5,12 +5,14 @@ import java.util.Arrays;
 import io.balsa.raft.core.Rows;
 
 /**
- * Tracks each peer's incarnation. A frame names the incarnations of its sender and its receiver, so one from before a
- * restart of either side is dropped: a network may keep a frame for seconds.
+ * Tracks each peer's incarnation. An <i>incarnation</i>, also called a run or boot, lasts from one start of a node to
+ * its stop. The upper 32 bits of its id count the starts. A frame names the incarnations of its sender and its
+ * receiver, so one from before a restart of either side is dropped: a network may keep a frame for seconds.
  *
  * <p>The handshake tells the incarnation. Before the first handshake, so does any frame that names this member's
- * present incarnation. Afterwards only a handshake does, because other frames lack the storage id: a late one from
- * before a wipe would look like a newer incarnation.
+ * present incarnation. Afterwards only a handshake does, because other frames lack the
+ * {@linkplain io.balsa.raft.core.Configuration#knowsStoreOf storage id}: a late one from before a wipe would look like
+ * a newer incarnation.
  *
  * <p>It also tracks each peer's promises: its highest term, and the durable index that it reported in that term. A
  * later incarnation that recovered less runs on an older copy of the directory, and has forgotten votes or entries.
@@ -18,9 +20,6 @@ import io.balsa.raft.core.Rows;
  * There are no false alarms, since terms never fall and acknowledged entries stay within their term. A member that
  * missed those promises, or has restarted since, cannot detect the copy; votes that the copy grants before its
  * detection count.
- *
- * <p>An incarnation, also called a run or boot, lasts from one start of a node to its stop. The upper 32 bits of its id
- * count the starts. A storage id identifies a node's directory. A row is a peer's index in this node's tables.
  */
 public final class Links implements Rows.Table {
     /** Stands for an incarnation or a storage id that is not known yet. */
@@ -48,7 +47,6 @@ public final class Links implements Rows.Table {
     private final long handshakeIntervalNs;
     private final long startNs;
 
-    /** Makes the table and registers it with {@code rows}. {@code nowNs} becomes {@code startNs}. */
     public Links(Rows rows, long ownBoot, long handshakeIntervalNs, long nowNs) {
         this.rows = rows;
         this.ownBoot = ownBoot;
@@ -57,10 +55,6 @@ public final class Links implements Rows.Table {
         rows.register(this);
     }
 
-    /**
-     * Forgets the peer in {@code row}. A handshake is then due at once, and the peer counts as last heard at
-     * {@code startNs}.
-     */
     @Override
     public void clear(int row) {
         advertised[row] = "";
@@ -84,7 +78,7 @@ public final class Links implements Rows.Table {
         return rows;
     }
 
-    /** Returns the row of this peer, or -1 if it has none. */
+    /** Returns the {@linkplain Rows row} of this peer, or -1 if it has none. */
     public int rowOf(int nodeId) {
         return rows.rowOf(nodeId);
     }
@@ -93,7 +87,6 @@ public final class Links implements Rows.Table {
         return rows.id(row);
     }
 
-    /** Returns whether no peer occupies {@code row}. */
     public boolean isFree(int row) {
         return rows.isFree(row);
     }
@@ -179,10 +172,9 @@ public final class Links implements Rows.Table {
     }
 
     /**
-     * Learns the peer's incarnation and storage id, and whether it is an older copy. It stores {@code says} as the
-     * peer's advertised address. A new incarnation with another storage id, or with {@code NO_CLAIM} as its term, is
-     * freed from the old promises. A handshake that names {@code ownBoot} ends the repeats, unless it comes from an
-     * older copy.
+     * Learns the peer's incarnation and storage id, and whether it is an older copy. A new incarnation with another
+     * storage id, or with {@code NO_CLAIM} as its term, is freed from the old promises. A handshake that names
+     * {@code ownBoot} ends the repeats, unless it comes from an older copy.
      *
      * @param keptTerm,keptIndex the term and the last index that the peer recovered at its start; {@link #NO_CLAIM} for
      *                           what it knows to be lost
@@ -262,7 +254,6 @@ public final class Links implements Rows.Table {
         return true;
     }
 
-    /** Returns the earliest time for another handshake: the interval plus a round trip after the last one. */
     private long nextHandshakeNs(int row) {
         return handshakeSentNs[row] + handshakeIntervalNs + roundTripNs[row];
     }

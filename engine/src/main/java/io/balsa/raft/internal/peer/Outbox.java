@@ -40,12 +40,11 @@ import org.agrona.concurrent.UnsafeBuffer;
 
 /**
  * Encodes this node's messages and offers them to the transport. A method that is named after a message sends it to the
- * peer in {@code row}. A frame that the transport refuses is lost, which Raft expects of any network. Only the methods
- * that send entries or snapshots report a refusal, so that their callers can retry.
+ * peer in the given {@linkplain Rows row}. A frame that the transport refuses is lost, which Raft expects of any
+ * network. Only the methods that send entries or snapshots report a refusal, so that their callers can retry.
  *
- * <p>A row is a peer's index in this node's tables. An incarnation, also called a run or boot, lasts from one start of
- * a node to its stop. A {@code ticket} identifies a request among those of its sender. A {@code round} is a timestamp
- * of the leader, which followers echo in their answers.
+ * <p>A {@code ticket} identifies a request among those of its sender. A {@code round} is one of the core's
+ * {@code Rounds}.
  */
 public final class Outbox implements Rows.Table, Shrinkable {
     /** Writes what this member says of itself in a handshake. */
@@ -170,7 +169,6 @@ public final class Outbox implements Rows.Table, Shrinkable {
         links.rows().register(this);
     }
 
-    /** Forgets the entry that was being sent in parts to the peer in {@code row}. */
     @Override
     public void clear(int row) {
         longEntries[row] = new LongEntry();
@@ -183,8 +181,8 @@ public final class Outbox implements Rows.Table, Shrinkable {
     }
 
     /**
-     * Sends a handshake that names no incarnation as its receiver, for a peer that may have restarted. It is not marked
-     * as an answer.
+     * Sends a handshake that names no {@linkplain Links incarnation} as its receiver, for a peer that may have
+     * restarted. It is not marked as an answer.
      */
     public void helloToAnyRun(int row) {
         address(hello.wrapAndApplyHeader(frame, 0, header).envelope(), row).toBoot(Links.UNKNOWN);
@@ -452,9 +450,9 @@ public final class Outbox implements Rows.Table, Shrinkable {
     }
 
     /**
-     * Returns the reserved field of an AppendResult: {@link #READY_TO_LEAD} if {@code readyToLead} is set, plus
-     * {@code 1 + heldIndex - appliedIndex}, clamped to be positive and to stay below that flag. The 1 tells an empty
-     * backlog from the 0 that older versions send. The field has 32 bits, too few for an index.
+     * Returns the reserved field of an AppendResult: the number of unapplied entries plus 1, and
+     * {@link #READY_TO_LEAD}. The 1 tells an empty backlog from the 0 that older versions send. The field has 32 bits,
+     * too few for an index.
      */
     private long backlog(long heldIndex) {
         return 1 + Math.clamp(heldIndex - appliedIndex, 0, READY_TO_LEAD - 2) + (readyToLead ? READY_TO_LEAD : 0);
@@ -518,7 +516,7 @@ public final class Outbox implements Rows.Table, Shrinkable {
         return bytesSent;
     }
 
-    /** Adds an entry to the frame, and sets {@code packed} to its index. Returns false if it does not fit. */
+    /** Returns false if the entry does not fit into the frame. */
     private boolean packEntry(long index, long term, byte kind, DirectBuffer buffer, int offset, int length) {
         if (appendEntries.limit() + ENTRY_OVERHEAD + length > maxAppendFrame) {
             return false;
@@ -576,7 +574,6 @@ public final class Outbox implements Rows.Table, Shrinkable {
         return bytes;
     }
 
-    /** Returns the capacity of this peer's copy buffer beyond its initial capacity. */
     private int grownBytes(int row) {
         return longEntries[row] == null ? 0 : longEntries[row].copy.capacity() - ExpandableArrayBuffer.INITIAL_CAPACITY;
     }
@@ -617,9 +614,8 @@ public final class Outbox implements Rows.Table, Shrinkable {
     }
 
     /**
-     * Sends parts from {@code entry.sent} on until all are sent or one is refused, and leaves the last result in
-     * {@code partsCode}. {@code offset} is where the whole entry begins in {@code buffer}. After the last part it sets
-     * {@code bytesSent}.
+     * Sends the unsent parts, and leaves the last result in {@code partsCode}. {@code offset} is where the whole entry
+     * begins in {@code buffer}.
      */
     private void sendParts(LongEntry entry, DirectBuffer buffer, int offset) {
         final int fixed = MessageHeaderEncoder.ENCODED_LENGTH + AppendPartEncoder.BLOCK_LENGTH;
@@ -638,10 +634,6 @@ public final class Outbox implements Rows.Table, Shrinkable {
         bytesSent = entry.length;
     }
 
-    /**
-     * Writes the fixed fields of an AppendEntries into {@code frame}, with the state digest that a majority of voters
-     * has agreed on, and this node's durable index.
-     */
     private void beginAppend(int row, long term, long round, long prevLogIndex, long prevLogTerm, long leaderCommit) {
         address(appendEntries.wrapAndApplyHeader(frame, 0, header).envelope(), row);
         appendEntries.term(term).round(round).prevLogIndex(prevLogIndex).prevLogTerm(prevLogTerm)
@@ -649,19 +641,11 @@ public final class Outbox implements Rows.Table, Shrinkable {
             .durableIndex(durableIndex.getAsLong());
     }
 
-    /**
-     * Fills in the cluster id, and the ids and incarnations of this node and of the peer in {@code row}. It zeroes the
-     * reserved field, and returns {@code envelope}.
-     */
     private EnvelopeEncoder address(EnvelopeEncoder envelope, int row) {
         return envelope.clusterId(clusterId).fromBoot(ownBoot).toBoot(links.boot(row)).from(selfId).to(links.id(row))
             .reserved(0);
     }
 
-    /**
-     * Offers {@code frame} and returns the transport's code. It updates {@code sentFlag} or {@code refused}, and resets
-     * {@code packedTerm}.
-     */
     private int send(int row, int stream, int length) {
         packedTerm = 0;
         final int code = transport.offer(links.id(row), stream, frame, 0, length);

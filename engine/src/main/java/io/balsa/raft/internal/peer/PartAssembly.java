@@ -38,8 +38,7 @@ public final class PartAssembly implements Shrinkable {
 
     /**
      * Adds a part, or drops it. Returns true if that completes the entry, which is then in {@link #buffer()} at offset
-     * 0. {@code commandLength} is the length of the whole entry, and a part that reaches beyond it is dropped. So is
-     * the next part of an abandoned entry, which may raise {@code maxIdleChecks}.
+     * 0. {@code commandLength} is the length of the whole entry.
      */
     public boolean add(int sender, long leaderTerm, long entryIndex, int commandLength, int partOffset,
                        DirectBuffer source, int offset, int partLength) {

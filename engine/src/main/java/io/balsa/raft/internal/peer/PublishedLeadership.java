@@ -13,8 +13,6 @@ import io.balsa.raft.spi.Membership;
 /**
  * Publishes the node's {@link Leadership} to all threads. The loop reports each change here first, so that a caller who
  * sees an outcome or an event also sees the change behind it.
- *
- * <p>A level is the group-wide version of the stored formats and features.
  */
 public final class PublishedLeadership {
     private static final int NO_LEADER = Outcome.Rejected.NO_LEADER;
@@ -28,7 +26,10 @@ public final class PublishedLeadership {
     private Members listed;
     private boolean ended;
 
-    /** Begins without a leader, in the recovered term and at the level of the recovered commit index. */
+    /**
+     * Begins without a leader, in the recovered term and at the {@linkplain io.balsa.raft.spi.Levels level} of the
+     * recovered commit index.
+     */
     public PublishedLeadership(RaftConfig config, Links links, Configurations configurations, long term,
                                long commitIndex) {
         this.config = config;
@@ -98,9 +99,6 @@ public final class PublishedLeadership {
         ended = true;
     }
 
-    /**
-     * Replaces {@code current} if an argument or the leader's address differs from it. Does nothing after {@code end}.
-     */
     private void publish(long term, int leaderId, int level) {
         final Leadership last = current;
         final String address = addressOf(leaderId);
@@ -110,7 +108,6 @@ public final class PublishedLeadership {
         }
     }
 
-    /** Publishes the non-empty addresses of the newest membership, if they differ from {@code advertised}. */
     private void publishAdvertised() {
         listed = (Members) configurations.newest();
         final List<String> texts = new ArrayList<>();
@@ -134,7 +131,6 @@ public final class PublishedLeadership {
         return row < 0 ? "" : links.advertised[row];
     }
 
-    /** Returns the level of the configuration that is in force at log index {@code index}. */
     private int levelAt(long index) {
         return ((Members) configurations.at(index)).level();
     }

@@ -81,8 +81,7 @@ public final class SilentHosts {
 
     /**
      * Logs each outage once, {@code heldNs} or more after it was found, even if the host has returned by then. It logs
-     * the end once the host is heard again. Call it at intervals. It also forgets an outage {@code GRACE_NS} after its
-     * end, or an ongoing one {@code FORGET_NS} after a group last asked about it.
+     * the end once the host is heard again. Call it at intervals.
      */
     public synchronized void logOutages(long heldNs) {
         if (outages.isEmpty()) {
