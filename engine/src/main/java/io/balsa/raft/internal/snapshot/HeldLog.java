@@ -17,9 +17,9 @@ final class HeldLog {
     private final long[] matchIndex = new long[Rows.MAX];
     private final long[] allowance = new long[Rows.MAX];
     private final long[] untilBytes = new long[Rows.MAX];
-    /** Bit {@code i}: the follower in that row has a hold. */
+    /** The {@linkplain Rows mask} of the followers that have a hold. */
     private long holding;
-    /** Those of them that still need the snapshot itself. */
+    /** The mask of the followers in {@code holding} that still need the snapshot itself. */
     private long receiving;
     private long appliedBytes;
 
@@ -27,7 +27,7 @@ final class HeldLog {
         appliedBytes += bytes;
     }
 
-    /** This follower is sent the snapshot that ends at this index. */
+    /** Begins the hold of a follower that is sent the snapshot which ends at {@code index}. */
     void hold(int row, long index, long allowedBytes) {
         holding |= 1L << row;
         receiving |= 1L << row;
@@ -41,7 +41,7 @@ final class HeldLog {
         return (holding >>> row & 1) != 0;
     }
 
-    /** This follower takes entries, and has acknowledged so many more bytes of them. */
+    /** Records that the follower takes entries again, and has acknowledged {@code bytes} more of them. */
     void onProgress(int row, long itsMatchIndex, long bytes) {
         receiving &= ~(1L << row);
         matchIndex[row] = itsMatchIndex;
@@ -57,17 +57,20 @@ final class HeldLog {
         untilBytes[row] = 0;
     }
 
-    /** Lets go of what the followers have by now. Once for each snapshot or mark: a compaction costs a force. */
+    /**
+     * Releases the entries that the followers have by now. It is called only once for each snapshot or mark, since a
+     * compaction costs a force.
+     */
     void moveUp() {
         System.arraycopy(matchIndex, 0, fromIndex, 0, Rows.MAX);
     }
 
-    /** Whether the next snapshot should wait: it could displace one that is being sent. */
+    /** Returns whether the next snapshot should wait: it could displace one that is being sent. */
     boolean delaysSnapshot() {
         return lowestOf(receiving) != Long.MAX_VALUE;
     }
 
-    /** The entries behind this index are needed; {@link Long#MAX_VALUE} if none are. */
+    /** Returns the index after which entries are needed, or {@link Long#MAX_VALUE} if none are. */
     long lowestIndex() {
         return lowestOf(holding);
     }

@@ -54,7 +54,7 @@ final class OnDemand {
         }
     }
 
-    /** A follower that answers needs a file, and none reaches the log. */
+    /** Records that a live follower needs a snapshot, and that the log continues none of the files. */
     void onMissing() {
         isMissing = true;
     }
@@ -69,7 +69,7 @@ final class OnDemand {
         return isWanted;
     }
 
-    /** The entries behind this index are needed; {@link Long#MAX_VALUE} if none are. */
+    /** Returns the index after which entries are needed, or {@link Long#MAX_VALUE} if none are. */
     long heldIndex() {
         return heldIndex;
     }

@@ -37,16 +37,16 @@ public final class SnapshotReceiver {
     private final OffLoop.Lane lane;
     private final Members founders;
 
-    /** What is on its way in, null when nothing is. */
+    /** The snapshot that is being received, or null. */
     private Snapshot wanted;
     private long wantedTerm;
-    /** The present one: what comes of earlier ones, even at the same snapshot, is of no interest any more. */
+    /** Numbers the receptions. The results of earlier ones are ignored, even for the same snapshot. */
     private long attempt;
-    /** Null until the snapshot store is ready for it, and again once all its bytes are there. */
+    /** Null until the snapshot store is ready for {@code wanted}, and again once all its bytes are there. */
     private SnapshotStore.Receiving incoming;
     private int senderId;
     private long received;
-    /** How much of that the snapshot store has taken: the rest is in the buffers here. */
+    /** How many of the {@code received} bytes the snapshot store has taken. The rest is in {@code unwritten}. */
     private long written;
     private final UnwrittenBytes unwritten = new UnwrittenBytes();
     /** What the last answer said. */
@@ -54,7 +54,7 @@ public final class SnapshotReceiver {
     private long toldWritten;
     private boolean gapIsTold;
     private boolean writing;
-    /** Is on the disk, and not installed yet; null nearly always. */
+    /** The snapshot that is durable here and has yet to be installed, or null. */
     private Snapshot arrived;
     private boolean installing;
 
@@ -105,12 +105,15 @@ public final class SnapshotReceiver {
         }
     }
 
-    /** A leader goes on to newer snapshots, never back: this is a late message about one that it has given up. */
+    /**
+     * Returns whether this is a late message about a snapshot that the leader has given up. A leader only moves on to
+     * newer ones.
+     */
     private boolean isOvertaken(Snapshot snapshot, long term) {
         return wanted != null && term == wantedTerm && snapshot.index() < wanted.index();
     }
 
-    /** The snapshot store goes on with what it has of it, or begins anew and forgets any other. */
+    /** Begins a reception. The snapshot store resumes a partial copy of {@code snapshot}, and discards any other. */
     private void begin(Snapshot snapshot, long term) {
         final long thisAttempt = ++attempt;
         wanted = snapshot;
@@ -139,7 +142,6 @@ public final class SnapshotReceiver {
         write();
     }
 
-    /** What came in during the last write is written next. */
     private void write() {
         if (writing || unwritten.isEmpty()) {
             return;
@@ -196,7 +198,10 @@ public final class SnapshotReceiver {
         }, cause -> giveUp(thisAttempt, snapshot, cause));
     }
 
-    /** It is on the disk for good: what remains is to read whom it names, however often that takes. */
+    /**
+     * Installs {@code arrived}, which is durable. If its membership cannot be read, the leader's next message repeats
+     * the attempt.
+     */
     private void install() {
         if (installing) {
             return;
@@ -218,7 +223,9 @@ public final class SnapshotReceiver {
         });
     }
 
-    /** The log may be compacted up to there from now on, so what was not applied until now is not applied any more. */
+    /**
+     * Adopts the snapshot. The log may now be compacted up to it, so the state machine must catch up from the snapshot.
+     */
     private void installed(Snapshot snapshot, Membership.Entry members) {
         core.onSnapshotInstalled(snapshot.index(), snapshot.term(), members.index(),
             new Members(members.membership()));
@@ -226,7 +233,7 @@ public final class SnapshotReceiver {
         catchUp.accept(snapshot);
     }
 
-    /** What was committed here by the log meanwhile is not asked for any more: frees the room that it takes. */
+    /** Discards a partial snapshot whose entries were committed through the log meanwhile, to free its disk space. */
     public void dropWhatIsOvertaken() {
         if (incoming != null && wanted.index() <= core.commitIndex()) {
             final Snapshot snapshot = wanted;
@@ -240,7 +247,10 @@ public final class SnapshotReceiver {
         }
     }
 
-    /** A disk without room may have some later, and the leader goes on asking. */
+    /**
+     * Abandons the reception. The node survives a failure of the storage: a full disk may have room later, and the
+     * leader keeps asking.
+     */
     private void giveUp(long thatAttempt, Snapshot snapshot, Throwable cause) {
         if (!(cause instanceof StorageException)) {
             throw new IllegalStateException("snapshot " + snapshot + " could not be received", cause);

@@ -29,18 +29,18 @@ final class SnapshotRequests {
         return future;
     }
 
-    /** Whether somebody asked since {@link #anybody()} was called last. Any thread. */
+    /** Returns whether a request has come since the last {@link #anybody()}. Any thread may call it. */
     boolean areUnseen() {
         return unseen;
     }
 
-    /** Whether somebody waits for the next freeze. */
+    /** Returns whether a request waits for the next freeze. */
     boolean anybody() {
         unseen = false;
         return !arrived.isEmpty();
     }
 
-    /** The state is frozen: what becomes of it answers all who asked until now. Returns whether somebody did. */
+    /** Binds the waiting requests to the state that was just frozen, and returns whether there are any. */
     boolean serve() {
         arrived.drainTo(served);
         return !served.isEmpty();

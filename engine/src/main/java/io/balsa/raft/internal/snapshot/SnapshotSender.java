@@ -21,7 +21,7 @@ import org.agrona.concurrent.UnsafeBuffer;
 /**
  * The leader's side of InstallSnapshot (Figure 13), one transfer per follower: asks how far the follower has got with
  * this very snapshot, goes on from there, a window ahead of what it has written, and starts over only where the
- * follower says so. At a pace that leaves network and processor to what commits meanwhile.
+ * follower says so. The pace leaves network and processor to the commands that commit meanwhile.
  *
  * <p>Answers lag behind the bytes on the path, so none of them proves a loss. A sender in doubt pauses until the
  * transport has delivered all, asks again, and goes back only as far as that answer says.
@@ -33,7 +33,7 @@ public final class SnapshotSender implements Rows.Table {
     private static final long SETTLE_NS = 10_000_000;
     /** Pacing looks back no further: a transfer that was held up does not make up for it in a burst. */
     private static final long BURST_NS = 5_000_000;
-    /** The transport may have to open a way to the follower first, or be full. */
+    /** The pause after a refused question. The transport may be full, or may have to connect first. */
     private static final long REFUSED_NS = 1_000_000;
     private static final long NEVER = Long.MIN_VALUE;
 
@@ -76,7 +76,7 @@ public final class SnapshotSender implements Rows.Table {
         private final SnapshotBlocks blocks;
         private Step step = Step.TO_ASK;
         private boolean wasAnswered;
-        /** The incarnation of the follower that was last asked. */
+        /** The {@linkplain Links incarnation} of the follower that was last asked. */
         private long boot;
         /** The follower wants this byte next: all before it is there, written or about to be. */
         private long wanted;
@@ -96,7 +96,8 @@ public final class SnapshotSender implements Rows.Table {
     }
 
     /**
-     * Sends a little more to this follower, in every cycle that finds it in need.
+     * Continues the transfer to the follower in this {@linkplain Rows row}. It is called in every cycle while that
+     * follower needs a snapshot.
      *
      * @param room how many unwritten bytes the follower buffers
      */
@@ -159,7 +160,7 @@ public final class SnapshotSender implements Rows.Table {
         }
     }
 
-    /** Whether a follower reads its snapshot, or could still go on with it. */
+    /** Returns whether a follower reads its snapshot, or could still go on with it. */
     public boolean needsFiles(long nowNs) {
         for (final Transfer transfer : transfers) {
             if (transfer != null
@@ -170,7 +171,7 @@ public final class SnapshotSender implements Rows.Table {
         return false;
     }
 
-    /** When the pace lets a transfer go on that waits for it now. */
+    /** Returns when the pace lets a waiting transfer go on, or {@link Long#MAX_VALUE} if none waits. */
     public long dueNs(long nowNs) {
         long dueNs = Long.MAX_VALUE;
         for (int row = 0; row < links.rows().count(); row++) {
@@ -182,9 +183,9 @@ public final class SnapshotSender implements Rows.Table {
     }
 
     /**
-     * It has made room for newer ones, and the newest takes its place. Or it is the newest, and the disk cannot read it
-     * any more: then the state in memory, which is sound, is written once more. After a failure of the process the same
-     * file is tried again.
+     * Ends a transfer whose file cannot be read. An older file has made room for newer ones, so the newest takes its
+     * place. If the newest is unreadable, the state in memory, which is sound, is written again. After a failure of the
+     * process the same file is retried.
      */
     private void giveUp(int row, Transfer transfer, Throwable cause) {
         final boolean isOfProcess = FileFailures.isOfProcess(cause);
@@ -205,7 +206,10 @@ public final class SnapshotSender implements Rows.Table {
         }
     }
 
-    /** The follower had all of it, and what it had was not what was announced: is it what is on the disk here? */
+    /**
+     * Verifies the file here, since the follower has received all of it and found that it differs from what was
+     * announced.
+     */
     private void check(int row, Transfer transfer) {
         lane.run(() -> {
             try (InputStream bytes = store.open(transfer.snapshot)) {
@@ -215,9 +219,9 @@ public final class SnapshotSender implements Rows.Table {
     }
 
     /**
-     * The follower wants this byte next.
+     * Handles a follower's answer, which asks for the byte at {@code position} next.
      *
-     * @param written all before this one is on its disk
+     * @param written how many bytes the follower has on its disk
      */
     public void onResult(int row, long lastIncludedIndex, long contentHash, long position, long written, long nowNs) {
         final Transfer transfer = transfers[row];
@@ -256,7 +260,7 @@ public final class SnapshotSender implements Rows.Table {
         }
     }
 
-    /** This follower can take entries, and needs no snapshot any more. */
+    /** Records that this follower can take entries, and needs no snapshot any more. */
     public void onEntries(int row, long matchIndex, long acknowledgedBytes) {
         if (!snapshots.held().holds(row)) {
             return;
@@ -266,14 +270,16 @@ public final class SnapshotSender implements Rows.Table {
         onSent(row, matchIndex);
     }
 
-    /** This follower has been sent the entries up to this index. At the end of the log it has caught up. */
+    /**
+     * Records that this follower has been sent the entries up to this index. At the end of the log it has caught up.
+     */
     public void onSent(int row, long index) {
         if (snapshots.held().holds(row) && index >= log.lastIndex()) {
             snapshots.held().release(row);
         }
     }
 
-    /** This follower is known to have everything up to {@code matchIndex}. */
+    /** Records that this follower holds the log up to {@code matchIndex}. */
     public void onMatch(int row, long matchIndex) {
         if (matchIndex >= (transfers[row] == null ? log.firstIndex() - 1 : transfers[row].snapshot.index())) {
             onEntries(row, matchIndex, 0);
@@ -285,12 +291,12 @@ public final class SnapshotSender implements Rows.Table {
         return transfers[row] == null ? 0 : transfers[row].written;
     }
 
-    /** Returns the length of that snapshot, 0 without a transfer. */
+    /** Returns the length of the snapshot that this follower is sent, or 0 without a transfer. */
     public long bytesInAll(int row) {
         return transfers[row] == null ? 0 : transfers[row].snapshot.length();
     }
 
-    /** This server leads no more: nobody needs anything of it. */
+    /** Ends all transfers and their holds on the log, after a change of role. */
     public void stop() {
         for (int row = 0; row < links.rows().count(); row++) {
             stop(row);

@@ -24,14 +24,15 @@ import io.balsa.raft.spi.StateMachine;
 import io.balsa.raft.spi.StorageException;
 
 /**
- * When this node writes its state down, and what comes of it: the log before goes (§7). Every member does so for
- * itself, not only the leader (thesis §5.1). The state is frozen between two commands and written beside the loop: at
- * once where somebody asked for it, and otherwise in this member's {@link WritingTurn}. A hosted member then waits
- * for one of its host's {@link WriteSlots}.
+ * Decides when this member writes a snapshot, and compacts the log before it (§7). Every member does so for itself, not
+ * only the leader (thesis §5.1). The state is frozen between two commands and written beside the loop: at once where
+ * somebody asked for it, and otherwise in this member's {@link WritingTurn}. A hosted member then waits for one of its
+ * host's {@link WriteSlots}.
  *
  * <p>A follower that is sent a snapshot needs the log behind it next. {@link HeldLog} keeps it.
  *
- * <p>Where the state is on disk, the log goes up to its forced mark, and snapshots are written {@link OnDemand} only.
+ * <p>Where the state is on disk, the log goes up to its forced mark (see {@code StateMark}), and snapshots are written
+ * {@link OnDemand} only.
  */
 public final class Snapshots {
     private final RaftConfig config;
@@ -56,7 +57,7 @@ public final class Snapshots {
     private long everyBytes;
     /** Null unless the state is on disk. */
     private OnDemand onDemand;
-    /** Of the newest forced mark. */
+    /** The last index that the newest forced mark covers. */
     private long markIndex;
     private Optional<Snapshot> newest;
     private long bytesSinceNewest;
@@ -113,18 +114,18 @@ public final class Snapshots {
         dueAtBytes = everyBytes == 0 ? Long.MAX_VALUE : everyBytes;
     }
 
-    /** From here on a snapshot says who belonged to the group by these. */
+    /** Sets the configurations from which each later snapshot takes its membership. */
     public void nameMembersBy(Configurations newestFirst) {
         configurations = Optional.of(newestFirst);
     }
 
-    /** From here on marks stand for the log, beginning with a forced one at this index, or 0. */
+    /** Lets marks take the place of periodic snapshots. {@code forcedIndex} is that of the newest forced mark, or 0. */
     public void writeOnDemand(long forcedIndex) {
         onDemand = new OnDemand(config.electionTimeout().toNanos());
         marked(forcedIndex);
     }
 
-    /** The state on disk is durable up to this entry. */
+    /** Records that the state on disk is durable up to this entry. */
     public void marked(long index) {
         markIndex = index;
         held.moveUp();
@@ -141,7 +142,7 @@ public final class Snapshots {
             .map(all -> new Membership.Entry(all.indexAt(index), ((Members) all.at(index)).membership()));
     }
 
-    /** Whether a view of the state is being written. */
+    /** Returns whether a view of the state is being written. */
     public boolean isWriting() {
         return writing;
     }
@@ -188,7 +189,7 @@ public final class Snapshots {
         return newest;
     }
 
-    /** An entry of so many bytes was applied. */
+    /** Counts an applied entry of this length toward the next snapshot. */
     public void applied(int bytes) {
         bytesSinceNewest += bytes;
         bytesSinceDue = bytesSinceDue + bytes >= everyBytes ? 0 : bytesSinceDue + bytes;
@@ -225,7 +226,7 @@ public final class Snapshots {
         writeQueued();
     }
 
-    /** Also while none can be taken, so that whoever asked does not keep the loop awake. */
+    /** Takes the requests even while no snapshot can begin, so that they do not keep the loop awake. */
     private void pollRequests() {
         if (requests.areUnseen()) {
             freezeIsWanted |= requests.anybody();
@@ -279,8 +280,8 @@ public final class Snapshots {
     }
 
     /**
-     * Returns the snapshot with which a transfer begins, or nothing while this member makes up for its later turn. A
-     * former leader may have sent a part of that one, and the follower goes on only with the same file.
+     * Returns the snapshot with which a transfer begins, or nothing while this member still writes one that had to wait
+     * for its turn. A former leader may have sent a part of that one, and the follower resumes only the same file.
      *
      * @param answers whether the follower is alive; the core asks for dead ones too
      */
@@ -314,7 +315,7 @@ public final class Snapshots {
         return held;
     }
 
-    /** The newest one cannot be read: another is written from the state in memory, which is sound. */
+    /** Replaces an unreadable newest snapshot by one from the state in memory, which is sound. */
     void renew(String why) {
         if (!writing) {
             freezeIsWanted = true;
@@ -335,7 +336,7 @@ public final class Snapshots {
         }
     }
 
-    /** The state after entry {@code index} is frozen: has it written. */
+    /** Schedules the write of the state that was frozen after entry {@code index}. */
     public void frozen(long index, long term, long stateHash, Optional<StateMachine.View> view) {
         // A second attempt is at an entry of its own, and waiting may be what used up the heap.
         final boolean isRequested = requests.serve();
@@ -391,7 +392,10 @@ public final class Snapshots {
         requests.answer(newest.orElseThrow().index());
     }
 
-    /** The log is whole, so nothing is lost; the next attempt waits until it has grown by some more. */
+    /**
+     * Handles a failed write. The log is whole, so nothing is lost; the next attempt waits until the log has grown
+     * further.
+     */
     private void notSaved(Throwable cause) {
         ended(false);
         final boolean noMemory = cause instanceof OutOfMemoryError;
@@ -411,13 +415,16 @@ public final class Snapshots {
         requests.refuse(why);
     }
 
-    /** So many bytes are written here of one that a leader is sending, {@code of} 0 if none is on its way. */
+    /**
+     * Records that {@code bytes} of an incoming snapshot are written. {@code of} is its length, or 0 if none is being
+     * received.
+     */
     void onItsWay(long bytes, long of) {
         received = bytes;
         receiving = of;
     }
 
-    /** One that a leader sent is here, whole and durable. */
+    /** Records that a leader's snapshot is complete and durable here. */
     public void installed(Snapshot snapshot) {
         installed++;
         events.snapshotInstalled(snapshot);
@@ -444,11 +451,11 @@ public final class Snapshots {
     }
 
     /**
-     * Lets the log go up to the newest snapshot or forced mark, or the snapshot that some follower needs it from. Not
-     * before it has made durable itself what it is to drop: what is committed, and applied, may be on the disks of the
-     * others alone so far.
+     * Compacts the log up to the newest snapshot or forced mark, except for the entries that a follower still needs. It
+     * waits until the entries to drop are durable in this log: a committed and applied entry may so far be on the
+     * others' disks alone.
      *
-     * @param durableIndex how far the log has come
+     * @param durableIndex the last index that is durable in this log
      */
     public void compactLog(long durableIndex) {
         if (!compactionIsDue) {
@@ -466,17 +473,17 @@ public final class Snapshots {
         compactionIsDue = compactedTo < covered;
     }
 
-    /** Something about snapshots that an operator should hear of, though the node goes on. */
+    /** Sets the warning for the operator, about a trouble that the node survives. */
     void tell(String what) {
         warningToLog = what;
     }
 
-    /** What was told last, null if all has gone well since. Any thread. */
+    /** Returns the latest warning, or null if a snapshot has succeeded since. Any thread may call it. */
     public String warningToLog() {
         return warningToLog;
     }
 
-    /** Nothing more is taken: whoever waits is told. The loop, or whoever ends it. */
+    /** Refuses all waiting and later requests. The loop calls it, or the thread that ends the member. */
     public void stop() {
         waiting = null;
         queued = null;

@@ -76,7 +76,7 @@ public final class StateStreams {
         }
     }
 
-    /** Used on threads that write snapshots, which are nobody's but the node's. */
+    /** Runs only on the node's own snapshot threads. */
     private static final class Writing extends FilterOutputStream {
         /** Stays set when the file throws, which tells a failing disk from a failing view. */
         private boolean isInFile;
