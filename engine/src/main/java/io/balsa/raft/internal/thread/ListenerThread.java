@@ -62,11 +62,7 @@ public final class ListenerThread {
         }
     }
 
-    /**
-     * Consumes a signal and returns true, or clears {@code isRunning} and returns false if there is none. Without a
-     * pool it first waits for a signal or for {@code end}, and ignores interrupts. A pooled thread never waits here,
-     * and clears {@code thread} when it finds no signal.
-     */
+    /** Consumes a signal, or returns false if the thread is to leave {@link #run}. A pooled thread never waits here. */
     private synchronized boolean awaitSignal() {
         while (!isSignalled && !isEnding && pool.isEmpty()) {
             try {
@@ -109,10 +105,6 @@ public final class ListenerThread {
         }
     }
 
-    /**
-     * Waits until the pooled thread has left {@code run}, {@code deadlineNs} passes, or an interrupt comes, whose flag
-     * stays set.
-     */
     private synchronized void awaitReturn(long deadlineNs) {
         try {
             while (isRunning && deadlineNs - System.nanoTime() > 0) {

@@ -81,9 +81,7 @@ public final class LoopIdle {
 
     /**
      * Sleeps for up to {@code restNs} after an idle cycle at {@code nowNs}, unless {@link #wake} was called since
-     * {@link #begin}. With an idle strategy, idles once by that strategy instead. Before a sleep it clears the thread's
-     * interrupt flag. Without {@code bell}, the sleep is also limited to the time since {@code worked}, clamped between
-     * {@code MIN_NAP_NS} and {@code maxNapNs}.
+     * {@link #begin}. With an idle strategy, idles once by that strategy instead.
      */
     public void rest(long nowNs, long restNs) {
         if (strategy.isPresent()) {

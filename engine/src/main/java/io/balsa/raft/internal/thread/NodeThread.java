@@ -101,8 +101,7 @@ public final class NodeThread {
 
     /**
      * Passes a host's loop to another thread, if the calling thread runs it. The caller keeps its member, and may then
-     * wait for the disk without holding up other groups. On a host's thread it first calls {@code releaseWakeups}. A
-     * host runs members of many groups on one loop.
+     * wait for the disk without holding up other groups.
      *
      * @return whether the calling thread belongs to a host
      */
@@ -211,9 +210,7 @@ public final class NodeThread {
         }
     }
 
-    /**
-     * Returns what {@code gatherIn} has set for the calling thread, or null if that thread does not defer its wake-ups.
-     */
+    /** Returns null if the calling thread does not defer its wake-ups. */
     private static @Nullable Wakeups deferredWakeups() {
         final NodeThread own = current();
         return own == null || !own.isGathering ? null : own.gathering;
@@ -268,7 +265,6 @@ public final class NodeThread {
             && frames.stream().noneMatch(frame -> frame.getClassName().equals(call.getName()));
     }
 
-    /** Returns whether one of {@code frames} is in {@code Runtime.exit}. */
     private static boolean containsExitCall(List<StackTraceElement> frames) {
         return frames.stream().anyMatch(frame -> frame.getMethodName().equals("exit")
             && frame.getClassName().equals(Runtime.class.getName()));

@@ -60,10 +60,6 @@ public final class OffLoop {
             startNextIfIdle();
         }
 
-        /**
-         * Passes the oldest waiting task to {@code executor}, unless an earlier one is running or has an undelivered
-         * result.
-         */
         private void startNextIfIdle() {
             if (!busy && !waiting.isEmpty()) {
                 busy = true;

@@ -56,8 +56,8 @@ public final class OffLoopVotes implements VoteStore, AutoCloseable {
     }
 
     /**
-     * Has the writer thread force the term and the vote to disk, and blocks until it has. Meanwhile the calling thread
-     * keeps calling {@code transport.doWork}. A failure of the store is thrown here.
+     * Has the writer thread force the term and the vote to disk, and blocks until it has. A failure of the store is
+     * thrown here.
      */
     @Override
     public void persist(long currentTerm, int candidateId) {
@@ -79,11 +79,6 @@ public final class OffLoopVotes implements VoteStore, AutoCloseable {
         store.demote(bootCounter);
     }
 
-    /**
-     * Hands the vote to the writer thread, and drives {@code transport} until the vote is durable, without a timeout.
-     * With {@code promote} the writer calls {@code store.promote} instead of {@code store.persist}. Its failure is
-     * thrown here.
-     */
     private void persist(long currentTerm, int candidateId, boolean promote) {
         term = currentTerm;
         votedFor = candidateId;
@@ -105,11 +100,6 @@ public final class OffLoopVotes implements VoteStore, AutoCloseable {
         }
     }
 
-    /**
-     * Runs the writer thread, which forces each requested vote until {@link #close}. After each vote it clears
-     * {@code asked} and rings {@code bell}, if present, to wake the waiting loop. What the store throws goes to
-     * {@code failure}, wrapped in a {@code StorageException} unless it is a {@code RuntimeException}.
-     */
     private void runWriter() {
         while (!closed) {
             if (asked) {

@@ -46,17 +46,12 @@ public final class PoolShare implements RunExecutor {
         return isQueued;
     }
 
-    /** Submits {@code runTurn} to the pool, if tasks wait and no turn is queued there. */
     private void requestTurn() {
         if (!isTurnQueued.get() && !tasks.isEmpty() && isTurnQueued.compareAndSet(false, true)) {
             pool.execute(turn);
         }
     }
 
-    /**
-     * Runs up to {@code TASKS_PER_TURN} tasks on a thread of the pool. Before each task, which may block, it queues
-     * another turn for the remaining ones. It clears the interrupt flag after each task.
-     */
     private void runTurn() {
         isTurnQueued.set(false);
         runningThreads.add(Thread.currentThread());

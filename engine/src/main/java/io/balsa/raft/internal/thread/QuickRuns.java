@@ -37,18 +37,14 @@ final class QuickRuns {
         this.clock = clock;
     }
 
-    /**
-     * Returns the time of {@code clock}, which the caller passes to {@code end} as the start of its run. It changes no
-     * state.
-     */
+    /** Returns the start time of a run, for {@link #end}. */
     long begin() {
         return clock.getAsLong();
     }
 
     /**
      * Records a run: a slow one resets the series, and a quick one of several tasks extends it. A single task wakes no
-     * second thread, so it is no reason for a guard. A run is slow if it took longer than
-     * {@code (tasks + 1) * QUICK_TASK_NS}, and then also wakes the guard. A run without tasks is ignored.
+     * second thread, so it is no reason for a guard.
      */
     void end(long beganNs, long tasks) {
         if (tasks > 0 && clock.getAsLong() - beganNs > (tasks + 1) * QUICK_TASK_NS) {
@@ -65,8 +61,7 @@ final class QuickRuns {
 
     /**
      * Parks the caller as the guard while the series grows in every tick, and returns true; it must then check the
-     * queue. Returns false at once if {@code tickNs} is 0, the series is shorter than {@code SERIES}, or another thread
-     * is the guard.
+     * queue. Returns false at once if no guard is due, or another thread is the guard.
      */
     boolean standGuard() {
         if (tickNs == 0 || series.get() < SERIES || !guard.compareAndSet(null, Thread.currentThread())) {

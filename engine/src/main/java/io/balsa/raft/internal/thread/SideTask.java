@@ -41,18 +41,14 @@ public final class SideTask implements Runnable {
 
     /**
      * Waits up to {@code timeoutNs} for the task, and then interrupts it. Runs it here if it has not begun by then. The
-     * interrupt takes effect only in user code (the state machine and callers' callbacks), and the task may still be
-     * running when this method returns.
+     * interrupt takes effect only in {@linkplain NodeThread user code}, and the task may still be running when this
+     * method returns.
      */
     public void finish(long timeoutNs) {
         awaitOrInterrupt(System.nanoTime() + timeoutNs);
         run();
     }
 
-    /**
-     * Waits uninterruptibly until the task ends or {@code deadlineNs} passes, and then interrupts {@code runner} if
-     * there is one. The caller's interrupt flag is preserved.
-     */
     private synchronized void awaitOrInterrupt(long deadlineNs) {
         boolean wasInterrupted = false;
         while (!hasEnded && System.nanoTime() - deadlineNs < 0) {

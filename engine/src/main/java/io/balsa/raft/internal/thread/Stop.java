@@ -12,11 +12,7 @@ import io.balsa.raft.spi.RaftException;
 public record Stop(String reason, Throwable trace) {
     private static final int MAX_CHARS = 1_000;
 
-    /**
-     * Describes what a cycle of the loop has thrown. Lack of memory gets advice. A plain {@code RaftException} gives
-     * its message, with its cause as the trace; its subclasses give only their message. Any other exception is its own
-     * trace.
-     */
+    /** Describes what a cycle of the loop has thrown. */
     public static Stop because(Throwable thrown) {
         if (thrown instanceof OutOfMemoryError error) {
             return new Stop("this process is out of memory (" + oneLine(thrown) + "): this node stops; "

@@ -2,14 +2,10 @@ package io.balsa.raft.internal.thread;
 
 import io.balsa.raft.spi.VirtualStandby;
 
-/**
- * Plays the watcher of a {@link LoopOwner} in a simulation, which has only one thread. The <i>watcher</i> is the thread
- * that takes over the node's loop during a slow call of the state machine.
- */
+/** Plays the watcher of a {@link LoopOwner} in a simulation, which has only one thread. */
 public final class VirtualLoop implements VirtualStandby.Loop {
     private final LoopOwner loopOwner;
 
-    /** Tells {@code loopOwner} that it has a watcher. */
     public VirtualLoop(LoopOwner loopOwner) {
         this.loopOwner = loopOwner;
         loopOwner.watch();
