@@ -14,10 +14,9 @@ public final class ElapsedTime {
     }
 
     /**
-     * Calls {@code machine.onDate} with the result of {@code dateAfter}, which may be an earlier date, and then
-     * {@code machine.onTime} with the time advanced by {@code elapsedMs}. If the time is still 0 or no timer is set,
-     * the time also jumps forward to at least {@code earliestMs}. The true date lies between {@code earliestMs} and
-     * {@code latestMs}, and {@code index} is that of the log's time entry.
+     * Advances the date and then the time of {@code machine} by {@code elapsedMs}. The date may go back; the time never
+     * does, and leaps ahead only at its start or while no timer is set. The true date lies between {@code earliestMs}
+     * and {@code latestMs}, and {@code index} is that of the log's time entry.
      */
     public static void tell(Timed machine, long index, long elapsedMs, long earliestMs, long latestMs) {
         final long dateMs = dateAfter(machine.date(), elapsedMs, earliestMs, latestMs);
@@ -30,9 +29,8 @@ public final class ElapsedTime {
     }
 
     /**
-     * Returns {@code dateMs + elapsedMs}, clamped between {@code earliestMs} and {@code latestMs}. If that would move
-     * the date back by at most {@code MAX_STANDSTILL_MS}, it returns {@code dateMs} instead, even though that exceeds
-     * {@code latestMs}. The result is never below {@code earliestMs}.
+     * Returns the date after {@code elapsedMs}, within the two bounds. As an exception, a date that is slightly above
+     * {@code latestMs} stands still; see {@code MAX_STANDSTILL_MS}.
      */
     public static long dateAfter(long dateMs, long elapsedMs, long earliestMs, long latestMs) {
         final long runMs = Math.min(dateMs + elapsedMs, latestMs);

@@ -11,7 +11,8 @@
  * reached, and what they have not passed. The true date lies between them while most clocks are right.
  * </ul>
  *
- * <p>Below level 4, and for a machine that does not ask for this by {@code countsLifetimes}, there is one time: the
- * first of those bounds. The leader chooses the form of the entry, and members go by the form alone.
+ * <p>Below {@linkplain io.balsa.raft.spi.Levels level} 4, and for a machine that does not ask for this by
+ * {@code countsLifetimes}, there is one time: the first of those bounds. The leader chooses the form of the entry, and
+ * members go by the form alone.
  */
 package io.balsa.raft.internal.time;
