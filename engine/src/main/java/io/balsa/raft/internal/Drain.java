@@ -49,8 +49,7 @@ public final class Drain {
 
     /**
      * Completes a drain that has begun once nothing is outstanding, and then closes the member's own session. The loop
-     * calls it in every cycle. Once the earlier proposals are answered, it also makes {@code Proposals} reject any
-     * command that raced with {@code begin}.
+     * calls it in every cycle. A command that raced with {@code begin} is rejected.
      */
     void poll() {
         if (begun && !over.isDone() && proposals.finishCommands()

@@ -220,11 +220,7 @@ public final class HostRunner {
         loop.groupIds().addDeleted(id);
     }
 
-    /**
-     * Runs turns until the host ends, or until this thread loses the loop. Anything thrown is kept in {@code failure}
-     * and ends the loop for good. It sleeps after an idle turn. After a stop, one more turn sends the members' last
-     * frames.
-     */
+    /** Runs turns until the host ends, or until this thread loses the loop. */
     private void drive() {
         try {
             final Visitor visitor = new Visitor();
@@ -258,10 +254,7 @@ public final class HostRunner {
     private final class Visitor implements Predicate<PooledNodeRunner<?>> {
         private long visit = NO_VISIT;
 
-        /**
-         * Runs the member's visit, and returns whether the calling thread still runs the loop. The visit goes to
-         * another thread if the member needs its own, or {@code visitsAllBesideLoop} is set.
-         */
+        /** Runs the member's visit, and returns whether the calling thread still runs the loop. */
         @Override
         public boolean test(PooledNodeRunner<?> member) {
             if (member.needsOwnThread() || visitsAllBesideLoop) {
@@ -277,7 +270,6 @@ public final class HostRunner {
         }
     }
 
-    /** Runs the member's visit on another pooled thread, without waiting for it. */
     private void visitBesideLoop(PooledNodeRunner<?> member) {
         besideLoop.put(member, true);
         wakeWatcher();
@@ -289,7 +281,7 @@ public final class HostRunner {
 
     /**
      * Continues the loop on another thread, if the loop is still in the visit with this number. That visit keeps its
-     * thread, and its member enters {@code besideLoop}.
+     * thread.
      */
     private void passLoopOn(long visit) {
         final PooledNodeRunner<?> member = memberOnLoop;
@@ -309,11 +301,7 @@ public final class HostRunner {
         }
     }
 
-    /**
-     * Runs the watcher thread: starts the loop, relieves it of slow visits, logs warnings, and closes the transport at
-     * the end. If the loop fails, it also ends all members. When groups block together, it moves all visits to other
-     * threads for {@code POLLS_BESIDE_LOOP} polls.
-     */
+    /** Runs the watcher thread, which outlives the loop so that it can end the members if the loop fails. */
     private void watch() {
         pools.loops.execute(drive);
         long lastVisit = NO_VISIT;
@@ -356,19 +344,12 @@ public final class HostRunner {
         }
     }
 
-    /**
-     * Returns whether the loop was passed on so often in a row that all visits should run on other threads. Two passes
-     * suffice if the visited member is in user code; otherwise it takes {@code PASSES_IN_ENGINE}.
-     */
+    /** Returns whether the loop was passed on so often in a row that all visits should run on other threads. */
     private boolean groupsBlockTogether(long passesInRow) {
         final PooledNodeRunner<?> member = memberOnLoop;
         return passesInRow >= (member != null && member.isInUserCode() ? 2 : PASSES_IN_ENGINE);
     }
 
-    /**
-     * Sleeps for the interval between two polls. If there is nothing to watch, it first sleeps until a visit begins or
-     * {@code latestNs} has come.
-     */
     private void awaitPoll(long latestNs) {
         watcherRests = true; // A visit that the reads below miss sees this flag, and unparks the watcher.
         if (memberOnLoop == null && besideLoop.isEmpty() && !visitsAllBesideLoop && !loopHasEnded) {
@@ -381,7 +362,6 @@ public final class HostRunner {
         }
     }
 
-    /** Checks each member whose visit is under way for a slow call of its state machine. See {@code watchCallOf}. */
     private void watchVisits() {
         final PooledNodeRunner<?> onLoop = memberOnLoop;
         if (onLoop != null && !besideLoop.containsKey(onLoop)) {
@@ -392,7 +372,6 @@ public final class HostRunner {
         }
     }
 
-    /** Checks the member for a slow call, and removes it from {@code besideLoop} once its visit has ended. */
     private void watchBesideLoop(PooledNodeRunner<?> member) {
         watchCallOf(member);
         // The check is atomic with the removal, so it cannot undo the entry of a visit that begins meanwhile.
@@ -409,7 +388,6 @@ public final class HostRunner {
         }
     }
 
-    /** Fails all members if the loop has failed, and starts the visits that shut them down on pooled threads. */
     private void endMembersAfterFailure() {
         final Throwable thrown = failure;
         if (thrown != null) { // there is no loop any more
@@ -444,10 +422,6 @@ public final class HostRunner {
         }
     }
 
-    /**
-     * Stops the members, then the loop, the watcher and the pools, and completes {@code closed}. It first asks the
-     * other hosts to hand this one no more leaderships.
-     */
     private void stopAll(Duration timeout) {
         try {
             loop.refuseLeaderships();

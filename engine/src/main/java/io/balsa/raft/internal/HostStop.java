@@ -38,7 +38,6 @@ final class HostStop {
         DRAINING, HANDING_OVER, WITHDRAWN, ENDING
     }
 
-    /** Begins the drain of all {@code members}. */
     private HostStop(List<? extends NodeRunner<?>> members, Duration timeout) {
         timeoutNs = TimeUnit.NANOSECONDS.convert(timeout);
         members.forEach(member -> leavers.add(new Leaver(member)));
@@ -65,9 +64,7 @@ final class HostStop {
 
     /**
      * Moves each member to its next step where possible, and returns whether a member has yet to begin its end. After
-     * the timeout it waits for no drain or hand-over, but a leader still asks for one hand-over. Ends begin only while
-     * no hand-over counts toward its limit. A withdrawn member that was elected meanwhile goes back to hand over,
-     * unless it has tried that before.
+     * the timeout it waits for no drain or hand-over, but a leader still asks for one hand-over.
      */
     private boolean poll() {
         final long nowNs = System.nanoTime() - startedNs;
@@ -97,7 +94,6 @@ final class HostStop {
         return leavers.stream().anyMatch(leaver -> leaver.step != Step.ENDING);
     }
 
-    /** Returns how many members are in {@code step} and entered it after {@code sinceNs}. */
     private long countSince(Step step, long sinceNs) {
         return leavers.stream().filter(leaver -> leaver.step == step && leaver.stepNs > sinceNs).count();
     }
@@ -110,7 +106,6 @@ final class HostStop {
         long stepNs;
         HandOvers.@Nullable Request request;
 
-        /** Makes {@code member} refuse new commands and stop warning of silent peers. */
         Leaver(NodeRunner<?> member) {
             this.member = member;
             member.expectClose();
@@ -128,11 +123,7 @@ final class HostStop {
             stepNs = nowNs;
         }
 
-        /**
-         * Asks for a hand-over to any voter unless a request is pending, and returns whether the attempts are over.
-         * They are over if the member no longer leads, the last request has succeeded, or no other member can lead.
-         * Otherwise {@code isTimeUp} ends them, with a warning.
-         */
+        /** Asks for a hand-over to any voter unless a request is pending, and returns whether the attempts are over. */
         boolean pollHandOver(boolean isTimeUp) {
             if (!leads() || (request != null && !request.isWorthRepeating())) {
                 return true;

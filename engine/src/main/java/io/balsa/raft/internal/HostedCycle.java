@@ -8,9 +8,8 @@ import io.balsa.raft.internal.host.Visits;
 
 /**
  * Fits a member's duty cycle to its host: commands need a place in the {@link CommandWindow}, and heartbeats go in step
- * with those of other groups. Belongs to the thread that visits the member. In a <i>visit</i>, a thread of the host
- * does the member's pending work; a <i>rest</i> is the time until the next one. A <i>place</i> is a permit to append
- * commands, which only a limited number of the host's leaders hold at once.
+ * with those of other groups. Belongs to the thread that {@linkplain HostRunner visits} the member. A <i>rest</i> is
+ * the time until the next visit.
  *
  * <p>A <i>beat</i> is a multiple of the heartbeat interval on the host's clock. The first cycle after it sends the
  * heartbeats and does the periodic checks, so idle groups share one wake-up and a few datagrams. A beat only brings
@@ -48,10 +47,7 @@ public final class HostedCycle {
     /** Is true while the member leads and its majority is silent, so that a place would only hold up other groups. */
     private boolean lacksMajority;
 
-    /**
-     * Creates the cycle, and makes the member's proposals depend on a place in the host's command window. It chooses
-     * the shift of the beats by the number of the host's members.
-     */
+    /** Creates the cycle, and makes the member's proposals depend on a place in the host's command window. */
     public HostedCycle(Wiring<?> parts, DutyCycle cycle, HostLoop<?> loop, Visits visits) {
         this.cycle = cycle;
         this.visits = visits;
@@ -67,11 +63,8 @@ public final class HostedCycle {
     }
 
     /**
-     * Runs one cycle. At a beat it first makes the periodic work due, and reports a delay above {@code LATE_BEAT_NS} to
-     * the core, so that CheckQuorum does not count it as the followers' silence. After the cycle it updates the
-     * member's place in the window, and computes the rest that {@code endVisit} schedules. At a beat, a leader also
-     * tells the window whether its majority answers heartbeats in time, unless that majority has been silent for two
-     * election timeouts.
+     * Runs one cycle. A late beat is reported to the core, so that CheckQuorum does not count the host's delay as the
+     * followers' silence.
      *
      * @param hostNs   the time on the host's clock
      * @param memberNs the time on the member's clock
@@ -104,11 +97,7 @@ public final class HostedCycle {
         return true;
     }
 
-    /**
-     * Ends the visit and schedules the next one, after a {@link #run} that returned true. A follower that knows its
-     * leader may rest past the next beat, and prolongs a rest of more than half a heartbeat interval (see
-     * {@code MAX_SLACK_NS}). Any other member is visited by the next beat.
-     */
+    /** Ends the visit and schedules the next one, after a {@link #run} that returned true. */
     public void endVisit() {
         if (core.role() != Role.FOLLOWER || core.leaderId() < 0) {
             visits.end(begunNs, restNs, nextBeatNs);

@@ -55,18 +55,14 @@ import org.agrona.DirectBuffer;
 
 /**
  * Decodes frames into inputs of the core. A frame that does not fit (another group, another member, a former
- * incarnation of either side, an unknown layout, a length or value out of range) is dropped and counted before the core
- * sees it.
+ * {@linkplain Links incarnation} of either side, an unknown layout, a length or value out of range) is dropped and
+ * counted before the core sees it.
  */
 public final class Inbox implements Transport.FrameHandler {
     private static final int ENVELOPE_END = MessageHeaderDecoder.ENCODED_LENGTH + EnvelopeDecoder.ENCODED_LENGTH;
 
     private final RaftCore core;
     private final RaftLog log;
-    /**
-     * Tracks each peer's incarnation, which lasts from one start to its stop, and its promise: its highest term and its
-     * durable index in that term.
-     */
     private final Links links;
     private final Outbox outbox;
     private final StateChecks checks;
@@ -114,7 +110,7 @@ public final class Inbox implements Transport.FrameHandler {
     private final ReceivedRuns runs = new ReceivedRuns();
     private final PartAssembly assembly = new PartAssembly();
 
-    /** The row, in the peer tables, of the current frame's sender. */
+    /** The {@linkplain io.balsa.raft.core.Rows row} of the current frame's sender. */
     private int row;
     private long nowNs;
     private long dropped;
@@ -149,7 +145,6 @@ public final class Inbox implements Transport.FrameHandler {
         selfId = storage.identity().nodeId();
     }
 
-    /** Sets the time of the cycle that begins, here and in the core. */
     void beginCycle(long cycleNowNs) {
         nowNs = cycleNowNs;
         core.onCycle(cycleNowNs);
@@ -169,12 +164,7 @@ public final class Inbox implements Transport.FrameHandler {
         return dropped;
     }
 
-    /**
-     * Checks one frame and passes it to the part that handles it. A handshake may add an unknown sender as a peer. A
-     * frame that is dropped for its sender's incarnation, storage or founding is answered with a handshake, within a
-     * rate limit. Unknown senders and rival founders may be reported to {@code trouble}. An accepted frame marks its
-     * sender as heard.
-     */
+    /** Checks one frame and passes it to the part that handles it. */
     @Override
     public void onFrame(DirectBuffer buffer, int offset, int length) {
         if (length < ENVELOPE_END) {
@@ -224,10 +214,8 @@ public final class Inbox implements Transport.FrameHandler {
     }
 
     /**
-     * Returns whether the current frame must be dropped because {@code fence} bars its sender from leading. The check
-     * applies only to the messages of a candidate or leader: RequestVote, AppendEntries, AppendPart, InstallSnapshot,
-     * TimeoutNow and Readmission. As an exception, an AppendEntries passes if it may show a sole voter that its group
-     * was founded twice.
+     * Returns whether the current frame must be dropped because {@code fence} bars its sender from leading. As an
+     * exception, an AppendEntries passes if it may show a sole voter that its group was founded twice.
      */
     private boolean leadsWithoutRight(StorageFence fence) {
         return switch (header.templateId()) {
@@ -240,8 +228,8 @@ public final class Inbox implements Transport.FrameHandler {
 
     /**
      * Returns whether the current frame passes the {@link FoundingFence}, which keeps separately founded groups of one
-     * name apart. Only the frames of leaders and candidates are checked. Admitting one may change the founders that
-     * this member stores: an undecided member joins the sender's founding.
+     * name apart. Admitting one may change the founders that this member stores: an undecided member joins the sender's
+     * founding.
      */
     private boolean admitByFounding() {
         return switch (header.templateId()) {
@@ -253,7 +241,6 @@ public final class Inbox implements Transport.FrameHandler {
         };
     }
 
-    /** Records a warning if the current frame is the first from another cluster. */
     private void noteOtherCluster() {
         if (otherCluster == null && header.schemaId() == MessageHeaderDecoder.SCHEMA_ID
             && envelope.clusterId() != clusterId) {
@@ -321,8 +308,7 @@ public final class Inbox implements Transport.FrameHandler {
 
     /**
      * Hands the current frame, which has passed {@code wrapAndCheck}, to its part. {@code end} is the offset just past
-     * the frame. A granted vote is ignored unless {@code credentials} accepts the sender's storage id and feature
-     * level. The term of a real vote, or of a request for one, is recorded in {@code links} as the sender's promise.
+     * the frame.
      */
     private void dispatch(DirectBuffer buffer, int offset, int end) {
         switch (header.templateId()) {
@@ -399,7 +385,6 @@ public final class Inbox implements Transport.FrameHandler {
         }
     }
 
-    /** Returns whether the current RequestVote is part of a leadership transfer. */
     private boolean isHandOver() {
         return header.version() >= RequestVoteDecoder.handOverSinceVersion()
             && requestVote.handOver() == BooleanType.YES;
@@ -411,7 +396,6 @@ public final class Inbox implements Transport.FrameHandler {
             && requestVote.admits() == storage.identity().storeId();
     }
 
-    /** Passes a chunk of a snapshot to {@code receiver}, or drops the frame if the chunk reaches past {@code end}. */
     private void onInstallSnapshot(DirectBuffer buffer, int end) {
         final int bytesOffset = installSnapshot.limit() + InstallSnapshotDecoder.bytesHeaderLength();
         final int length = bytesOffset <= end ? installSnapshot.bytesLength() : -1;
@@ -425,7 +409,6 @@ public final class Inbox implements Transport.FrameHandler {
             length, nowNs);
     }
 
-    /** Sends a handshake to the current frame's sender, as far as the rate limit allows. */
     private void sendHandshake() {
         if (links.claimHandshake(row, nowNs)) {
             outbox.hello(row, false);
@@ -434,9 +417,7 @@ public final class Inbox implements Transport.FrameHandler {
 
     /**
      * Validates and decodes an AppendEntries, and then defers it or passes it to the core. One malformed entry drops
-     * the whole frame. Entries are deferred while the log is busy or earlier frames wait. An empty message is deferred
-     * only if frames wait and its {@code prevLogIndex} is past the log's end. Just before the core sees the message,
-     * the leader's term and durable index and the agreed state hash are recorded.
+     * the whole frame.
      */
     private void onAppendEntries(DirectBuffer buffer, int offset, int end) {
         received.clear(buffer);
@@ -487,11 +468,6 @@ public final class Inbox implements Transport.FrameHandler {
             appendEntries.leaderCommit());
     }
 
-    /**
-     * Adds one fragment of a long entry to {@code assembly}, and passes the entry to the core once it is complete. The
-     * fragment is deferred while the log is busy or earlier frames wait. It is dropped if it reaches past {@code end},
-     * or the entry is too long for the log.
-     */
     private void onAppendPart(DirectBuffer buffer, int offset, int end) {
         final int partOffset = appendPart.limit() + AppendPartDecoder.partHeaderLength();
         final int partLength = partOffset <= end ? appendPart.partLength() : -1;
@@ -513,10 +489,6 @@ public final class Inbox implements Transport.FrameHandler {
         }
     }
 
-    /**
-     * Passes an AppendEntries with the entries in {@code received} to the core; without them if the log has no room. It
-     * also updates {@code heartbeats} and the meters.
-     */
     private void append(long term, long round, long prevLogIndex, long prevLogTerm, long leaderCommit) {
         EntryBatch entries = received;
         if (received.count() > 0 && log.roomFor(received.totalBytes()) != RaftLog.Room.YES) {
@@ -533,12 +505,6 @@ public final class Inbox implements Transport.FrameHandler {
         return heartbeats;
     }
 
-    /**
-     * Passes a follower's answer to the meters and the core, with its disk state, applied index and readiness, and
-     * reports a voter's state hash to {@code checks}. Drops the answer if its runs are malformed, or if it brings a
-     * newer term from a sender that claims to vote with an unlisted storage id. Otherwise {@code links} also records
-     * its term and match index as the sender's promise.
-     */
     private void onAppendResult(int end) {
         final boolean isForeignTerm = appendResult.term() > core.currentTerm()
             && appendResult.voter() == BooleanType.YES && credentials.isUnnamed(row);
@@ -590,7 +556,6 @@ public final class Inbox implements Transport.FrameHandler {
         private final long[] firstIndex = new long[MAX_RUNS];
         private int count;
 
-        /** Replaces the content with the last {@code MAX_RUNS} runs of {@code group}, or all if there are fewer. */
         void read(AppendResultDecoder.RunsDecoder group) {
             count = 0;
             for (int older = group.count() - MAX_RUNS; older > 0; older--) {

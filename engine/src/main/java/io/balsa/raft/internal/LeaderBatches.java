@@ -6,8 +6,8 @@ import io.balsa.raft.core.RaftCore;
 /**
  * Decides when a leader's new entries leave as a batch. It keeps {@link RaftConfig#batchInterval()} between two
  * batches, so that every member forces less often, and gathers a {@link Burst} while the batch before it is under way.
- * Commands enter the log at once, since reads queue behind them; only their write and their replication wait. Only the
- * loop thread uses it.
+ * Commands enter the log at once, since reads queue behind them; only their write and their replication wait while the
+ * leader <i>holds</i> the batch. Only the loop thread uses it.
  */
 final class LeaderBatches {
     private final RaftCore core;
@@ -52,10 +52,6 @@ final class LeaderBatches {
         return releasedIndex > Math.max(core.commitIndex(), core.persistedIndex());
     }
 
-    /**
-     * Returns whether new entries may be held. They may not at a follower, during a leadership transfer, or in the
-     * first batch of a term.
-     */
     private boolean mayWait() {
         return core.takesCommands() && core.administration().successor() < 0 && core.currentTerm() == releasedTerm;
     }

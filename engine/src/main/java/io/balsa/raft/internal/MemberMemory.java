@@ -51,11 +51,7 @@ final class MemberMemory {
     /** When the ring buffer of proposals was last found not recalled. */
     private long ringUnrecalledNs;
 
-    /**
-     * Makes the member's parts borrow from the budgets of {@code host}. If {@code proposalBytes} exceeds
-     * {@code MAX_SHARED_PROPOSAL_BYTES}, its tail, proposals and forwarded entries stay outside these budgets. It also
-     * has the host reserve room for the member's largest entry.
-     */
+    /** Makes the member's parts borrow from the budgets of {@code host}. */
     MemberMemory(Wiring<?> parts, MemoryShares.Source host) {
         this.parts = parts;
         this.host = host;
@@ -87,9 +83,7 @@ final class MemberMemory {
 
     /**
      * Reports the member's buffers to the host's budgets, and shrinks those that are idle or recalled. It is called at
-     * the end of each cycle. It also drops the bytes of sessions' replies whose memory other members need, and once in
-     * {@code STALL_NS} abandons entries whose parts have stalled. While the member is idle, its unsent frames and
-     * {@code copies} are counted and shrunk only once in {@code IDLE_NS}.
+     * the end of each cycle.
      */
     void poll(long nowNs) {
         final long applied = parts.state.applier.appliedIndex();
@@ -121,8 +115,7 @@ final class MemberMemory {
     }
 
     /**
-     * Records {@code newActivity}, updates {@code isIdle}, and returns whether the member should release all its grown
-     * buffers now. That is the case once in {@code IDLE_NS} for as long as {@code newActivity} stays the same.
+     * Returns whether the member should release all its grown buffers now: once in {@code IDLE_NS} while it is idle.
      */
     private boolean pollIdleness(long newActivity, long nowNs) {
         if (newActivity == activity && nowNs - activeNs < IDLE_NS) {
@@ -135,9 +128,8 @@ final class MemberMemory {
     }
 
     /**
-     * Asks the log to give its tail back if {@code releasesAll} is set, or if the tail is recalled and {@code isDone}
-     * is set. The log does so only if all entries are durable. Once a recall has lasted for {@code RECALL_NS}, the log
-     * drains: it refuses new entries until it has given the tail back, even if the recall ends meanwhile.
+     * Asks the log to give its tail back, which it does only if all entries are durable. So after a long recall the log
+     * refuses new entries until it has done so, even if the recall ends meanwhile.
      *
      * @param isDone whether the borrowed tail has taken entries, and all are applied
      */
@@ -153,10 +145,6 @@ final class MemberMemory {
         }
     }
 
-    /**
-     * Shrinks the ring buffer of proposals if {@code releasesAll} is set, or it has been recalled for
-     * {@code RECALL_NS}.
-     */
     private void pollRing(boolean releasesAll, long nowNs) {
         if (!proposals.isRecalled()) {
             ringUnrecalledNs = nowNs;
@@ -166,7 +154,6 @@ final class MemberMemory {
         }
     }
 
-    /** Counts the queues of unsent frames, and shrinks them if {@code releasesAll} is set or they are recalled. */
     private void pollUnsent(boolean releasesAll) {
         shares.unsent().hold(host.grownBytes());
         if (releasesAll ? shares.unsent().heldBytes() > 0 : shares.unsent().isRecalled()) {
@@ -175,7 +162,6 @@ final class MemberMemory {
         }
     }
 
-    /** Counts the buffers in {@code copies}, and shrinks them if {@code releasesAll} is set or they are recalled. */
     private void pollCopies(boolean releasesAll) {
         countCopies();
         if (releasesAll ? shares.copies().heldBytes() > 0 : shares.copies().isRecalled()) {
@@ -184,7 +170,6 @@ final class MemberMemory {
         }
     }
 
-    /** Reports the grown bytes of all {@code copies} to the host's budget. */
     private void countCopies() {
         long bytes = 0;
         for (int i = 0; i < copies.size(); i++) {

@@ -32,13 +32,7 @@ import io.balsa.raft.spi.Transport;
 import io.balsa.raft.spi.VoteStore;
 import org.agrona.concurrent.UnsafeBuffer;
 
-/**
- * Carries out the core's decisions on the log, the vote store, the transport and the applier.
- *
- * <p>A <i>row</i> is a peer's index in the tables and masks of {@code Rows}. A peer's <i>window</i> bounds the bytes of
- * entries in flight to it. A peer is <i>known</i> once a handshake has told its incarnation, unless it has recovered
- * less than it promised.
- */
+/** Carries out the core's decisions on the log, the vote store, the transport and the applier. */
 final class NodeEffects implements Effects, Rows.Table {
     private final RaftLog log;
     private final VoteStore votes;
@@ -85,7 +79,6 @@ final class NodeEffects implements Effects, Rows.Table {
         links.rows().register(this);
     }
 
-    /** Gives the peer in {@code row} a new, empty window. */
     @Override
     public void clear(int row) {
         windows[row] = new Window(windowBytes);
@@ -97,7 +90,6 @@ final class NodeEffects implements Effects, Rows.Table {
         reads = waitingForRead;
     }
 
-    /** Forces term and vote to disk, and publishes the term. A host's shared loop first moves to another thread. */
     @Override
     public void persistVote(long currentTerm, int votedFor) {
         NodeThread.leaveSharedLoop();
@@ -105,10 +97,6 @@ final class NodeEffects implements Effects, Rows.Table {
         leadership.onTerm(currentTerm);
     }
 
-    /**
-     * Stores durably that this member votes, and tells the peers by new handshakes. A host's shared loop first moves to
-     * another thread.
-     */
     @Override
     public void promote(long currentTerm, int votedFor) {
         NodeThread.leaveSharedLoop();
@@ -117,16 +105,12 @@ final class NodeEffects implements Effects, Rows.Table {
         links.repeatHandshake(); // withdraws the request to join or to be named
     }
 
-    /** Tells a peer that is being rebuilt that it must hold the log up to {@code confirmedIndex} to vote again. */
     @Override
     public void sendReadmission(int to, long term, long confirmedIndex) {
         outbox.readmission(links.rowOf(to), term, confirmedIndex);
     }
 
-    /**
-     * Appends {@code entries} from position {@code from} on, the first at {@code index}. They must be
-     * {@code ReceivedEntries}. It starts a latency sample at {@code index}, unless {@code stages} is taking one.
-     */
+    /** Appends {@code entries}, which must be {@link ReceivedEntries}. */
     @Override
     public void append(long index, EntryBatch entries, int from) {
         final ReceivedEntries received = (ReceivedEntries) entries;
@@ -142,13 +126,11 @@ final class NodeEffects implements Effects, Rows.Table {
         AppendCheck.requireAt(index, log.append(term, RaftLog.NO_OP, nothing, 0, 0));
     }
 
-    /** Returns whether the log has room for an empty entry now. */
     @Override
     public boolean mayAppendNoOp() {
         return log.roomFor(0) == RaftLog.Room.YES;
     }
 
-    /** Returns whether the log has room for the encoded {@code configuration} now. */
     @Override
     public boolean mayAppend(Configuration configuration) {
         return log.roomFor(((Members) configuration).membership().encode().length) == RaftLog.Room.YES;
@@ -160,7 +142,6 @@ final class NodeEffects implements Effects, Rows.Table {
         AppendCheck.requireAt(index, log.append(term, RaftLog.CONFIGURATION, new UnsafeBuffer(bytes), 0, bytes.length));
     }
 
-    /** Passes the newest configuration to the peers' credentials and addresses. */
     @Override
     public void configured(long index, Configuration configuration) {
         final Members before = newest;
@@ -169,21 +150,18 @@ final class NodeEffects implements Effects, Rows.Table {
         addresses.configured(before, newest, leader);
     }
 
-    /** Removes the entries from {@code index} on, and abandons the latency sample that {@code stages} is taking. */
     @Override
     public void truncateFrom(long index) {
         stages.end();
         log.truncateFrom(index);
     }
 
-    /** Empties the log so that it continues after {@code index}, and abandons the current latency sample. */
     @Override
     public void resetLog(long index, long term) {
         stages.end();
         log.reset(index, term);
     }
 
-    /** Lets {@code sender} go on with a snapshot. Does nothing until the peer and its feature level are known. */
     @Override
     public void sendSnapshot(int to, long term, long nextIndex, long nowNs) {
         final int row = links.rowOf(to);
@@ -207,9 +185,6 @@ final class NodeEffects implements Effects, Rows.Table {
         outbox.timeoutNow(links.rowOf(to), term, lastLogIndex, lastLogTerm);
     }
 
-    /**
-     * Requests a vote, and names the storage id that is listed for that voter. Does nothing until the peer is known.
-     */
     @Override
     public void sendRequestVote(int to, long term, long lastLogIndex, long lastLogTerm, boolean preVote,
                                 boolean handOver) {
@@ -225,12 +200,6 @@ final class NodeEffects implements Effects, Rows.Table {
         outbox.vote(links.rowOf(to), term, granted, preVote);
     }
 
-    /**
-     * Sends one message, and returns the last index that it covers. Returns {@code NOT_CONNECTED} without a connection,
-     * or while the peer or its feature level is unknown. Returns {@code NOT_NOW} if the window has no room for entries,
-     * or the transport refuses the message. For a known peer and level, it first passes {@code matchIndex} to the
-     * window and the snapshot sender, even if nothing is then sent.
-     */
     @Override
     public long sendAppendEntries(int to, long term, long round, long prevLogIndex, long prevLogTerm,
                                   long leaderCommit, long matchIndex, long lastIndex) {
@@ -258,16 +227,11 @@ final class NodeEffects implements Effects, Rows.Table {
         };
     }
 
-    /** Returns whether the transport has undelivered bytes for the peer on its {@code APPEND} stream. */
     @Override
     public boolean isDelivering(int to) {
         return outbox.undeliveredBytes(links.rowOf(to), Transport.APPEND) > 0;
     }
 
-    /**
-     * Sends a heartbeat, and tells the snapshot sender that the peer holds {@code prevLogIndex}. Does nothing until the
-     * peer is known.
-     */
     @Override
     public void sendHeartbeat(int to, long term, long round, long prevLogIndex, long prevLogTerm, long leaderCommit) {
         final int row = links.rowOf(to);
@@ -288,7 +252,6 @@ final class NodeEffects implements Effects, Rows.Table {
         outbox.appendRejection(links.rowOf(to), term, round, prevLogIndex, lastLogIndex, runs);
     }
 
-    /** Publishes the commit index and passes it to the applier, which applies the entries later. */
     @Override
     public void commitTo(long index) {
         stages.committed(index);
@@ -308,8 +271,8 @@ final class NodeEffects implements Effects, Rows.Table {
     }
 
     /**
-     * Publishes the new role, and stops sending snapshots. Unless this node now leads, the callers that depend on its
-     * leadership are answered at once. A new leader counts the election and empties all windows.
+     * Publishes the new role. Unless this node now leads, the callers that depend on its leadership are answered at
+     * once.
      */
     @Override
     public void roleChanged(Role role, long term, int leaderId) {

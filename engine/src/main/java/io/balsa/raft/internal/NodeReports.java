@@ -43,11 +43,6 @@ public final class NodeReports {
             core.belonging().isOut());
     }
 
-    /**
-     * Returns the status of each peer in the newest membership, or of all peers with a row if that membership is empty.
-     * A peer is {@code connected} if its incarnation is known, unless this member leads and has not heard it for two
-     * election timeouts.
-     */
     private static List<RaftStatus.Peer> peers(Wiring<?> parts) {
         final RaftCore core = parts.core;
         final Links links = parts.peers.links;
@@ -84,11 +79,7 @@ public final class NodeReports {
             parts.sessions == null ? RaftMetrics.Replies.NONE : parts.sessions.machine.replies());
     }
 
-    /**
-     * Returns what keeps the group from working, in words for an operator, or empty. That is another host's report that
-     * the group is deleted, or that it has another cluster id. The latter counts only while this member knows no
-     * leader. Without such a report, the text is that of {@code QuorumTrouble}.
-     */
+    /** Returns what keeps the group from working, in words for an operator, or empty. */
     private static Optional<String> trouble(Wiring<?> parts) {
         final Optional<Mismatch> mismatch =
             parts.transport instanceof GroupTransport share ? share.mismatch() : Optional.empty();

@@ -42,11 +42,10 @@ import org.jspecify.annotations.NullMarked;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Lets callers wait for a member's loop, and ends the member. A subclass runs the duty cycle: on threads of its own, or
- * on those of a host.
+ * Lets callers wait for a member's loop, and ends the member. A subclass runs the {@linkplain DutyCycle duty cycle}: on
+ * threads of its own, or on those of a {@linkplain HostRunner host}.
  *
- * <p>A <i>completion</i> is a caller's callback that receives an outcome. A <i>host</i> runs members of many groups in
- * one process. The <i>duty cycle</i> is one pass of the loop.
+ * <p>A <i>completion</i> is a caller's callback that receives an outcome.
  */
 @NullMarked
 public abstract class NodeRunner<R extends @Nullable Object> {
@@ -104,7 +103,7 @@ public abstract class NodeRunner<R extends @Nullable Object> {
         parts.events.tellReadinessTo(leaderListeners::publish);
     }
 
-    /** Returns the member's name for threads and log lines: the group's name, a hyphen and the node id. */
+    /** Returns the member's name for threads and log lines. */
     static String nameOf(RaftConfig config, Storage storage) {
         return storage.groupName() + "-" + config.nodeId();
     }
@@ -161,7 +160,6 @@ public abstract class NodeRunner<R extends @Nullable Object> {
     /** Waits up to {@code timeoutNs} until the futures of a member that has ended are complete. */
     abstract void awaitFutures(long timeoutNs);
 
-    /** Runs {@code task} on a snapshot thread, and wakes the loop afterwards. */
     private void runOffLoop(Runnable task) {
         offLoop().execute(() -> {
             task.run();
@@ -169,10 +167,7 @@ public abstract class NodeRunner<R extends @Nullable Object> {
         });
     }
 
-    /**
-     * Publishes a fresh status, and metrics, if a caller has asked for them. The loop calls it after each cycle. Such a
-     * request also ends a pause between the log's forces.
-     */
+    /** Publishes a fresh status, and metrics, if a caller has asked for them. The loop calls it after each cycle. */
     final void answerStatus() {
         final long asked = statusAsked.get();
         if (asked > statusAnswered) {
@@ -192,11 +187,9 @@ public abstract class NodeRunner<R extends @Nullable Object> {
     }
 
     /**
-     * Shuts the member down. It resigns, and has another thread answer all pending calls. Meanwhile it closes the
-     * transport, stores the commit index and a state on disk unless the member has failed, and closes the storage.
-     * After waiting for the answers it tells the listeners. It then sets {@code ended}, calls {@code afterEnd}, and
-     * completes the future of {@code ended()}. Each step runs even if an earlier one throws. {@code thrown} is the
-     * failure that stops the member, or null.
+     * Shuts the member down. Each step runs even if an earlier one throws. The storage closes after all that writes to
+     * it. The final status is taken before {@code ended} is set, since callers then stop waiting for a newer one.
+     * {@code thrown} is the failure that stops the member, or null.
      */
     final void end(@Nullable Throwable thrown) {
         attempt(() -> {
@@ -261,10 +254,7 @@ public abstract class NodeRunner<R extends @Nullable Object> {
         }
     }
 
-    /**
-     * Logs {@code thrown} as a reason why the member stops. The status keeps the first such reason. A repeat of the
-     * last reason is not logged.
-     */
+    /** Logs {@code thrown} as a reason why the member stops. The status keeps the first such reason. */
     final void recordFailure(Throwable thrown) {
         final Stop stop = Stop.because(thrown);
         cycle.keepReason(stop.reason());
@@ -401,8 +391,7 @@ public abstract class NodeRunner<R extends @Nullable Object> {
 
     /**
      * Refuses new commands, lets the pending ones finish, and transfers the leadership, all within {@code timeout}. A
-     * thread that may not wait for the loop only begins to refuse commands, and returns at once. Either way it first
-     * calls {@code expectClose}.
+     * thread that may not wait for the loop only begins to refuse commands, and returns at once.
      */
     public void withdraw(Duration timeout) {
         expectClose();
@@ -416,8 +405,7 @@ public abstract class NodeRunner<R extends @Nullable Object> {
 
     /**
      * Transfers the leadership, and retries until {@code deadlineNs} while another member may still take it. The
-     * deadline is by {@code System.nanoTime}. Missing it logs a warning. It does nothing unless this member leads, and
-     * an interrupt ends the retries.
+     * deadline is by {@code System.nanoTime}.
      */
     private void stopLeading(long deadlineNs) {
         boolean again = true;
@@ -432,13 +420,12 @@ public abstract class NodeRunner<R extends @Nullable Object> {
         }
     }
 
-    /** Warns that this member stops as the leader, since no leadership transfer succeeded in time. */
     final void warnOfNoSuccessor() {
         log.warn("stops as the leader, since no other member took over in time: the group pauses for an "
             + "election; before the next stop, check that the others have caught up and run this version");
     }
 
-    /** Calls {@code expectClose} and asks the loop to shut the member down, without waiting for that. */
+    /** Asks the loop to shut the member down, without waiting for that. */
     final void beginClose() {
         expectClose();
         running = false;
@@ -495,10 +482,6 @@ public abstract class NodeRunner<R extends @Nullable Object> {
         return late;
     }
 
-    /**
-     * Warns that the first of {@code threads()} holds up the close, and says where it is. Logs nothing if there is
-     * none.
-     */
     private void warnOfStuckThread() {
         final String what = ended ? "is closed except for " : "cannot close its files yet: it waits for ";
         threads().stream().findFirst().ifPresent(stays -> log.warn(what + stays.thread().getName()

@@ -13,7 +13,7 @@ import io.balsa.raft.spi.DurationRecorder;
 
 /**
  * Measures the leader and the followers by their messages. Only the loop thread uses it, except for
- * {@code contactNs()}. A <i>row</i> is a peer's index in the tables and masks of {@code Rows}.
+ * {@code contactNs()}.
  */
 final class PeerMeters implements Rows.Table {
     private final RaftCore core;
@@ -27,7 +27,7 @@ final class PeerMeters implements Rows.Table {
 
     private static final class Row {
         final DurationRecorder roundTrips = new DurationRecorder();
-        /** The newest round whose round-trip time was recorded. */
+        /** The newest of the core's {@code Rounds} whose round-trip time was recorded. */
         long round;
         /** The number of AppendEntries that the follower has rejected. */
         long backtracks;
@@ -56,12 +56,7 @@ final class PeerMeters implements Rows.Table {
         }
     }
 
-    /**
-     * Notes a follower's answer. The round that it echoes is the leader's clock at the time of sending. The answer is
-     * ignored unless this member leads {@code term}. A rejection counts as a backtrack, and only the first success of a
-     * newer round gives a round-trip time. Success and rejection both record {@code diskFull} and set
-     * {@code leaderHeardNs}.
-     */
+    /** Notes a follower's answer. The round that it echoes is the leader's clock at the time of sending. */
     void onResult(int row, long term, long round, boolean success, boolean diskFull, long nowNs) {
         if (term != core.currentTerm() || core.role() != Role.LEADER) {
             return;
@@ -108,7 +103,6 @@ final class PeerMeters implements Rows.Table {
         return known ? OptionalLong.of(Math.max(leaderCommit, core.commitIndex())) : OptionalLong.empty();
     }
 
-    /** Returns the metrics of the follower in {@code row}. */
     RaftMetrics.Follower read(int row, RaftStatus.Peer peer, SnapshotSender sender) {
         final Row follower = followers[row];
         return new RaftMetrics.Follower(peer, follower.diskFull, follower.backtracks, follower.roundTrips.read(),

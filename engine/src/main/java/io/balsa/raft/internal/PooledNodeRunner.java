@@ -30,11 +30,7 @@ import io.balsa.raft.spi.Threads;
 import org.jspecify.annotations.NullMarked;
 import org.jspecify.annotations.Nullable;
 
-/**
- * Runs one member on the pooled threads of a {@link HostRunner}, one duty cycle in each <i>visit</i>.
- *
- * <p>The <i>watcher</i> is the host's thread that checks for slow visits.
- */
+/** Runs one member on the pooled threads of a {@link HostRunner}, one duty cycle in each visit. */
 @NullMarked
 final class PooledNodeRunner<R extends @Nullable Object> extends NodeRunner<R> implements HostedMember {
     private static final long POLL_NS = 5_000_000;
@@ -108,10 +104,7 @@ final class PooledNodeRunner<R extends @Nullable Object> extends NodeRunner<R> i
         return thread != null && thread.isInUserCode();
     }
 
-    /**
-     * Runs one duty cycle, or shuts the member down if it was closed or has failed. Throws nothing. Before a shutdown,
-     * the host's loop moves to another thread. An unfinished shutdown is retried after {@code SHUTDOWN_RETRY_NS}.
-     */
+    /** Runs one duty cycle, or shuts the member down if it was closed or has failed. Throws nothing. */
     void visit() {
         final NodeThread self = NodeThread.current();
         visitor = self;
@@ -137,9 +130,7 @@ final class PooledNodeRunner<R extends @Nullable Object> extends NodeRunner<R> i
 
     /**
      * Runs one duty cycle. Returns false if the member was closed meanwhile, and the caller must shut it down.
-     * Otherwise the visit is over: this method has answered requests for the status and scheduled the next visit, or
-     * the watcher has ended the visit during a slow call. A visit that this method ends is charged to {@code visits}
-     * with its duration, unless it began during an earlier visit's slow call.
+     * Otherwise the visit is over, perhaps because the watcher has ended it during a slow call.
      */
     private boolean runCycle(@Nullable NodeThread self) {
         final long begunNs = host.clock.getAsLong();
@@ -181,9 +172,7 @@ final class PooledNodeRunner<R extends @Nullable Object> extends NodeRunner<R> i
 
     /**
      * Ends a visit that has been in one call of the state machine for half a heartbeat interval, so that later visits
-     * send heartbeats while the call goes on. Returns whether it ended the visit. If so, it charges the time to
-     * {@code visits}, and {@code visitor} becomes {@code caller}. Only the watcher calls it. Each call also sets
-     * {@code wasInUserCode} if the visit is in user code.
+     * send heartbeats while the call goes on. Returns whether it ended the visit. Only the watcher calls it.
      */
     boolean takeFromSlowCall(long nowNs) {
         if (isInUserCode()) {
@@ -328,10 +317,7 @@ final class PooledNodeRunner<R extends @Nullable Object> extends NodeRunner<R> i
         return !mayWait();
     }
 
-    /**
-     * Runs {@code answers} on the host's pool, in place of a new thread. Returns a step that waits up to
-     * {@code ANSWERS_NS} for the task, and then interrupts it, or runs it if it has not begun.
-     */
+    /** Runs {@code answers} on the host's pool, in place of a new thread. */
     @Override
     Runnable answerBeside(Runnable answers) {
         final SideTask task = new SideTask(answers);
@@ -339,13 +325,11 @@ final class PooledNodeRunner<R extends @Nullable Object> extends NodeRunner<R> i
         return () -> task.finish(ANSWERS_NS);
     }
 
-    /** Does nothing, since the visits force the votes themselves. */
     @Override
     void beforeStorageCloses() {
         // the visits force the votes themselves
     }
 
-    /** Removes the member from its host, which frees the group's name, and closes {@code hostedCycle}. */
     @Override
     void afterEnd() {
         host.loop.remove(this);
@@ -353,10 +337,6 @@ final class PooledNodeRunner<R extends @Nullable Object> extends NodeRunner<R> i
         host.onMemberEnd.run();
     }
 
-    /**
-     * Waits up to {@code POLL_NS}, and returns whether the member has ended and has no threads left, apart from those
-     * in {@code System.exit}.
-     */
     @Override
     boolean awaitThreads() {
         if (!ended || !threads().isEmpty()) {
@@ -365,7 +345,6 @@ final class PooledNodeRunner<R extends @Nullable Object> extends NodeRunner<R> i
         return ended && threads().stream().allMatch(NodeThread::isExiting);
     }
 
-    /** Returns {@code visitor} and then {@code caller}, each unless it is null. */
     @Override
     List<NodeThread> threads() {
         return Stream.of(visitor, caller).filter(Objects::nonNull).toList();

@@ -53,7 +53,6 @@ public final class RetriedRead {
         }
     }
 
-    /** Returns the likely cause of a read's timeout, as part of a message. */
     private static String timeoutCause(RaftStatus status) {
         final RaftStatus.Snapshots snapshots = status.snapshots();
         final String wait = "; wait, or ask another member";

@@ -56,10 +56,7 @@ public final class SingleRunner<R extends @Nullable Object> extends NodeRunner<R
     @SuppressWarnings("UnusedVariable") // only its space is used
     private byte @Nullable [] reserve = new byte[RESERVE_BYTES];
 
-    /**
-     * Builds the member without starting it. If {@code applyBudget} has its default value, a cycle's time for applying
-     * may grow beyond it while entries are left over.
-     */
+    /** Builds the member without starting it. */
     private SingleRunner(RaftConfig config, Storage storage, OffLoopVotes votes, Transport transport,
                          StateMachine<R> stateMachine, Optional<IdleStrategy> strategy, System.Logger logger,
                          LongSupplier clock) {
@@ -110,11 +107,7 @@ public final class SingleRunner<R extends @Nullable Object> extends NodeRunner<R
         });
     }
 
-    /**
-     * Starts the vote thread, the watcher and the loop. With a {@code factory}, which makes the last two, the loop
-     * never forces the log itself, and the snapshot threads start at once and stay. If the watcher or the loop cannot
-     * start, it stops the other threads, sets {@code ended} and rethrows.
-     */
+    /** Starts the threads. {@code factory} makes only the watcher and the loop. */
     private void startThreads(Optional<ThreadFactory> factory) {
         votes.start();
         try {
@@ -140,10 +133,7 @@ public final class SingleRunner<R extends @Nullable Object> extends NodeRunner<R
         }
     }
 
-    /**
-     * Runs one of the two threads, which swap the roles of loop and watcher at each takeover. {@code isLoop} tells
-     * whether this thread begins as the loop.
-     */
+    /** Runs one of the two threads, which swap the roles of loop and watcher at each takeover. */
     private void run(boolean isLoop) {
         TimerSlack.lower();
         boolean drives = isLoop;
@@ -155,9 +145,8 @@ public final class SingleRunner<R extends @Nullable Object> extends NodeRunner<R
     /**
      * Runs the watcher until it takes over the loop or the node ends. It takes over once one call of the state machine,
      * or one force, has lasted for {@code takeOverNs}, which is half a heartbeat interval. Otherwise a leader would be
-     * silent and soon deposed, and a follower would neither vote nor acknowledge. It polls twice in {@code takeOverNs},
-     * and logs pending warnings each time. Two further polls must find the same call, since the whole process may have
-     * been paused between two of them.
+     * silent and soon deposed, and a follower would neither vote nor acknowledge. Two further polls must find the same
+     * call, since the whole process may have been paused between two of them.
      *
      * @return true if the calling thread is the loop now; false if the node has ended
      */
@@ -196,8 +185,7 @@ public final class SingleRunner<R extends @Nullable Object> extends NodeRunner<R
 
     /**
      * Starts a new watcher in place of the thread that is {@code stalled} in a force, since the state machine goes on
-     * meanwhile. The stalled thread ends after its force, and closing the log waits for that. If no thread can be
-     * started, the member fails.
+     * meanwhile. The stalled thread ends after its force, and closing the log waits for that.
      */
     private void replace(NodeThread stalled) {
         stalled.thread().setName(name + "-force");
@@ -216,9 +204,9 @@ public final class SingleRunner<R extends @Nullable Object> extends NodeRunner<R
     }
 
     /**
-     * Runs duty cycles and the forces that they plan, and sleeps after an idle cycle. Returns true if this thread lost
-     * the loop in a call of the state machine, and is the watcher now. Returns false if the thread is to end: it lost
-     * the loop in a force, or it has shut the member down after a close or a failure.
+     * Runs the loop. Returns true if this thread lost the loop in a call of the state machine, and is the watcher now.
+     * Returns false if the thread is to end: it lost the loop in a force, or it has shut the member down after a close
+     * or a failure.
      */
     private boolean drive() {
         @Nullable
@@ -287,20 +275,17 @@ public final class SingleRunner<R extends @Nullable Object> extends NodeRunner<R
         return loop.isCurrent() || (!running && !mayWait());
     }
 
-    /** Stops the vote thread. */
     @Override
     void beforeStorageCloses() {
         votes.close();
     }
 
-    /** Wakes the watcher so that it ends, and shuts the snapshot threads down without waiting for them. */
     @Override
     void afterEnd() {
         LockSupport.unpark((loop == first ? second : first).thread());
         offLoop.shutdown(); // the storage is closed: what still runs comes to its end by itself
     }
 
-    /** Waits briefly for the loop and the watcher, and returns whether each has ended or is in {@code System.exit}. */
     @Override
     boolean awaitThreads() {
         final boolean firstIsOver = first.awaitEnd();
@@ -312,14 +297,12 @@ public final class SingleRunner<R extends @Nullable Object> extends NodeRunner<R
         return Stream.of(loop, first, second).distinct().filter(one -> one.thread().isAlive()).toList();
     }
 
-    /** Interrupts the loop and the watcher, each only if it is in user code. */
     @Override
     void interrupt() {
         first.interrupt();
         second.interrupt();
     }
 
-    /** Closes the threads that complete the futures, and waits up to {@code timeoutNs} for them. */
     @Override
     void awaitFutures(long timeoutNs) {
         futures.close(timeoutNs);

@@ -39,7 +39,7 @@ final class Startup {
 
     final Settings settings;
     final Optional<MarkedState> onDisk;
-    /** Present if the member starts from its state on disk. */
+    /** Present if the member starts from its {@linkplain StateMark marked} state on disk. */
     final Optional<StateMark> mark;
     final Configurations configurations;
     final long commitIndex;
@@ -84,10 +84,6 @@ final class Startup {
         return settings.rebuilt() && settings.unsafeRecovery();
     }
 
-    /**
-     * Creates the core from what was recovered. It also tells the core if this directory is a second founding, or
-     * founded its group alone.
-     */
     RaftCore newCore(Rows rows, Effects effects, RandomGenerator random, long nowNs) {
         final RaftCore core = new RaftCore(settings, rows, configurations, votes.currentTerm(), votes.votedFor(),
             terms, commitIndex, effects, random, nowNs);
@@ -100,10 +96,6 @@ final class Startup {
         return core;
     }
 
-    /**
-     * Throws {@code RaftException} unless the node id, command size and durability of {@code storage} suit
-     * {@code config}.
-     */
     private static void requireFit(RaftConfig config, Storage storage) {
         final Storage.Identity identity = storage.identity();
         if (identity.nodeId() != config.nodeId()) {
@@ -125,7 +117,8 @@ final class Startup {
 
     /**
      * Throws {@code RaftException} if {@code transport} lacks the address of a configured peer. It checks neither a
-     * shared transport nor a group of level 2 or higher, which learns addresses from the log and the peers.
+     * shared transport nor a group of {@linkplain Levels level} 2 or higher, which learns addresses from the log and
+     * the peers.
      */
     static void requirePeers(RaftConfig config, Members members, Transport transport) {
         if (transport.isShared()) {
@@ -192,10 +185,6 @@ final class Startup {
         return Members.founding(identity.standing() == Standing.JOINING ? Set.of() : config.members());
     }
 
-    /**
-     * Returns the core's settings. The peers are the other configured members. The flags {@code rebuilt},
-     * {@code forgotVotes} and {@code joining} follow from the standing in {@code identity}.
-     */
     private static Settings settings(RaftConfig config, Storage.Identity identity) {
         final int[] peerIds = config.members().stream().mapToInt(Integer::intValue)
             .filter(id -> id != config.nodeId()).toArray();
@@ -217,19 +206,13 @@ final class Startup {
         return state.open(currentTerm).filter(mark -> mark.index() >= snapshotIndex);
     }
 
-    /**
-     * Returns the last entry that the initial state covers: that of {@code mark}, or else that of the newest snapshot.
-     * Returns empty if there is neither.
-     */
+    /** Returns the last entry that the initial state covers, or empty if the member starts without a state. */
     private static Optional<Storage.Committed> origin(Storage storage, Optional<StateMark> mark) {
         return mark.map(found -> new Storage.Committed(found.index(), found.term())).or(
             () -> storage.snapshots().newest().map(found -> new Storage.Committed(found.index(), found.term())));
     }
 
-    /**
-     * Returns the highest index known to be committed: that of {@code origin}, or the one stored by the last clean stop
-     * if the log still holds that entry. Returns 0 if there is neither.
-     */
+    /** Returns the highest index known to be committed, or 0. */
     private static long commitIndex(Storage storage, LogTerms terms, Optional<Storage.Committed> origin) {
         return Math.max(origin.map(Storage.Committed::index).orElse(0L), storage.committed()
             .filter(entry -> terms.holds(entry.index(), entry.term())).map(Storage.Committed::index).orElse(0L));
@@ -245,9 +228,7 @@ final class Startup {
     /**
      * Reads the terms of the recovered log, and checks whether it holds the entry {@code origin}. It may not, after a
      * crash between installing a snapshot and resetting the log. A mark may be ahead of the log as well, since a member
-     * applies entries before its own disk has them. Throws {@code LogCorruptException} if entries are missing between
-     * {@code origin} and the start of the log. {@code isOnDisk}, whether the state is kept on disk, affects only that
-     * exception's message.
+     * applies entries before its own disk has them.
      */
     private static RecoveredLog recoveredLog(RaftLog log, Optional<Storage.Committed> origin, boolean isOnDisk) {
         final LogTerms terms = new LogTerms();

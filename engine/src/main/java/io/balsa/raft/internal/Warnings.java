@@ -80,10 +80,6 @@ final class Warnings {
         return isClosing;
     }
 
-    /**
-     * Asks each part for its current warning, and logs those that are new. Notices about peers wait for
-     * {@code NOTICES_HELD_NS}, unless the member is closing.
-     */
     private void poll() {
         logSlowApply(parts.state.applier.warningToLog());
         logSnapshotTrouble(parts.snapshots.warningToLog());
@@ -103,9 +99,6 @@ final class Warnings {
         }
     }
 
-    /**
-     * Warns that the leader had no memory for a submitted command, unless {@code newest} is null or was logged last.
-     */
     private void logRefusal(Submissions.Refusal newest) {
         if (newest != null && !newest.equals(refusal)) {
             refusal = newest;
@@ -118,11 +111,6 @@ final class Warnings {
         logNotices(Long.MAX_VALUE);
     }
 
-    /**
-     * Logs and removes the notices about peers that were made by the time {@code madeByNs}. A peer's return is logged
-     * as information, and any other notice as a warning. Both go to the debug level if the member is closing, or its
-     * host reports the notice itself.
-     */
     private void logNotices(long madeByNs) {
         Attendance.Notice notice = parts.attendance.nextNotice(madeByNs);
         while (notice != null) {
@@ -138,7 +126,6 @@ final class Warnings {
         }
     }
 
-    /** Warns of {@code slow}, a slow call of the state machine, unless that object was logged last. */
     private void logSlowApply(Applier.Slow slow) {
         if (slow != slowApply) {
             slowApply = slow;
@@ -161,7 +148,6 @@ final class Warnings {
         }
     }
 
-    /** Logs {@code trouble}, unless it is null or the same as in the previous call. */
     private void logSnapshotTrouble(String trouble) {
         if (trouble != null && !trouble.equals(snapshotTrouble)) {
             warn(trouble);
@@ -169,10 +155,6 @@ final class Warnings {
         snapshotTrouble = trouble;
     }
 
-    /**
-     * Logs {@code trouble}, unless it is the same as in the previous call. A null after a warning logs that the clocks
-     * agree again.
-     */
     private void logClockTrouble(String trouble) {
         if (trouble == null && clockTrouble != null) {
             log.info("the clocks agree again");
@@ -182,7 +164,6 @@ final class Warnings {
         clockTrouble = trouble;
     }
 
-    /** Logs {@code trouble}, unless it is null or the same as in the previous call. */
     private void logQuorumTrouble(String trouble) {
         if (trouble != null && !trouble.equals(quorumTrouble)) {
             warn(trouble);
@@ -192,8 +173,8 @@ final class Warnings {
 
     /**
      * Logs {@code found}, the reason why another host drops this member's frames, once it has lasted for
-     * {@code MISMATCH_HELD_NS}. It is logged only once, and not while the member is closing. A brief mismatch is
-     * normal, since a program deletes a group on one host after the other.
+     * {@code MISMATCH_HELD_NS}. A brief mismatch is normal, since a program deletes a group on one host after the
+     * other.
      */
     void logMismatch(Optional<Mismatch> found) {
         if (!found.equals(mismatch)) {
@@ -205,10 +186,6 @@ final class Warnings {
         }
     }
 
-    /**
-     * Logs {@code trouble}, a warning from the comparison of state hashes, unless it is null or equals the last one
-     * logged.
-     */
     private void logStateTrouble(String trouble) {
         if (trouble != null && !trouble.equals(stateTrouble)) {
             warn(trouble);
@@ -216,7 +193,6 @@ final class Warnings {
         }
     }
 
-    /** Logs what a completion threw, if it is new, and at most once in {@code THROWN_EVERY_NS}. */
     private void logThrown(Throwable byCompletion) {
         if (byCompletion != thrown && System.nanoTime() - logThrownNs >= 0) {
             thrown = byCompletion;

@@ -49,24 +49,16 @@ public final class Wiring<R> {
     // The parts that the facades call.
     public final Proposals<R> proposals;
     public final Reads reads;
-    /** Holds the looks, which are read-only functions that run between two commands. */
     public final Looks looks;
-    /** Copies applied entries from the log for the consumers of the feed. */
     public final Feeds feeds;
-    /** Queues membership changes. */
     public final Changes changes;
-    /** Holds the callers that wait for the group to reach a feature level. */
     public final LevelWaits levels;
-    /** Queues leadership transfers. */
     public final HandOvers handOvers;
     public final Snapshots snapshots;
-    /** Times the stages of a commit. */
     public final Stages stages;
     public final PublishedLeadership leadership;
-    /** Reports followers that fall silent or answer again. */
     public final Attendance attendance;
     public final Inbox inbox;
-    /** Refuses new commands before an orderly stop, and reports when the earlier ones have their outcomes. */
     public final Drain drain;
     /** Empty where the state machine is told no time. */
     public final Optional<ClusterTime> time;
