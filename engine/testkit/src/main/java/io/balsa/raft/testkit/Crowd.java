@@ -105,7 +105,7 @@ final class Crowd<R> {
     }
 
     /** Makes all commands quick, and the queries that wait. */
-    void relent() {
+    void endSlowCalls() {
         commandNs = 0;
         firstSlowQuery = queries.size();
     }

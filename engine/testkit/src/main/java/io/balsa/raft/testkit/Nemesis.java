@@ -16,7 +16,7 @@ final class Nemesis<R> {
     private final RandomGenerator random;
     private final Faults.Strikes strikes;
     private boolean calm;
-    private final Set<Integer> losers = new HashSet<>();
+    private final Set<Integer> lostDisks = new HashSet<>();
     private long cuts;
     private long struck;
 
@@ -255,19 +255,19 @@ final class Nemesis<R> {
         if (cluster.hosting().filter(hosts -> !hosts.mayLoseDisk(node.id())).isPresent()) {
             return false;
         }
-        losers.removeIf(id -> world.nodes().get(id).disk().isVoter() && !world.nodes().get(id).disk().isDamaged()
+        lostDisks.removeIf(id -> world.nodes().get(id).disk().isVoter() && !world.nodes().get(id).disk().isDamaged()
             && !world.nodes().get(id).disk().hasFailed());
-        if (!losers.contains(node.id()) && !cluster.isAsking()
-            && cluster.setsThatCount().allMatch(set -> !set.contains(node.id())
-                || losers.stream().filter(set::contains).count() < (set.size() - 1) / 2)) {
-            losers.add(node.id());
+        if (!lostDisks.contains(node.id()) && !cluster.isAsking()
+            && cluster.activeVoterSets().allMatch(set -> !set.contains(node.id())
+                || lostDisks.stream().filter(set::contains).count() < (set.size() - 1) / 2)) {
+            lostDisks.add(node.id());
         }
-        return losers.contains(node.id());
+        return lostDisks.contains(node.id());
     }
 
     /** Whether a majority of these is left whose disks are. */
-    boolean mayLack(Set<Integer> voters) {
-        return losers.stream().filter(voters::contains).count() <= (voters.size() - 1) / 2;
+    boolean keepsMajority(Set<Integer> voters) {
+        return lostDisks.stream().filter(voters::contains).count() <= (voters.size() - 1) / 2;
     }
 
     /** Some of the wires. */

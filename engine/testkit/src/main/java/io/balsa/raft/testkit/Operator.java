@@ -55,7 +55,7 @@ final class Operator<R> {
         }
         world.schedule().after(1 + random.nextLong(2 * meanGapNs), () -> {
             if (!stopped) {
-                if (isAsking() || isHosted() || outsiders.isAbout()
+                if (isAsking() || isHosted() || outsiders.areRunning()
                     || !outsiders.start(1 + random.nextLong(6 * timeoutNs()))) {
                     act(cluster.draw(random, 0.7));
                 }
@@ -88,13 +88,13 @@ final class Operator<R> {
         if (random.nextInt(3) == 0) {
             world.schedule().after(1 + random.nextLong(timeoutNs() / 2), () -> act(leader));
         } else {
-            world.schedule().after(1, () -> removeTheWrongOne(leader));
+            world.schedule().after(1, () -> removeRunningVoter(leader));
         }
     }
 
     /** Removes a voter that runs while another one is down. */
-    private void removeTheWrongOne(SimNode<R> leader) {
-        if (stopped || outsiders.isAbout() || leader.process().filter(SimProcess::isAwake).isEmpty()) {
+    private void removeRunningVoter(SimNode<R> leader) {
+        if (stopped || outsiders.areRunning() || leader.process().filter(SimProcess::isAwake).isEmpty()) {
             return;
         }
         final Membership members = leader.process().orElseThrow().status().members().membership();
@@ -134,7 +134,7 @@ final class Operator<R> {
                 cluster.cutOff(Set.copyOf(List.of(leader.id(), member.id())));
             } else if (isRenamed) {
                 world.schedule().after(2 * timeoutNs(), () -> {
-                    if (!stopped && !outsiders.isAbout()) {
+                    if (!stopped && !outsiders.areRunning()) {
                         cluster.rebuildElsewhere(world.nodes().get(member.id()));
                     }
                 });
@@ -163,7 +163,7 @@ final class Operator<R> {
     }
 
     private void act(SimNode<R> node) {
-        if (stopped || outsiders.isAbout()) {
+        if (stopped || outsiders.areRunning()) {
             return;
         }
         final RaftStatus status = node.process().filter(SimProcess::isAwake).map(SimProcess::status).orElse(null);
@@ -175,13 +175,13 @@ final class Operator<R> {
                 ask(node, last);
             }
             if (random.nextInt(10) == 0) {
-                world.schedule().after(1 + random.nextLong(timeoutNs()), () -> regret(node));
+                world.schedule().after(1 + random.nextLong(timeoutNs()), () -> cancelChange(node));
             }
         }
     }
 
-    private void regret(SimNode<R> node) {
-        if (!stopped && !outsiders.isAbout() && node.process().filter(SimProcess::isAwake).isPresent()) {
+    private void cancelChange(SimNode<R> node) {
+        if (!stopped && !outsiders.areRunning() && node.process().filter(SimProcess::isAwake).isPresent()) {
             ask(node, Change.cancel());
         }
     }
@@ -232,7 +232,7 @@ final class Operator<R> {
             final Set<Integer> voters = change.from(now).members().stream()
                 .filter(member -> member.willVote() || (member.votes() && !(change instanceof Change.Remove)))
                 .map(Member::id).collect(Collectors.toSet());
-            return cluster.mayLack(voters);
+            return cluster.keepsMajority(voters);
         } catch (IllegalArgumentException e) {
             return true; // it is refused
         }
@@ -245,7 +245,7 @@ final class Operator<R> {
     /** A server that was a member once joins again as it is, or with an empty disk. */
     private void prepare(int joining) {
         final SimNode<R> node = world.nodes().get(joining);
-        final boolean isNeeded = cluster.setsThatCount().anyMatch(set -> set.contains(joining));
+        final boolean isNeeded = cluster.activeVoterSets().anyMatch(set -> set.contains(joining));
         if (!isNeeded && (random.nextInt(3) == 0 || node.disk().isSecondFounding())) {
             node.stop("is stopped, to begin anew");
             if (!node.isUp()) {

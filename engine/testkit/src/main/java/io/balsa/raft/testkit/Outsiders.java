@@ -41,7 +41,7 @@ final class Outsiders<R> {
     }
 
     /** Whether some run now. */
-    boolean isAbout() {
+    boolean areRunning() {
         return !running.isEmpty();
     }
 
@@ -50,18 +50,18 @@ final class Outsiders<R> {
         settled().filter(first -> before(first) == null).ifPresent(this::refoundAgainstSurvivors);
         proof().ifPresent(proof -> {
             for (final SimNode<R> node : world.nodes()) {
-                if (!isAbout() && node.isUp() && names(proof, node) && names(before(proof), node)) {
+                if (!areRunning() && node.isUp() && names(proof, node) && names(before(proof), node)) {
                     startUnderIdOf(node, proof);
                 }
             }
-            if (!isAbout() && random.nextBoolean()) {
+            if (!areRunning() && random.nextBoolean()) {
                 refoundBeside(proof);
             }
         });
-        if (isAbout()) {
+        if (areRunning()) {
             world.schedule().after(lastsNs, this::stop);
         }
-        return isAbout();
+        return areRunning();
     }
 
     private void startUnderIdOf(SimNode<R> node, LogEntry proof) {
@@ -92,8 +92,8 @@ final class Outsiders<R> {
                 ids.add(id);
             }
         }
-        if (ids.size() == founders || !ids.stream().allMatch(id -> isSpokenFor(proof, id)
-            && isSpokenFor(before(proof), id))) {
+        if (ids.size() == founders || !ids.stream().allMatch(id -> isAbsentOrNamed(proof, id)
+            && isAbsentOrNamed(before(proof), id))) {
             return;
         }
         for (final int id : ids) {
@@ -184,7 +184,7 @@ final class Outsiders<R> {
     }
 
     /** Whether this id is no member's, or that of a known directory. */
-    private static boolean isSpokenFor(LogEntry configuration, int id) {
+    private static boolean isAbsentOrNamed(LogEntry configuration, int id) {
         return Deciders.members(configuration).find(id).filter(member -> member.store() == Membership.ANY_STORE)
             .isEmpty();
     }

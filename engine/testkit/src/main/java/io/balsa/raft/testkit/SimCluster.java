@@ -247,7 +247,7 @@ public final class SimCluster<R> implements SimWorld.Story<R> {
     }
 
     /** Of which some server may take a majority for a decision, or soon will. */
-    Stream<Set<Integer>> setsThatCount() {
+    Stream<Set<Integer>> activeVoterSets() {
         return nodes.stream().flatMap(node -> committed.deciders()
             .counted(node.process().map(process -> process.log().last()).orElse(node.disk().image().last()),
                 committed.lastIndex())
@@ -255,8 +255,8 @@ public final class SimCluster<R> implements SimWorld.Story<R> {
     }
 
     /** Whether a majority of these is left whose disks are. */
-    boolean mayLack(Set<Integer> voters) {
-        return nemesis.mayLack(voters);
+    boolean keepsMajority(Set<Integer> voters) {
+        return nemesis.keepsMajority(voters);
     }
 
     /** Parts these nodes from the others for a while. */

@@ -109,7 +109,7 @@ final class SimOverload<R> {
     /** The faults have ended, and so has the overload. */
     void stop() {
         stopped = true;
-        crowd.relent();
+        crowd.endSlowCalls();
     }
 
     /** Checks the work that was done under faults, and puts the recovered group through its trials. */
@@ -121,7 +121,7 @@ final class SimOverload<R> {
             Calm.of(world, timeoutNs, members.get(), Levels.CLOSED_SESSIONS).ifPresent(calm -> {
                 trial.accept(calm);
                 calm.end();
-                crowd.relent();
+                crowd.endSlowCalls();
             });
         }
     }
