@@ -22,7 +22,6 @@ final class EntryRun {
         this.end = end;
     }
 
-    /** Returns a run with a copy of one entry. */
     static EntryRun of(DirectBuffer source, int offset, int length) {
         final EntryRun run = new EntryRun(new byte[LENGTH_BYTES + length], LENGTH_BYTES + length);
         run.buffer.putInt(0, length, LITTLE_ENDIAN);
@@ -30,11 +29,7 @@ final class EntryRun {
         return run;
     }
 
-    /**
-     * Returns the number of length-prefixed entries between the offsets {@code offset} and {@code end}, or 0 if one is
-     * cut off, malformed or longer than {@code longest} bytes. It parses them with {@code reader}, whose state is
-     * overwritten.
-     */
+    /** Returns the number of entries, or 0 if one is cut off, malformed or too long. It overwrites {@code reader}. */
     static int count(DirectBuffer source, int offset, int end, int longest, SessionEntry reader) {
         int count = 0;
         for (int at = offset; at < end; count++) {

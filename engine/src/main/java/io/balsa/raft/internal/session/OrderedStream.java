@@ -89,7 +89,10 @@ public final class OrderedStream<R extends @Nullable Object> {
         /** Asks to close a session. */
         CompletableFuture<? extends SubmitOutcome<?>> closeSession(long session);
 
-        /** Begins an attempt at {@code command}. Unless it is cancelled, the stream gets one answer, even at once. */
+        /**
+         * Begins an <i>attempt</i>, which is one submission of {@code command}. Unless it is cancelled, the stream gets
+         * one answer, even at once.
+         */
         void send(Submission<?> command, byte[] bytes, long session, long sequence, long firstUnanswered);
 
         /** Cancels the attempt at {@code command}, if one is in flight. */
@@ -163,11 +166,7 @@ public final class OrderedStream<R extends @Nullable Object> {
         return submit(command, timeout, false, null, () -> {});
     }
 
-    /**
-     * Queues a copy of {@code bytes} in {@code arrivals}, or rejects the command. With {@code waitsForRoom}, a full
-     * window blocks the caller for up to {@code timeout}. If {@code futures} is null, the thread that has the outcome
-     * completes the future.
-     */
+    /** If {@code futures} is null, the thread that has the outcome completes the future. */
     private CompletableFuture<SubmitOutcome<R>> submit(byte[] bytes, Duration timeout, boolean waitsForRoom,
                                                        @Nullable Executor futures, Runnable wake) {
         final long timeoutNs = Math.max(0, TimeUnit.NANOSECONDS.convert(timeout));
@@ -202,7 +201,6 @@ public final class OrderedStream<R extends @Nullable Object> {
         return command;
     }
 
-    /** Returns a future that is already completed with a rejection for {@code reason}. */
     private CompletableFuture<SubmitOutcome<R>> rejected(Reason reason) {
         return CompletableFuture.completedFuture(new SubmitOutcome.Rejected<>(reason));
     }
@@ -312,10 +310,6 @@ public final class OrderedStream<R extends @Nullable Object> {
         firstUnsent = Math.min(firstUnsent, first);
     }
 
-    /**
-     * Moves {@code arrivals} into the ring buffer under the next sequences, and returns how many it moved. Their
-     * deadlines count from {@code cycleNs}, and may lower {@code timeoutDueNs}.
-     */
     private int numberArrivals() {
         int taken = 0;
         for (Submission<?> command = arrivals.takeAll(); command != null; command = command.unlink()) {
@@ -327,7 +321,6 @@ public final class OrderedStream<R extends @Nullable Object> {
         return taken;
     }
 
-    /** Returns the index in the ring buffer {@code numbered} at which {@code sequence} belongs. */
     private int slotOf(long sequence) {
         return (int) sequence & (numbered.length - 1);
     }
@@ -337,11 +330,7 @@ public final class OrderedStream<R extends @Nullable Object> {
         return Objects.requireNonNull(numbered[slotOf(sequence)]);
     }
 
-    /**
-     * Asks to open or confirm the session and returns 1, or returns 0 while an earlier request about the session is
-     * unanswered. To confirm that the session is still open, the stream repeats its last applied command. The answer
-     * {@code NOT_UPGRADED} ends the stream; other unsuccessful outcomes lead to a pause and a retry.
-     */
+    /** Asks to open or confirm the session, and returns the work count. */
     private int prepareSession() {
         if (session.isBusy()) {
             return 0;
@@ -361,10 +350,6 @@ public final class OrderedStream<R extends @Nullable Object> {
         return 1;
     }
 
-    /**
-     * Sends the unapplied commands from {@code firstUnsent} on, as far as {@code limits} and the backoff allow. Returns
-     * how many it sent.
-     */
     private int send() {
         int sent = 0;
         while (!ended && cycleNs >= resumeNs
@@ -407,7 +392,6 @@ public final class OrderedStream<R extends @Nullable Object> {
         });
     }
 
-    /** Ends the stream because the handling of an answer threw {@code e}. */
     private void stopForLostAnswer(Throwable e) {
         stop("the stream could not take an answer (" + e + "): read the state and open another stream");
     }
@@ -424,10 +408,6 @@ public final class OrderedStream<R extends @Nullable Object> {
         }
     }
 
-    /**
-     * Handles the outcome of one attempt. {@code Applied} and {@code REPLY_GONE} count as applied,
-     * {@code SESSION_EXPIRED} and {@code TOO_LARGE} end the stream, and all others lead to {@code goBack}.
-     */
     private void handle(Submission<?> command, SubmitOutcome<?> outcome, int replyBytes) {
         if (provesApplied(outcome)) {
             onApplied(command, outcome, replyBytes);
@@ -489,34 +469,25 @@ public final class OrderedStream<R extends @Nullable Object> {
         return places;
     }
 
-    /**
-     * Cancels all attempts in flight, and retries from {@code firstUnanswered} after a backoff, at first with one
-     * command in flight. The later commands must be sent again because the group skips every command that follows a
-     * missing one.
-     */
+    /** The later commands must be sent again too, because the group skips every command that follows a missing one. */
     private void goBack() {
         repeatFrom(firstUnanswered);
         limits.onFailure();
         backOff();
     }
 
-    /** Cancels the attempts in flight from sequence {@code first} to before {@code end}. */
     private void cancelAttempts(long first, long end) {
         for (long sequence = first; sequence < end; sequence++) {
             route.cancel(at(sequence), sequence);
         }
     }
 
-    /** Doubles the backoff, within its bounds, and delays sending until {@code resumeNs}. It does not block. */
     private void backOff() {
         pauseNs = Math.clamp(2 * pauseNs, MIN_PAUSE_NS, MAX_PAUSE_NS);
         resumeNs = cycleNs + pauseNs;
     }
 
-    /**
-     * Gives {@code Unknown(TIMEOUT)} to the callers whose deadline has passed. Their commands are still sent, since the
-     * later ones depend on them. Recomputes {@code timeoutDueNs}, and returns how many callers it answered.
-     */
+    /** The commands of overdue callers are still sent, since the later ones depend on them. */
     private int answerOverdue() {
         int answered = 0;
         timeoutDueNs = NEVER;
@@ -532,7 +503,6 @@ public final class OrderedStream<R extends @Nullable Object> {
         return answered;
     }
 
-    /** Returns whether a caller still awaits the outcome of a command in {@code numbered}. */
     private boolean hasWaitingCaller() {
         for (long sequence = firstUnanswered; sequence < nextSequence; sequence++) {
             if (!at(sequence).isOver()) {
@@ -542,15 +512,11 @@ public final class OrderedStream<R extends @Nullable Object> {
         return false;
     }
 
-    /** Ends the stream as {@code end} does, with a failure whose message is {@code reason}. */
     private void fail(String reason, SubmitOutcome<?> unanswered) {
         end(Optional.of(new RaftException(reason)), unanswered);
     }
 
-    /**
-     * Ends the stream, once, with {@code reason} as its failure. It cancels all attempts and begins to release the
-     * session. Waiting callers get {@code unanswered} if their command has a sequence, and otherwise a rejection.
-     */
+    /** Waiting callers get {@code unanswered} if their command has a sequence, and otherwise a rejection. */
     private void end(Optional<RaftException> reason, SubmitOutcome<?> unanswered) {
         if (ended) {
             return;
@@ -574,7 +540,7 @@ public final class OrderedStream<R extends @Nullable Object> {
         rejectArrivals();
     }
 
-    /** Rejects the commands in {@code arrivals} as {@code STOPPED}, and frees their places. Any thread. */
+    /** Any thread may call it. */
     private void rejectArrivals() {
         for (Submission<?> command = arrivals.takeAll(); command != null; command = command.unlink()) {
             limits.release(dropBytes(command));

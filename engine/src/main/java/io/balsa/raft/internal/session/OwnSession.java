@@ -71,7 +71,6 @@ final class OwnSession {
         return opening != null && run.firstTicket == opening.ticket;
     }
 
-    /** Gives up the request to open the session, if one is pending. */
     @SuppressWarnings("FutureReturnValueIgnored") // no caller waits for this request
     void dropRequest() {
         if (opening != null) {

@@ -32,7 +32,6 @@ final class PendingRuns {
         return sent;
     }
 
-    /** Sets whether {@code run} counts towards {@link #sent()}. */
     void countAsSent(SubmissionRun run, boolean isSent) {
         if (run.isSent != isSent) {
             run.isSent = isSent;

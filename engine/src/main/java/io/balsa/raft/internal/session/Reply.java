@@ -18,7 +18,6 @@ final class Reply {
         this.bytes = bytes;
     }
 
-    /** Returns the number of the command within its session. */
     long sequence() {
         return sequence;
     }
@@ -35,7 +34,6 @@ final class Reply {
         return bytes;
     }
 
-    /** Replaces the bytes with {@code LOST}. */
     void dropBytes() {
         bytes = LOST;
     }

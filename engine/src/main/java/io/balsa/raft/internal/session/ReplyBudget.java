@@ -8,16 +8,14 @@ import io.balsa.raft.RaftMetrics;
 import io.balsa.raft.spi.MemoryBudget;
 
 /**
- * Bounds the bytes of the replies that one member keeps, in its table and in frozen views of it. It drops bytes only,
- * so the replicated state and its digest do not depend on it.
+ * Bounds the bytes of the replies that one member keeps, in its {@link SessionTable} and in the views of it that are
+ * frozen for snapshots. It drops bytes only, so the replicated state and its digest do not depend on it.
  *
  * <p>Replies that only a view holds go first. Of the others, the one with the greatest product of length and age goes:
  * a busy client gives up its replies early, so old ones are most likely abandoned. Replies whose lengths have the same
  * highest bit share a ring, in the order of arrival, and only the oldest of each ring is considered.
  *
  * <p>Belongs to the thread that calls the state machine, except where it says otherwise.
- *
- * <p>The table is that of the sessions, and a view is a copy of it for a snapshot.
  */
 final class ReplyBudget {
     /** Replies up to this length are bounded by their number alone, since their bookkeeping outweighs them. */
@@ -48,7 +46,7 @@ final class ReplyBudget {
             bytes.addAndGet(reply.bytes().length);
         }
 
-        /** Removes the reply that left the table first, and drops its bytes. That does not count in {@code dropped}. */
+        /** Does not count in {@code dropped}. */
         void dropOne() {
             final Reply reply = replies.remove();
             bytes.addAndGet(-reply.bytes().length);
@@ -71,10 +69,7 @@ final class ReplyBudget {
         share = hostShare;
     }
 
-    /**
-     * Reports the held bytes to the host. If the host has recalled memory, it drops the bytes of replies down to the
-     * allowance of {@code share}.
-     */
+    /** Reports the held bytes to the host, and gives up those that the host has recalled. */
     void settle() {
         share.hold(heldBytes());
         if (share.isRecalled()) {
@@ -83,9 +78,8 @@ final class ReplyBudget {
     }
 
     /**
-     * Counts the bytes of a reply that has entered the table. If the held bytes then exceed the bound, it drops the
-     * bytes of some replies, possibly of this one. A reply of up to {@code MAX_UNCOUNTED_BYTES} is ignored. One that
-     * exceeds the bound by itself loses its bytes, and displaces no other.
+     * Counts a reply that has entered the table, which may cost it or others their bytes. One that exceeds the bound by
+     * itself displaces no other.
      */
     void add(Reply reply) {
         final int length = reply.bytes() == null ? 0 : reply.bytes().length;
@@ -107,10 +101,6 @@ final class ReplyBudget {
         makeRoom(allowedBytes);
     }
 
-    /**
-     * Drops the bytes of replies until at most {@code allowedBytes} are held, beginning with the leftovers of views. It
-     * then reports the held bytes to the host.
-     */
     private void makeRoom(long allowedBytes) {
         final Leftovers ofViews = leftovers;
         while (ofViews != null && !ofViews.replies.isEmpty() && ofViews.bytes.get() + bytes.getPlain() > allowedBytes) {
@@ -124,9 +114,7 @@ final class ReplyBudget {
         share.hold(heldBytes());
     }
 
-    /**
-     * Returns the reply with the greatest {@code burden} among the oldest of each ring, or null if all rings are empty.
-     */
+    /** Returns null if all rings are empty. */
     private Reply nextToDrop() {
         Reply chosen = null;
         for (final Reply ends : rings) {
@@ -137,12 +125,11 @@ final class ReplyBudget {
         return chosen;
     }
 
-    /** Returns the reply's length multiplied by its age in log entries, which is 1 at {@code newestIndex}. */
     private double burden(Reply reply) {
         return reply.bytes().length * (1.0 + (newestIndex - reply.index()));
     }
 
-    /** Drops the bytes of a reply that is in no ring, and counts it in {@code dropped}. */
+    /** The reply must be in no ring. */
     private void drop(Reply reply) {
         reply.dropBytes();
         dropped.setRelease(dropped.getPlain() + 1);
@@ -163,7 +150,7 @@ final class ReplyBudget {
         }
     }
 
-    /** Calls {@code remove} for all counted replies of the table, so those that a view may hold go on counting. */
+    /** Stops counting the table's replies, except those that a view may hold. */
     void clear() {
         for (final Reply ends : rings) {
             while (ends.newer != ends) {
@@ -172,7 +159,6 @@ final class ReplyBudget {
         }
     }
 
-    /** Takes {@code reply} out of its ring, and deducts its length from {@code bytes}. */
     private void unlink(Reply reply) {
         reply.older.newer = reply.newer;
         reply.newer.older = reply.older;
@@ -204,7 +190,6 @@ final class ReplyBudget {
         return new RaftMetrics.Replies(heldBytes(), maxBytes, dropped.get());
     }
 
-    /** Returns the counted bytes of the table plus those of the {@code leftovers}. */
     private long heldBytes() {
         final Leftovers ofViews = leftovers;
         return bytes.get() + (ofViews == null ? 0 : ofViews.bytes.get());

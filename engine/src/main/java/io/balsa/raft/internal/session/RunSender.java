@@ -111,7 +111,7 @@ final class RunSender {
         return pending.sent() + abandoned;
     }
 
-    /** Sets {@code isHoldingBack}, and avoids the volatile write if the value is unchanged. */
+    /** Avoids the volatile write if the value is unchanged. */
     private void setHoldingBack(boolean holdsBack) {
         if (isHoldingBack != holdsBack) {
             isHoldingBack = holdsBack;
@@ -123,7 +123,6 @@ final class RunSender {
         return isHoldingBack;
     }
 
-    /** Queues a pending run that is to be sent, or sent again. */
     void schedule(SubmissionRun run) {
         pending.countAsSent(run, false);
         run.backlogIndex = Long.MAX_VALUE;
@@ -197,8 +196,7 @@ final class RunSender {
 
     /**
      * Returns when to retry the entries in {@code unsent} or gathered in the route, or {@code Long.MAX_VALUE} if there
-     * are none. That is {@code nowNs}, or a quarter of a round trip later if the route is delivering and the backlog
-     * holds nothing back. A transport that delivers earlier entries wakes the node sooner.
+     * are none. A transport that delivers earlier entries wakes the node sooner.
      */
     long dueNs(long nowNs) {
         if (unsent.isEmpty() && !route.hasGathered()) {
@@ -208,10 +206,7 @@ final class RunSender {
         return route.isDelivering() && !isHoldingBack ? nowNs + route.roundTripNs() / 4 : nowNs;
     }
 
-    /**
-     * Abandons the submissions that are done or have timed out, and schedules overdue runs again, with exponential
-     * backoff. An overdue run is repeated only once {@code appliedIndex} reaches its {@code backlogIndex}.
-     */
+    /** Abandons the submissions that are over, and schedules overdue runs again. */
     void checkTimers(long nowNs, long appliedIndex) {
         assert checkRuns();
         final long settledBytes = route.settledBytes();
@@ -241,7 +236,7 @@ final class RunSender {
         }
     }
 
-    /** Removes a pending submission without its answer. An entry that was ever sent then counts as abandoned. */
+    /** Removes a pending submission without its answer. */
     private void abandon(SubmissionRun run, int place) {
         if (run.copies > 0) {
             abandoned++;

@@ -44,14 +44,12 @@ final class SkippedCommands {
         return knownFrom;
     }
 
-    /** Opens a range at {@code index}, unless one is open. */
     void onSkipped(long index) {
         if (!hasOpenRange) {
             add(index, OPEN);
         }
     }
 
-    /** Ends the open range, if there is one, just before {@code index}. */
     void onApplied(long index) {
         if (hasOpenRange) {
             hasOpenRange = false;
@@ -61,7 +59,7 @@ final class SkippedCommands {
         }
     }
 
-    /** Adds the range from {@code start} to just before {@code end}, and forgets the oldest if the record is full. */
+    /** The range excludes {@code end}. */
     private void add(long start, long end) {
         if (count == MAX_RANGES) {
             digestSum -= StateHash.of(starts[oldest], ends[oldest]);
@@ -101,7 +99,6 @@ final class SkippedCommands {
         return (oldest + place) % MAX_RANGES;
     }
 
-    /** Returns a hash of {@code knownFrom} and all ranges, in constant time. */
     long digest() {
         return StateHash.of(knownFrom, digestSum);
     }
@@ -123,10 +120,6 @@ final class SkippedCommands {
         }
     }
 
-    /**
-     * Reads what {@code writeTo} wrote. Throws {@code IOException} if the count is negative or exceeds
-     * {@code MAX_RANGES}.
-     */
     static SkippedCommands read(DataInputStream in) throws IOException {
         final SkippedCommands skipped = new SkippedCommands(in.readLong());
         final int count = in.readInt();

@@ -70,10 +70,7 @@ final class StreamSession {
         this.id = id;
     }
 
-    /**
-     * Returns whether commands can be sent: there is a session, it needs no confirmation, and no {@code request} is
-     * under way.
-     */
+    /** Returns whether commands can be sent. */
     boolean isReady() {
         return id != NONE && !isDoubtful && request == null;
     }
@@ -83,7 +80,6 @@ final class StreamSession {
         return request != null;
     }
 
-    /** Returns the session for an attempt, and records {@code firstUnanswered} as {@code keptFrom}. */
     long idForAttempt(long firstUnanswered) {
         keptFrom = firstUnanswered;
         return id;
@@ -108,18 +104,15 @@ final class StreamSession {
         return request;
     }
 
-    /**
-     * Submits the applied {@code command} again under {@code lastSequence}. The group does not apply it again, but may
-     * drop the replies of all earlier sequences.
-     */
+    /** The group does not apply {@code command} again, but may drop the replies of all earlier sequences. */
     private CompletableFuture<? extends SubmitOutcome<?>> repeat(byte[] command) {
         return submitter.apply(new CommandId(idForAttempt(lastSequence), lastSequence), command);
     }
 
     /**
-     * Handles the outcome of {@link #prepare}, and returns false if the request must be retried after a pause. A
-     * confirmation that ends as {@code SESSION_EXPIRED} or {@code TOO_LARGE} drops the session and returns true, so
-     * true does not imply {@link #isReady}: the next {@code prepare} then opens a new session.
+     * Handles the outcome of {@link #prepare}, and returns false if the request must be retried after a pause. True
+     * does not imply {@link #isReady}: a confirmation may drop the session, and the next {@code prepare} then opens a
+     * new one.
      */
     boolean onPrepared(SubmitOutcome<?> outcome) {
         request = null;
@@ -146,8 +139,7 @@ final class StreamSession {
     }
 
     /**
-     * Begins to close a session that has been idle for {@code IDLE_NS}, or cancels a request that is still under way at
-     * {@code giveUpNs}. Returns 1 if it did either, and otherwise 0.
+     * Closes an idle session or cancels an overdue request, and returns the work count.
      *
      * @param isAnswered whether all commands that the stream has numbered are applied
      */
@@ -196,10 +188,8 @@ final class StreamSession {
     }
 
     /**
-     * Asks the group to close the session, if there is one, and forgets the session on any outcome, with one exception.
-     * After {@code NOT_UPGRADED}, a running stream that has had a command applied in the session keeps it, and sets
-     * {@code isDoubtful}. An ended stream instead repeats its last command, if that lets the group drop earlier
-     * replies.
+     * Where the group cannot close sessions, a running stream keeps its session if it has a command to confirm it with.
+     * An ended stream repeats that command instead, if that lets the group drop earlier replies.
      */
     private void close() {
         if (id == NONE) {
@@ -223,10 +213,7 @@ final class StreamSession {
         });
     }
 
-    /**
-     * Makes {@code next} the pending request, and passes its outcome to {@code action} later, without blocking. A
-     * failed or cancelled request counts as unknown.
-     */
+    /** Makes {@code next} the pending request. A failed or cancelled one counts as unknown. */
     @SuppressWarnings("FutureReturnValueIgnored") // the action takes both kinds of result
     private void onOutcome(CompletableFuture<? extends SubmitOutcome<?>> next, Consumer<SubmitOutcome<?>> action) {
         request = next;

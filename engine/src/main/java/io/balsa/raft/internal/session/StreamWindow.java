@@ -93,13 +93,12 @@ final class StreamWindow {
             return false;
         }
 
-        /** Takes {@code needed} places under the limit {@code room}. Returns 1 on success, and otherwise -1. */
         @Override
         protected int tryAcquireShared(int needed) {
             return take(needed, room) ? 1 : -1;
         }
 
-        /** Frees {@code given} places. It always returns true, so that a waiting caller tries again. */
+        /** Always returns true, so that a waiting caller tries again. */
         @Override
         protected boolean tryReleaseShared(int given) {
             int taken = getState();
@@ -110,10 +109,6 @@ final class StreamWindow {
         }
     }
 
-    /**
-     * Creates a window of {@code size} places, whose {@code room} starts at {@code CALM_PLACES} or {@code size},
-     * whichever is less.
-     */
     StreamWindow(int size) {
         this.size = size;
         maxSent = size;
@@ -125,10 +120,7 @@ final class StreamWindow {
         return Math.min(size, 1 + commandBytes / PLACE_BYTES);
     }
 
-    /**
-     * Takes {@code needed} places without waiting, and returns whether it did. They must fit in the window; with
-     * {@code isWithinRoom}, fewer than {@code room} places must be taken before the call as well. Any thread.
-     */
+    /** Takes {@code needed} places without waiting, and returns whether it did. Any thread. */
     boolean take(int needed, boolean isWithinRoom) {
         return places.take(needed, isWithinRoom ? room : size);
     }
@@ -152,10 +144,7 @@ final class StreamWindow {
         return places.tryAcquireSharedNanos(needed, waitLimitNs(leftNs));
     }
 
-    /**
-     * Returns how long a caller may wait for places: {@code leftNs} less {@code reserveNs}, but at least a quarter of
-     * {@code leftNs}. Any thread.
-     */
+    /** Returns how long a caller may wait for places. Any thread. */
     long waitLimitNs(long leftNs) {
         return leftNs - Math.min(leftNs - leftNs / 4, reserveNs);
     }
@@ -165,19 +154,14 @@ final class StreamWindow {
         places.releaseShared(given);
     }
 
-    /**
-     * Returns how many commands may be in flight, from the first unanswered one on. That is as many as have average
-     * replies of {@code REPLY_BYTES} together, or {@code SENT_BEFORE_A_REPLY} while the average is unknown. The result
-     * is at least 1, and at most the field {@code maxSent}.
-     */
+    /** Returns how many commands may be in flight, from the first unanswered one on. */
     int maxSent() {
         return replyBytes == UNKNOWN ? Math.min(maxSent, SENT_BEFORE_A_REPLY)
             : Math.clamp(REPLY_BYTES / (replyBytes + 1), 1, maxSent);
     }
 
     /**
-     * Adds a reply's length to the average {@code replyBytes}, and raises the field {@code maxSent} by one, up to
-     * {@code size}.
+     * Notes a reply of this length.
      *
      * @param isLost whether the command was applied but its reply is gone. Such a reply never lowers an existing
      *     average, but it sets the first one
@@ -191,7 +175,6 @@ final class StreamWindow {
         }
     }
 
-    /** Limits the stream to one command in flight after a failed attempt. Each reply then allows one more. */
     void onFailure() {
         maxSent = 1;
     }
@@ -222,10 +205,7 @@ final class StreamWindow {
         }
     }
 
-    /**
-     * Recomputes {@code room} from the answers since the last call, releases the {@code freed} places, and wakes the
-     * callers that now fit. Returns how many places it released. Without new answers it changes nothing.
-     */
+    /** Adapts {@code room} to the answers since the last call, and returns how many places it released. */
     int adjust(long nowNs) {
         final int answered = answeredPlaces;
         final int released = freed;
@@ -238,10 +218,7 @@ final class StreamWindow {
     }
 
     /**
-     * Updates {@code completed}, {@code roundTripNs}, {@code room} and {@code reserveNs} for a batch of answers.
-     * {@code room} becomes about {@code completed}, at least 1 and at most {@code size}. A late batch counts for less,
-     * in proportion to its delay. While the stream is calm, {@code room} is multiplied by {@link #gain}, and its
-     * minimum is {@code CALM_PLACES}.
+     * Measures a batch of answers. A late batch counts for less, in proportion to its delay.
      *
      * @param answered the places of the commands in the batch
      */
@@ -300,7 +277,6 @@ final class StreamWindow {
         }
     }
 
-    /** Releases the {@code freed} places, and wakes the waiting callers that now fit. */
     void releaseFreed() {
         places.releaseShared(freed);
         freed = 0;

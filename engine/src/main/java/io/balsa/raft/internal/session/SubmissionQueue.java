@@ -72,10 +72,6 @@ final class SubmissionQueue {
         return submission;
     }
 
-    /**
-     * Adds a submission's outcome to the metrics, if it has one. A submission that has bypassed this queue counts only
-     * if it is a command and was applied.
-     */
     void count(Submission<?> submission) {
         final SubmitOutcome<?> result = submission.result(); // a caller of the agent may have cancelled it
         if (result != null && (!submission.bypassesQueue

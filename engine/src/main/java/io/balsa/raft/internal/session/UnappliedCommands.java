@@ -54,7 +54,7 @@ final class UnappliedCommands {
         }
     }
 
-    /** Returns the hash of a command's session and sequence. It is odd, unlike the empty value of Agrona's queue. */
+    /** The key is odd, unlike the empty value of Agrona's queue. */
     private static long keyOf(long session, long sequence) {
         return StateHash.of(session, sequence) | 1;
     }
@@ -104,7 +104,7 @@ final class UnappliedCommands {
         }
     }
 
-    /** Adds {@code key} to the hash table and its queue, and returns true. Returns false if it is there already. */
+    /** Returns false if {@code key} is there already. */
     private boolean putIfAbsent(long key, long index) {
         return indexByKey.putIfAbsent(key, index) == ABSENT && keys.offerLong(key);
     }

@@ -33,8 +33,9 @@
  * <h2>Streams</h2>
  * An ordered command is applied only if it is its session's first unanswered one, or the reply before it is stored.
  * Otherwise it has no effect, and the stream goes back to its first unanswered command: alone and after a pause, with
- * one more under way for each answer. Only proof that a command was applied moves the stream on, and it never changes
- * its session. {@code OrderedStream} holds these rules without a thread, for members and clients alike.
+ * one more under way for each answer. Only proof that a command was applied moves the stream on, and it changes its
+ * session only while all that it has sent is known to be applied. {@code OrderedStream} holds these rules without a
+ * thread, for members and clients alike.
  *
  * <h2>From the caller and back</h2>
  * A {@code Submission} is a command, its future and its link in {@code Arrivals}. Its way to the leader is booked in a
