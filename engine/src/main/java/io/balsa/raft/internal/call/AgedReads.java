@@ -70,7 +70,6 @@ final class AgedReads {
         return ageNs + Math.min(missedNs, Long.MAX_VALUE - Math.max(0, ageNs));
     }
 
-    /** Refuses all queued reads as {@code STOPPED}. */
     void stop() {
         while (head != tail) {
             callers.notReadable(slot[(int) head++ & mask], Outcome.Reason.STOPPED, Outcome.Rejected.NO_LEADER);

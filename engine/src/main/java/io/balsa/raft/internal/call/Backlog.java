@@ -62,10 +62,7 @@ public final class Backlog {
         return waitNs > 0 && waitNs > timeoutNs / PARTS_OF_TIMEOUT;
     }
 
-    /**
-     * Updates {@code entryNs} and {@code window} from the progress of the {@code applied} index. It is called at the
-     * start of each cycle.
-     */
+    /** Measures the state machine's progress. It is called at the start of each cycle. */
     public void poll(long nowNs, long commitIndex, long applied) {
         if (isHoldingBack && entryNs == 0 && applied > appliedIndex && applied < commitIndex) {
             widenAtPace(nowNs, applied);
@@ -82,10 +79,8 @@ public final class Backlog {
     }
 
     /**
-     * Widens a full {@code window} towards this member's share: the entries that this lap's pace applies in an election
-     * timeout, divided by the voters. It adds at most {@code GROWTH_FOR_ENTRY} for each entry applied since the last
-     * {@code poll}, and never shrinks the window. Under a steady load the state machine seldom catches up, and the
-     * window would otherwise stay as it is for two laps.
+     * Widens a full {@code window} towards this member's share. Under a steady load the state machine seldom catches
+     * up, and the window would otherwise stay as it is for two laps.
      */
     private void widenAtPace(long nowNs, long applied) {
         final long paceNs = Math.max(1, Math.ceilDiv(nowNs - lapStartNs, applied - lapStartIndex));
@@ -93,10 +88,6 @@ public final class Backlog {
         window = Math.clamp(Math.min(share, window + GROWTH_FOR_ENTRY * (applied - appliedIndex)), window, MAX_WINDOW);
     }
 
-    /**
-     * Resets {@code entryNs}, since all commits are applied. If {@code window} was full, it grows by the entries
-     * applied since the last call, to at most twice its size.
-     */
     private void onCaughtUp() {
         if (wasFull && appliedIndex > caughtUpIndex) {
             window = (int) Math.min(MAX_WINDOW, window + Math.min(window, appliedIndex - caughtUpIndex));
@@ -113,9 +104,8 @@ public final class Backlog {
     }
 
     /**
-     * Sets {@code entryNs} to the lower time per entry of the last two laps, since one long call or a pause of the
-     * process says nothing about other entries. {@code window} becomes the entries that fit in an election timeout,
-     * divided by the voters. After the first lap of a lag, {@code entryNs} is 0 and the window stays.
+     * Takes the lower time per entry of the last two laps, since one long call or a pause of the process says nothing
+     * about other entries.
      */
     private void endLap(long lapEntryNs) {
         entryNs = Math.min(lastLapEntryNs, lapEntryNs);

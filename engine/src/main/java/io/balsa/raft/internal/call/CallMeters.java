@@ -15,8 +15,6 @@ import io.balsa.raft.spi.DurationRecorder;
 /**
  * Counts the outcomes of commands and reads, and times one read at a time. Any thread may call {@code rejected} and
  * {@code readRefused}, and {@code submitted} for a rejection; only the loop thread makes the other calls.
- *
- * <p>A slot is the number under which a waiting caller's completion is kept.
  */
 public final class CallMeters {
     private final LongSupplier clock;
@@ -38,27 +36,19 @@ public final class CallMeters {
         }
     }
 
-    /** Counts a committed command. */
     void committed() {
         committed++;
     }
 
-    /** Counts a refused command. Any thread may call it. */
     void rejected(Outcome.Reason reason) {
         rejected.get(reason).incrementAndGet();
     }
 
-    /** Counts a command whose outcome is unknown. */
     void indeterminate() {
         indeterminate++;
     }
 
-    /**
-     * Counts the outcome of a submission as that of a command. Any thread may count a rejection. A submission is a
-     * command that is sent through a session. The reasons {@code NO_LEADER}, {@code NOT_UPGRADED} and
-     * {@code INTERRUPTED} count as {@code NOT_LEADER}. Any outcome other than applied or rejected counts as
-     * indeterminate.
-     */
+    /** Counts the outcome of a submission as that of a command. */
     public void submitted(SubmitOutcome<?> outcome) {
         if (outcome instanceof SubmitOutcome.Rejected<?> refused) {
             rejected(switch (refused.reason()) {
@@ -76,7 +66,7 @@ public final class CallMeters {
     }
 
     /**
-     * Starts timing the read in {@code slot}, unless it is a stale read or another read is being timed.
+     * Starts timing the read in this {@linkplain Slots slot}, unless it is a stale read or another read is being timed.
      * {@code maxAgeNs} is how old the state may be: 0 for a linearizable read, and more for a bounded one.
      */
     void readAsked(int slot, long maxAgeNs) {
@@ -87,7 +77,6 @@ public final class CallMeters {
         }
     }
 
-    /** Counts a served read, and records its latency if it was being timed. */
     void readable(int slot) {
         reads++;
         if (slot == timedSlot) {
@@ -96,7 +85,6 @@ public final class CallMeters {
         }
     }
 
-    /** Counts a refused read, and discards its timing. Only the loop thread calls it. */
     void notReadable(int slot) {
         readRefused();
         if (slot == timedSlot) {
@@ -104,7 +92,6 @@ public final class CallMeters {
         }
     }
 
-    /** Counts a refused read. Any thread may call it. */
     void readRefused() {
         readsRefused.incrementAndGet();
     }

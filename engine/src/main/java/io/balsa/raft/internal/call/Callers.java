@@ -7,11 +7,10 @@ import io.balsa.raft.internal.thread.NodeThread;
 import org.agrona.LangUtil;
 
 /**
- * Calls the completions of commands and reads. Each method that is named after an outcome counts it, frees the slot and
- * calls its completion. Completions are the program's code: after {@link #isolate}, an exception from one affects
- * neither the node nor other callers. Only the loop thread calls a method, unless its comment says otherwise.
- *
- * <p>A slot is the number under which a waiting caller's completion is kept.
+ * Calls the completions of commands and reads. Each method that is named after an outcome counts it, frees the
+ * {@linkplain Slots slot} and calls its completion. Completions are the program's code: after {@link #isolate}, an
+ * exception from one affects neither the node nor other callers. Only the loop thread calls a method, unless its
+ * comment says otherwise.
  */
 public final class Callers {
     private enum Answer { COMMITTED, REJECTED, INDETERMINATE, READABLE, NOT_READABLE }
@@ -69,9 +68,9 @@ public final class Callers {
     }
 
     /**
-     * Frees {@code slot} and calls its completion. {@code number} is an index or a leader hint, and {@code detail} is a
-     * reply, a reason or a cause, as {@code answer} requires. A slot that is free already is ignored. The thread's
-     * deferred wake-ups are performed before a completion of the program, which may block.
+     * {@code number} is an index or a leader hint, and {@code detail} is a reply, a reason or a cause, as
+     * {@code answer} requires. The thread's deferred wake-ups are performed before a completion of the program, which
+     * may block.
      */
     private void tell(int slot, Answer answer, long number, Object detail) {
         final Object caller = slots.free(slot);
@@ -102,10 +101,6 @@ public final class Callers {
         return (Completion<Object>) caller;
     }
 
-    /**
-     * Stores a completion's exception in {@code thrown}. Rethrows it instead before {@code isolate}, or if it is an
-     * error of the JVM other than a stack overflow.
-     */
     private void recordOrRethrow(Throwable e) {
         if (!isolated || e instanceof VirtualMachineError && !(e instanceof StackOverflowError)) {
             LangUtil.rethrowUnchecked(e); // without memory the node ends while it still can

@@ -37,9 +37,8 @@ import io.balsa.raft.wire.ChangeKind;
  * Queues membership changes and reports their outcomes. The leader goes on with a change whether or not its caller
  * still waits. A follower forwards the changes to its leader.
  *
- * <p>The <i>turn</i> is a counter that rises whenever this node, as leader, begins or answers a change. A <i>fence</i>
- * holds the membership index, term and turn that a remote caller saw. A change with a fence is written only while all
- * three are current, so a late request cannot undo a newer change.
+ * <p>A change with a {@linkplain ChangeFence fence} is written only while the fence's membership index, term and
+ * {@linkplain #turn() turn} are current, so a late request cannot undo a newer change.
  */
 public final class Changes {
     private static final ChangeOutcome CLOSED = new ChangeOutcome.Refused("this node is closed");
@@ -73,7 +72,10 @@ public final class Changes {
         private final CompletableFuture<ChangeOutcome> outcome = new CompletableFuture<>();
         /** True once a configuration entry was written for this change, or it has joined one with the same goal. */
         private boolean begun;
-        /** The round that must confirm this leader before it reports that nothing is left to do; 0 until requested. */
+        /**
+         * The round (see {@code Rounds}) that must confirm this leader before it reports that nothing is left to do; 0
+         * until requested.
+         */
         private long ticket;
         /** The membership index, term and turn that a remote caller saw; null for all other callers. */
         private ChangeFence fence;
@@ -167,7 +169,7 @@ public final class Changes {
             .anyMatch(id -> Arrays.stream(voters).noneMatch(voter -> voter == id));
     }
 
-    /** Returns a number that rises whenever this node, as leader, begins or answers a change. */
+    /** Returns the <i>turn</i>, a number that rises whenever this node, as leader, begins or answers a change. */
     long turn() {
         return turn;
     }
@@ -219,10 +221,6 @@ public final class Changes {
         forwarded.poll(nowNs);
     }
 
-    /**
-     * Forwards a local caller's change to the leader. A change that has begun or came from a peer is answered as
-     * {@code Unknown} instead, and any other with a fence as {@code NotLeader}.
-     */
     private void passOn(Asked one) {
         if (one.begun || one.turn != ANY_TURN) {
             one.outcome.complete(new ChangeOutcome.Unknown(Outcome.Cause.LEADERSHIP_LOST));
@@ -233,11 +231,7 @@ public final class Changes {
         }
     }
 
-    /**
-     * Advances one change, and raises {@code turn} if it begins or ends. Returns whether it is answered. A peer's
-     * change that has not begun, and was queued in an earlier turn, is answered as {@code NotLeader} instead, and
-     * {@code turn} stays.
-     */
+    /** Returns whether the change is answered. */
     @SuppressWarnings("NonAtomicVolatileUpdate") // only the loop writes the turn
     private boolean takeTurn(Asked one, long nowNs) {
         final boolean hadBegun = one.begun;
@@ -252,10 +246,7 @@ public final class Changes {
         return answered;
     }
 
-    /**
-     * Requests a round of confirmation once, and returns whether a majority has answered it. A deposed leader would
-     * answer from a membership that its successor has changed since.
-     */
+    /** A deposed leader would answer from a membership that its successor has changed since. */
     private boolean stillLeads(Asked one) {
         if (one.ticket == 0) {
             one.ticket = core.requestRead();
@@ -263,7 +254,7 @@ public final class Changes {
         return reads.isConfirmed(one.ticket);
     }
 
-    /** Answers the change if it is complete or refused, or begins it if it can. Returns whether it is answered. */
+    /** Returns whether the change is answered. */
     private boolean poll(Asked one, long nowNs) {
         try {
             return advance(one, nowNs);
@@ -299,8 +290,8 @@ public final class Changes {
     }
 
     /**
-     * Returns whether {@code newest} already is what {@code change} asks for. An upgrade ends at the newest level of
-     * this node, whose storage may know fewer levels than its program.
+     * An upgrade ends at the newest {@linkplain Levels level} of this node, whose storage may know fewer levels than
+     * its program.
      */
     private boolean isDone(ChangeFields change, Members newest) {
         return change.kind() == ChangeKind.UPGRADE ? newest.level() >= Math.max(upgrades.target(), Levels.MEMBERS)
@@ -325,18 +316,12 @@ public final class Changes {
         return true;
     }
 
-    /**
-     * Returns whether {@code newest}, the entry at {@code index}, is committed and has neither future nor outgoing
-     * voters.
-     */
     private boolean isOver(Members newest, long index) {
         return newest.next().length == 0 && newest.outgoing().length == 0 && index <= core.commitIndex();
     }
 
     /**
-     * Writes the change's first entry, unless it has to wait, and then sets {@code one.begun}. If a change under way
-     * will also fulfil this one, it sets {@code one.begun} without writing. Throws {@code IllegalArgumentException} to
-     * refuse the change.
+     * Leaves {@code one.begun} false if the change has to wait. Throws {@code IllegalArgumentException} to refuse it.
      */
     private void begin(Asked one, Members newest, long nowNs) {
         if (one.change.kind() == ChangeKind.UPGRADE) {
@@ -384,9 +369,8 @@ public final class Changes {
     }
 
     /**
-     * Returns whether a change at level 1 should wait for a new group to raise its level by itself. That is so if the
-     * group can do so now, or if it lacks only the answers of some {@code founders}. The wait for those answers ends
-     * {@code Upgrades.riseNs} after the first call, which sets {@code one.foundersDeadlineNs}.
+     * Returns whether a change at level 1 should wait for a new group to raise its level by itself. The first call
+     * starts the time that silent {@code founders} are given.
      */
     private boolean checkUpgradeDelay(Asked one, int[] founders, long nowNs) {
         one.foundersDeadlineNs = Math.min(one.foundersDeadlineNs, nowNs + upgrades.riseNs());
@@ -418,10 +402,8 @@ public final class Changes {
     }
 
     /**
-     * Validates {@code wanted} and proposes it to the core. It sets {@code one.begun} if the core writes the entry, and
-     * gives new addresses to the transport before that. It throws {@code IllegalArgumentException} to refuse the
-     * change: for an outdated fence, an entry that is too long, an address that the transport refuses, or future voters
-     * of which no majority answers.
+     * Sets {@code one.begun} if the core writes the entry. Throws {@code IllegalArgumentException} to refuse the
+     * change.
      */
     private void write(Asked one, Members wanted, long nowNs) {
         final ChangeFence now = new ChangeFence(configurations.newestIndex(), core.currentTerm(), turn);

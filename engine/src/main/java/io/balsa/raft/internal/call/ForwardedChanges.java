@@ -23,8 +23,8 @@ import io.balsa.raft.wire.ChangeVerdict;
  * the other end. A request goes to one leader in one term. The next leader could not tell whether it was carried out
  * and undone since, so the request ends when its leader does. Only the loop thread uses this class.
  *
- * <p>A <i>ticket</i> is the number of a request. The <i>turn</i> is the leader's counter of changes. The leader begins
- * a request only if it names the current turn, and otherwise reports that turn.
+ * <p>A <i>ticket</i> is the number of a request. The leader begins a request only if it names the current
+ * {@linkplain Changes#turn() turn}, and otherwise reports that turn.
  */
 public final class ForwardedChanges {
     static final String NEEDS_UPGRADE = "a lease and priorities need level " + Levels.LEADER_POLICY
@@ -64,11 +64,7 @@ public final class ForwardedChanges {
         this.repeatNs = repeatNs;
     }
 
-    /**
-     * Queues a change, which the next {@code poll} sends to the leader. It completes {@code outcome} at once as
-     * {@code NotLeader} if no leader is known that takes forwarded changes, or if this member is out of its group. It
-     * refuses an address that is too long, and a lease or priorities that the leader's version lacks.
-     */
+    /** Queues a change for the next {@code poll}, or completes {@code outcome} at once if it cannot be forwarded. */
     void ask(ChangeFields fields, CompletableFuture<ChangeOutcome> outcome) {
         final int row = leaderRow();
         if (row < 0 || !links.isKnown(row) || credentials.speaks(row) < Levels.FORWARDED_CHANGES
@@ -84,15 +80,11 @@ public final class ForwardedChanges {
         }
     }
 
-    /** Returns the leader's index in the tables of {@code links}, or -1 if no peer is known to lead. */
+    /** Returns the leader's {@linkplain io.balsa.raft.core.Rows row}, or -1 if no peer is known to lead. */
     private int leaderRow() {
         return core.leaderId() == Outcome.Rejected.NO_LEADER ? -1 : links.rowOf(core.leaderId());
     }
 
-    /**
-     * Sends the new requests, and repeats those that are unanswered after {@code repeatNs} plus a round trip. It first
-     * forgets the completed requests, and ends those whose leader or term is no longer current.
-     */
     void poll(long nowNs) {
         if (open.isEmpty()) {
             return;
@@ -106,10 +98,7 @@ public final class ForwardedChanges {
         });
     }
 
-    /**
-     * Completes {@code request} and returns true if its leader or term is no longer current. The outcome is
-     * {@code NotLeader} while the request's {@code turn} is 0, and {@code Unknown} after that.
-     */
+    /** Completes {@code request} and returns true if its leader or term is no longer current. */
     private boolean endsWithItsLeader(Request request) {
         if (request.term == core.currentTerm() && request.leader == core.leaderId() && leaderRow() >= 0) {
             return false;
@@ -121,8 +110,7 @@ public final class ForwardedChanges {
 
     /**
      * Handles one part of the leader's answer, in a frame that ends at {@code end}, and completes the request once all
-     * parts have arrived. {@code ASK_AGAIN} with a newer turn makes the request due again, with that turn. A late
-     * answer is ignored. Returns false if the frame or the answer is malformed.
+     * parts have arrived. Returns false if the frame or the answer is malformed.
      */
     public boolean onAnswer(int row, ChangeAnswerDecoder frame, int end) {
         final int offset = frame.limit() + ChangeAnswerDecoder.partHeaderLength();
@@ -148,7 +136,7 @@ public final class ForwardedChanges {
             frame.buffer(), offset, length) || answer(request, frame, whole);
     }
 
-    /** Completes {@code request} with the reassembled answer. Returns false if that cannot be decoded. */
+    /** Returns false if the reassembled answer cannot be decoded. */
     private boolean answer(Request request, ChangeAnswerDecoder frame, int length) {
         final ChangeOutcome outcome;
         try {
@@ -162,10 +150,6 @@ public final class ForwardedChanges {
         return true;
     }
 
-    /**
-     * Completes all open requests: with {@code ifNothingBegan} if the leader has reported no turn for the request, and
-     * otherwise as {@code Unknown}.
-     */
     void stop(ChangeOutcome ifNothingBegan) {
         open.values().forEach(request -> request.outcome.complete(
             request.turn == 0 ? ifNothingBegan : new ChangeOutcome.Unknown(Outcome.Cause.STOPPED)));

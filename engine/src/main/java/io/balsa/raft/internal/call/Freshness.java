@@ -2,8 +2,8 @@ package io.balsa.raft.internal.call;
 
 /**
  * Tracks how stale this member's state may be, as a time before which all commits are applied here. Only the local
- * clock counts: the time is that at which this node asked the leader, or began the round that confirmed it as the
- * leader.
+ * clock counts: the time is that at which this node asked the leader, or began the round (see {@code Rounds}) that
+ * confirmed it as the leader.
  */
 public final class Freshness {
     /** Stands for a time that is not known yet. */
@@ -24,7 +24,6 @@ public final class Freshness {
         }
     }
 
-    /** Advances {@code reachedNs} if the applied {@code index} has reached the index from {@link #learn}. */
     void applied(long index) {
         if (nextNs != UNKNOWN && nextIndex <= index) {
             reachedNs = nextNs;

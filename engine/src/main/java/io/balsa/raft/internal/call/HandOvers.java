@@ -78,8 +78,8 @@ public final class HandOvers {
     }
 
     /**
-     * Begins or checks one transfer, and returns whether it is answered. A transfer that has begun succeeds once this
-     * node no longer leads, whoever leads next. It fails if the core gives it up while this node still leads.
+     * Returns whether the request is answered. A transfer that has begun succeeds once this node no longer leads,
+     * whoever leads next.
      */
     private boolean poll(Request one, long nowNs) {
         if (core.role() != Role.LEADER) {

@@ -4,12 +4,9 @@ import io.balsa.raft.Outcome;
 import io.balsa.raft.core.RaftCore;
 
 /**
- * Queues a leader's reads, which wait first for a round that confirms that this node still leads, and then for the
- * state machine to reach the read index (thesis §6.4). Tickets and read indexes only grow, so one FIFO queue serves
- * both waits.
- *
- * <p>A <i>round</i> is the leader's timestamp on a heartbeat, which the followers echo. A read's <i>ticket</i> is the
- * least round that confirms it. A slot is the number under which a waiting caller's completion is kept.
+ * Queues a leader's reads, which wait first for a round (see {@code Rounds}) that confirms that this node still leads,
+ * and then for the state machine to reach the read index (thesis §6.4). {@linkplain RaftCore#requestRead Tickets} and
+ * read indexes only grow, so one FIFO queue serves both waits.
  */
 final class LeaderReads {
     private final RaftCore core;
@@ -37,7 +34,6 @@ final class LeaderReads {
         mask = slot.length - 1;
     }
 
-    /** Queues the read in {@code aSlot} and requests a round for it, or refuses it if this node does not lead. */
     void ask(int aSlot) {
         final long aTicket = core.requestRead();
         if (aTicket == RaftCore.NOT_LEADER) {
@@ -52,7 +48,6 @@ final class LeaderReads {
         add(aSlot, confirmedRound);
     }
 
-    /** Queues the read in {@code aSlot} with the core's present read index, to wait for the round {@code aTicket}. */
     private void add(int aSlot, long aTicket) {
         final int at = (int) tail++ & mask;
         ticket[at] = aTicket;
@@ -87,12 +82,10 @@ final class LeaderReads {
         refuse(Outcome.Reason.NOT_LEADER, leaderId);
     }
 
-    /** Refuses all queued reads as {@code STOPPED}. */
     void stop() {
         refuse(Outcome.Reason.STOPPED, Outcome.Rejected.NO_LEADER);
     }
 
-    /** Returns whether no read is queued. */
     boolean isIdle() {
         return head == tail;
     }

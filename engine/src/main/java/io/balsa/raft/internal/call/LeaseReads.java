@@ -11,7 +11,7 @@ import org.agrona.collections.IntArrayQueue;
 /**
  * Answers reads by the leader's read lease. A read can arrive after a long pause within a cycle, so it is judged by the
  * time of the next cycle. If that cycle's time is no later than an earlier cycle's, it may be from before the pause.
- * The read then waits for a round of heartbeats, as it does without a valid lease.
+ * The read then waits for a round of heartbeats (see {@code Rounds}), as it does without a valid lease.
  */
 final class LeaseReads {
     private static final long MILLISECOND_NS = 1_000_000;
@@ -47,15 +47,12 @@ final class LeaseReads {
         confirmed.widen(capacity);
     }
 
-    /** Queues the read in {@code slot} for the next {@link #poll}. */
     void ask(int slot) {
         asked.addInt(slot);
     }
 
     /**
-     * Confirms the queued reads if the lease is valid, and otherwise passes them to {@code byRound}. It then completes
-     * the confirmed reads whose read index is at most {@code appliedIndex}. It is called at the start of a cycle, and
-     * first lets {@code compareClocks} drop the lease.
+     * Serves the queued reads by the lease, or passes them to {@code byRound}. It is called at the start of a cycle.
      */
     void poll(long nowNs, long appliedIndex, LeaderReads byRound) {
         if (wallMillis != null && core.leaseNs() > 0) {
@@ -82,10 +79,7 @@ final class LeaseReads {
         confirmed.serve(appliedIndex);
     }
 
-    /**
-     * Drops the lease if the wall clock and the monotonic clock have drifted apart by more than a tenth of the lease
-     * and more than 2 ms, as they do when a computer was suspended.
-     */
+    /** Drops the lease if the two clocks have drifted apart, as they do when a computer was suspended. */
     private void compareClocks(long nowNs) {
         final long leadMs = wallMillis.getAsLong() - nowNs / MILLISECOND_NS;
         leastLeadMs = Math.min(leastLeadMs, leadMs);
@@ -119,7 +113,6 @@ final class LeaseReads {
         confirmed.leadershipLost(leaderId);
     }
 
-    /** Refuses all reads, confirmed or not, as {@code STOPPED}. */
     void stop() {
         while (!asked.isEmpty()) {
             callers.notReadable(asked.pollInt(), Outcome.Reason.STOPPED, Outcome.Rejected.NO_LEADER);

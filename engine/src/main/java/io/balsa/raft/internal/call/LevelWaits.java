@@ -19,15 +19,12 @@ import io.balsa.raft.internal.thread.Mailbox;
 import io.balsa.raft.spi.Levels;
 
 /**
- * Decides whether the group has a level, may be about to reach it, or stays below it. Belongs to the loop, except where
- * it says otherwise.
+ * Decides whether the group has a {@linkplain Levels level}, may be about to reach it, or stays below it. Belongs to
+ * the loop, except where it says otherwise.
  *
  * <p>A member that lags may know too low a level, so above level 1 a linearizable read precedes the verdict
  * {@code STAYS}. At level 1 followers get no read index, and a new group rises by itself. The group is taken to stay at
  * level 1 once a wait has seen it there, with a leader, for {@code Upgrades.riseNs}.
- *
- * <p>A level is the group-wide version of the stored formats and features. A rise is the group's move to a higher
- * level. The founders are the members with which the group began.
  */
 public final class LevelWaits {
     private static final long NEVER = Long.MAX_VALUE;
@@ -40,7 +37,9 @@ public final class LevelWaits {
         OPEN,
         /** The group is at level 1 and shows no sign of a rise, but it still has time for one. */
         MAY_RISE,
-        /** The group needs an upgrade, or at level 1 a founder that is absent. */
+        /**
+         * The group needs an upgrade, or at level 1 a {@linkplain io.balsa.raft.spi.Storage founder} that is absent.
+         */
         STAYS
     }
 
@@ -161,10 +160,7 @@ public final class LevelWaits {
             return known.level() == Levels.FIRST ? pollFirstLevel(known, nowNs) : pollRead(nowNs);
         }
 
-        /**
-         * Returns {@code STAYS} once a linearizable read has proved the known level current. Until then it starts or
-         * retries that read, and returns {@code OPEN}.
-         */
+        /** Returns {@code STAYS} only once a linearizable read has proved the known level current. */
         private Verdict pollRead(long nowNs) {
             if (read != null && read.getNow(null) instanceof LookOutcome.Seen) {
                 return Verdict.STAYS;
@@ -176,12 +172,6 @@ public final class LevelWaits {
             return Verdict.OPEN;
         }
 
-        /**
-         * Returns the verdict at level 1: {@code MAY_RISE} until {@code Upgrades.riseNs} has passed since
-         * {@code atFirstLevelNs}, and then {@code STAYS}. It is {@code OPEN} instead without a leader, which restarts
-         * that time, while this member lags, and while a rise is uncommitted. A rise that seems imminent gives
-         * {@code OPEN} too, for {@code riseNs} at most.
-         */
         private Verdict pollFirstLevel(Leadership known, long nowNs) {
             if (!known.hasLeader()) {
                 atFirstLevelNs = NEVER;
@@ -220,10 +210,6 @@ public final class LevelWaits {
     private final class RiseQuestion implements Question {
         private final CompletableFuture<Boolean> mayRise = new CompletableFuture<>();
 
-        /**
-         * Answers at once: true above level 1, while {@code shared} is {@code OPEN}, or while a new group awaits
-         * founders.
-         */
         @Override
         public boolean answer(Verdict shared, long nowNs) {
             mayRise.complete(shared == null || shared == Verdict.OPEN
@@ -252,12 +238,6 @@ public final class LevelWaits {
             this.awaitsFounders = awaitsFounders;
         }
 
-        /**
-         * Answers once the level is reached, and refuses with {@code NOT_UPGRADED} if the group stays below it. With
-         * {@code awaitsFounders}, it keeps waiting for a group that stays at level 1. After {@code timeoutNs} from the
-         * first call, or once this member is out of its group, it refuses: with {@code NO_LEADER} if the verdict is
-         * {@code OPEN}, and otherwise with {@code NOT_UPGRADED}.
-         */
         @Override
         public boolean answer(Verdict shared, long nowNs) {
             takenNs = Math.min(takenNs, nowNs);

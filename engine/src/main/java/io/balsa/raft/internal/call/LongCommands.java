@@ -6,10 +6,8 @@ import org.agrona.concurrent.UnsafeBuffer;
 
 /**
  * Holds commands on the heap that do not fit into a ring buffer which the host's budget keeps small. So a member can
- * always take its longest command. The ring buffer carries their slots, which keeps their order. The class is
- * thread-safe.
- *
- * <p>A slot is the number under which a waiting caller's completion is kept.
+ * always take its longest command. The ring buffer carries their {@linkplain Slots slots}, which keeps their order. The
+ * class is thread-safe.
  */
 final class LongCommands {
     private final Int2ObjectHashMap<DirectBuffer> bySlot = new Int2ObjectHashMap<>();

@@ -71,9 +71,8 @@ public final class PeerChanges {
     }
 
     /**
-     * Queues a new request if it names the current turn, and otherwise tells its sender that turn. A repeated request
-     * gets its outcome again at the next {@code tell}. The method first drops the sender's requests of another term or
-     * incarnation, and those with a ticket below the frame's {@code firstOpen}, for which the sender no longer waits.
+     * The sender no longer waits for its requests of another term or incarnation, or with a ticket below
+     * {@code firstOpen}.
      */
     private void take(int row, ChangeRequestDecoder frame, ChangeFields change) {
         final int peer = links.id(row);
@@ -90,13 +89,12 @@ public final class PeerChanges {
         }
     }
 
-    /** Cancels the request's outcome, and returns true for use in {@code removeIf}. */
+    /** Returns true, for use in {@code removeIf}. */
     private static boolean drop(Request request) {
         request.outcome.cancel(false);
         return true;
     }
 
-    /** Answers the request with the number {@code ticket} as {@code ASK_AGAIN}, with the current turn. */
     private void tellTurn(int row, long ticket) {
         outbox.changeAnswer(row, core.currentTerm(), ticket, ChangeVerdict.ASK_AGAIN, changes.turn(), NOTHING);
     }
@@ -111,10 +109,7 @@ public final class PeerChanges {
         }
     }
 
-    /**
-     * Sends the request's outcome, if it is known and unsent. Returns true if the request has missed its turn: its
-     * sender is then told the current turn, and the request is to be forgotten.
-     */
+    /** Returns true if the request has missed its turn, and is to be forgotten. */
     private boolean tell(Request request) {
         final int row = links.rowOf(request.peer);
         if (request.told || !request.outcome.isDone() || row < 0 || links.boot(row) != request.boot) {

@@ -32,7 +32,6 @@ public abstract class Promise<T> implements OwnCompletion {
     /** Returns the outcome for an offer that was refused at once. It names no leader. */
     abstract T refusal(Outcome.Reason reason);
 
-    /** Completes the future on {@code threads}, or on this thread if handing it over throws an {@code Error}. */
     final void complete(T answer) {
         try {
             future.completeAsync(() -> answer, threads);

@@ -14,10 +14,8 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Carries records from any thread to the loop, in a ring buffer that is replaced by a larger one when it is full. The
- * loop reads a ring to its end before it goes on to the next, so records keep their order. On a host, {@link #shrink}
- * returns to the first ring.
- *
- * <p>A host runs members of many groups in one process, within one memory budget.
+ * loop reads a ring to its end before it goes on to the next, so records keep their order. On a {@code RaftHost},
+ * {@link #shrink} returns to the first ring.
  */
 final class ProposalRing {
     private static final int GROWTH_FACTOR = 4;
@@ -79,8 +77,8 @@ final class ProposalRing {
     }
 
     /**
-     * Limits the ring's growth to what {@code share} allows. It is called before the first claim. It also keeps the
-     * present ring as {@code firstRing}, without which {@code shrink} does nothing.
+     * Limits the ring's growth to what {@code share} allows. It is called before the first claim. Without it
+     * {@code shrink} does nothing.
      */
     void borrowFrom(MemoryBudget.Share share) {
         firstRing = newest.ring;
@@ -94,8 +92,7 @@ final class ProposalRing {
 
     /**
      * Goes back to the first ring, if all records are read. Only the loop thread calls it. A caller that still has an
-     * earlier link to that ring sees the link's successor, and aborts its claim. It gives the grown memory back through
-     * {@code growth}, and keeps the present ring if that fails or {@code firstRing} is null.
+     * earlier link to that ring sees the link's successor, and aborts its claim.
      */
     synchronized void shrink() {
         final Link last = newest;
@@ -105,7 +102,6 @@ final class ProposalRing {
         }
     }
 
-    /** Links {@code ring} after {@code last}, and makes it the ring in which producers claim. */
     private void append(Link last, ManyToOneRingBuffer ring) {
         final Link link = new Link(ring, last.firstPosition + SPAN);
         last.next = link;
@@ -136,10 +132,7 @@ final class ProposalRing {
         return next;
     }
 
-    /**
-     * Returns the newest ring, after adding a larger one if {@code full} was the newest. Returns null while the memory
-     * is not available.
-     */
+    /** Returns null while the memory is not available. */
     private synchronized @Nullable Link grow(Link full) {
         if (full == newest) {
             final int bytes = (int) Math.min(maxBytes, (long) GROWTH_FACTOR * full.ring.capacity());

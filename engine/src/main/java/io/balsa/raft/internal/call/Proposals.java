@@ -25,8 +25,8 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Carries commands and reads from any thread to the loop thread, and the results back to their callers. The ring bounds
- * them in bytes, the slots in number; when either is full and cannot grow, the caller is refused. Both start small, and
- * grow to their limits as the load needs it.
+ * them in bytes, the {@linkplain Slots slots} in number; when either is full and cannot grow, the caller is refused.
+ * Both start small, and grow to their limits as the load needs it.
  *
  * <pre>
  *   ring record   type COMMAND | 0: slot (int) | 8: when it was offered (long)       | 16: command bytes
@@ -34,8 +34,6 @@ import org.jspecify.annotations.Nullable;
  *                 type READ    | 0: slot (int) | 8: how old the state may be (long)
  *   pending       FIFO of (index, slot) of this leadership's entries that are not applied yet
  * </pre>
- *
- * <p>A slot is the number under which a waiting caller's completion is kept.
  */
 public class Proposals<R> {
     // These are the result codes of an offer. RaftNode shows these to callers and describes them.
@@ -129,10 +127,7 @@ public class Proposals<R> {
         return code;
     }
 
-    /**
-     * Returns whether a command with this timeout would wait too long, and counts it as refused if so. Too long means
-     * that {@code waitNs} exceeds half of {@code timeout}. After {@code stop} the result is false.
-     */
+    /** Returns whether a command with this timeout would wait too long, and counts it as refused if so. */
     public boolean rejectIfOverloaded(Duration timeout) {
         final long expectedNs = waitNs;
         if (expectedNs == 0 || stopped || !Backlog.isTooLong(expectedNs, TimeUnit.NANOSECONDS.convert(timeout))) {
@@ -166,9 +161,7 @@ public class Proposals<R> {
     }
 
     /**
-     * Takes a slot for {@code waiter} and writes a record to the ring buffer, which grows if needed. Returns the
-     * offer's result code. If the host's budget forbids the growth, a command goes through {@code publishLong}.
-     * {@code maxAgeNs} matters only for a read, and {@code buffer} only for a command.
+     * Returns the offer's result code. {@code maxAgeNs} matters only for a read, and {@code buffer} only for a command.
      */
     private int publish(int type, Object waiter, long maxAgeNs, DirectBuffer buffer, int offset, int length) {
         if (stopped) {
@@ -213,10 +206,7 @@ public class Proposals<R> {
         return ACCEPTED;
     }
 
-    /**
-     * Copies a command to the heap, and writes only its slot to the ring buffer. Returns {@code ACCEPTED}, or frees the
-     * slot and returns {@code OVERLOADED}.
-     */
+    /** Returns {@code ACCEPTED}, or frees the slot and returns {@code OVERLOADED}. */
     private int publishLong(int slot, DirectBuffer buffer, int offset, int length) {
         int record = -1;
         try {
@@ -285,7 +275,6 @@ public class Proposals<R> {
         }
     }
 
-    /** Returns whether the ring buffer is empty and no proposed command waits to be applied. */
     boolean isIdle() {
         return head == tail && !isWaitedFor();
     }
@@ -313,11 +302,6 @@ public class Proposals<R> {
         return !rings.isEmpty();
     }
 
-    /**
-     * Starts the read in one record, or appends or rejects its command. Returns {@code ABORT}, which leaves the record
-     * in the ring buffer, if the log is busy. A command is rejected after {@code finishCommands} has succeeded, while
-     * the core takes no commands, on a full disk, or for lack of memory. The last can refuse a read too.
-     */
     private ControlledMessageHandler.Action onRecord(int type, MutableDirectBuffer buffer, int offset, int length) {
         final int slot = buffer.getInt(offset);
         if (slot >= queueCapacity && !widenFor(slot)) {
@@ -360,7 +344,7 @@ public class Proposals<R> {
         return ControlledMessageHandler.Action.CONTINUE;
     }
 
-    /** Frees the heap copy of a {@code LONG} command. The slot itself stays taken. */
+    /** The slot itself stays taken. */
     private void freeHeapCopy(int type, int slot) {
         if (type == LONG) {
             longCommands.remove(slot);
@@ -368,8 +352,8 @@ public class Proposals<R> {
     }
 
     /**
-     * Grows the queues of commands and reads to more than {@code slot} elements, and returns false if memory is
-     * lacking. A slot waits in one queue at a time, so no queue of that size overflows.
+     * Returns false if memory is lacking. A slot waits in one queue at a time, so a queue with room for every slot
+     * never overflows.
      */
     private boolean widenFor(int slot) {
         final int capacity = BitUtil.findNextPositivePowerOfTwo(Math.max(slots.firstCount, slot + 1));
@@ -387,8 +371,8 @@ public class Proposals<R> {
     }
 
     /**
-     * Returns {@code roomFor(commandLength)}. If that throws, it rejects the caller in {@code slot} as {@code STOPPED}
-     * and rethrows. The ring buffer drops a record whose handling throws, so nobody could answer the caller later.
+     * Rejects the caller after a failure: the ring buffer drops a record whose handling throws, so nobody could answer
+     * it later.
      */
     private RaftLog.@Nullable Room roomFor(int commandLength, int slot) {
         try {
@@ -448,7 +432,6 @@ public class Proposals<R> {
         abandon(Outcome.Cause.LEADERSHIP_LOST);
     }
 
-    /** Answers all appended, unapplied commands as indeterminate, with {@code cause}. */
     private void abandon(Outcome.Cause cause) {
         while (head != tail) {
             callers.indeterminate(pendingSlot[(int) head++ & mask], cause);
@@ -473,13 +456,11 @@ public class Proposals<R> {
         } while (!slots.allAreFree());
     }
 
-    /** Refuses the command or read in one record as {@code STOPPED}, and consumes the record. */
     private ControlledMessageHandler.Action refuse(int type, MutableDirectBuffer buffer, int offset, int length) {
         refuse(type, buffer.getInt(offset), Outcome.Reason.STOPPED);
         return ControlledMessageHandler.Action.CONTINUE;
     }
 
-    /** Refuses the command or read in {@code slot} without a leader hint, and frees the slot and any heap copy. */
     private void refuse(int type, int slot, Outcome.Reason reason) {
         freeHeapCopy(type, slot);
         if (type == READ) {

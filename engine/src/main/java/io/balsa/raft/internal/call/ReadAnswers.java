@@ -7,11 +7,8 @@ import io.balsa.raft.internal.peer.Outbox;
 
 /**
  * Answers the followers' questions for a read index, as their leader (ReadIndex, thesis §6.4). A question is answered
- * once a majority has confirmed a round that began after it arrived, and the read index is committed. Before that,
- * another leader might put other entries there, or none, and the follower would wait for ever.
- *
- * <p>A <i>round</i> is the leader's timestamp on a heartbeat, which the followers echo. A question's <i>ticket</i> is
- * the least round that confirms it. A row is a peer's index in this node's tables.
+ * once a majority has confirmed a round (see {@code Rounds}) that began after it arrived, and the read index is
+ * committed. Before that, another leader might put other entries there, or none, and the follower would wait for ever.
  */
 public final class ReadAnswers implements Rows.Table {
     private static final long DOES_NOT_LEAD = -1;
@@ -24,7 +21,7 @@ public final class ReadAnswers implements Rows.Table {
     private final long[] number = new long[Rows.MAX];
     private final long[] ticket = new long[Rows.MAX];
     private final long[] readIndex = new long[Rows.MAX];
-    /** Bit {@code i} is set while the peer in row {@code i} waits for an answer. */
+    /** Bit {@code i} is set while the peer in {@linkplain Rows row} {@code i} waits for an answer. */
     private long waiting;
     private long confirmedRound;
 
@@ -35,7 +32,6 @@ public final class ReadAnswers implements Rows.Table {
         links.rows().register(this);
     }
 
-    /** Forgets the question of the peer in {@code row}, without an answer. */
     @Override
     public void clear(int row) {
         waiting &= ~(1L << row);
@@ -48,7 +44,7 @@ public final class ReadAnswers implements Rows.Table {
     /**
      * Records a peer's question, or refuses it at once if this node does not lead. {@code aNumber} is the peer's number
      * for the question, which the answer echoes. A new question replaces the peer's earlier one. A repeated question
-     * keeps its ticket, since its round may be under way.
+     * keeps its {@linkplain RaftCore#requestRead ticket}, since its round may be under way.
      */
     public void onQuestion(int row, long aNumber) {
         if ((waiting >>> row & 1) != 0 && number[row] == aNumber && incarnation[row] == links.boot(row)) {

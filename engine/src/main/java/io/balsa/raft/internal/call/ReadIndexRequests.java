@@ -45,7 +45,10 @@ public final class ReadIndexRequests {
     private long openedNs;
     private long overdueNs;
     private int asked = NOBODY;
-    /** At a leader, the ticket of its own question or 0; {@code ownIndex} is that question's read index. */
+    /**
+     * At a leader, the {@linkplain RaftCore#requestRead ticket} of its own question or 0; {@code ownIndex} is that
+     * question's read index.
+     */
     private long ownTicket;
     private long ownIndex;
     private long confirmedRound;
@@ -77,7 +80,6 @@ public final class ReadIndexRequests {
         mask = slot.length - 1;
     }
 
-    /** Queues the read in {@code aSlot} for the next question. */
     void ask(int aSlot, long nowNs) {
         final int at = (int) tail++ & mask;
         slot[at] = aSlot;
@@ -93,10 +95,6 @@ public final class ReadIndexRequests {
         isWanted = true;
     }
 
-    /**
-     * Refuses overdue reads, and opens and sends a new question if none is open and a read or a {@code refresh} waits.
-     * It repeats an open question if the answer is late or the leader has changed.
-     */
     void poll(long nowNs) {
         refuseOverdue(nowNs);
         if (!isOpen && (answered != tail || isWanted)) {
@@ -113,7 +111,6 @@ public final class ReadIndexRequests {
         }
     }
 
-    /** Sends the open question to the leader, or starts a round of confirmation if this node leads. */
     private void send() {
         if (asked == NOBODY) {
             return;
@@ -150,7 +147,6 @@ public final class ReadIndexRequests {
         }
     }
 
-    /** Closes the open question, and gives its reads {@code index} as their read index. */
     private void answer(long index) {
         isOpen = false;
         ownTicket = 0;
@@ -172,9 +168,8 @@ public final class ReadIndexRequests {
     }
 
     /**
-     * Refuses as {@code NOT_LEADER} the oldest reads that have waited for {@code timeoutNs}. A read that already has
-     * its read index is refused only while this member lacks a leader. Otherwise it stays, and so do the reads behind
-     * it.
+     * A read that already has its read index is refused only while this member lacks a leader. Otherwise it stays, and
+     * so do the reads behind it.
      */
     private void refuseOverdue(long nowNs) {
         while (head != tail && nowNs - askedNs[(int) head & mask] >= timeoutNs
@@ -189,7 +184,6 @@ public final class ReadIndexRequests {
         ownTicket = 0;
     }
 
-    /** Refuses all queued reads as {@code STOPPED}. */
     void stop() {
         while (head != tail) {
             callers.notReadable(slot[(int) head++ & mask], Outcome.Reason.STOPPED, NOBODY);

@@ -89,9 +89,8 @@ public final class Reads {
 
     /**
      * Starts the read in {@code slot}, in the way that {@code maxAgeNs} selects: it is the {@link Reading#maxAgeNs} of
-     * the requested kind of read. A member that is out of its group refuses every kind, unless it still leads; then
-     * each read waits for a round of heartbeats. At level 1 followers serve only stale reads, since the leader may be
-     * an older version that answers no ReadIndex requests.
+     * the requested kind of read. At {@linkplain Levels level} 1 followers serve only stale reads, since the leader may
+     * be an older version that answers no ReadIndex requests.
      */
     void ask(int slot, long maxAgeNs) {
         count++;
@@ -123,7 +122,10 @@ public final class Reads {
         return ((Members) configurations.newest()).level() >= Levels.MEMBERS;
     }
 
-    /** Returns a number that grows with each read that is asked for here, and each round that confirms some. */
+    /**
+     * Returns a number that grows with each read that is asked for here, and each round (see {@code Rounds}) that
+     * confirms some.
+     */
     public long count() {
         return count;
     }
@@ -199,7 +201,6 @@ public final class Reads {
         answers.leadershipLost();
     }
 
-    /** Refuses all waiting reads as {@code STOPPED}. */
     void stop() {
         while (!early.isEmpty()) {
             callers.notReadable(early.pollInt(), Outcome.Reason.STOPPED, Outcome.Rejected.NO_LEADER);

@@ -19,10 +19,7 @@ final class RingBuffers {
         return column.length >= capacity ? column : repeat(column, column.length, new int[capacity], capacity);
     }
 
-    /**
-     * Fills {@code wider} with repetitions of {@code column}, and returns it. Both are arrays: {@code column} has
-     * {@code length} elements, and {@code wider} has {@code capacity}, which must be a multiple of {@code length}.
-     */
+    /** {@code A} is an array type, and {@code capacity} must be a multiple of {@code length}. */
     private static <A> A repeat(A column, int length, A wider, int capacity) {
         for (int at = 0; at < capacity; at += length) {
             System.arraycopy(column, 0, wider, at, length);

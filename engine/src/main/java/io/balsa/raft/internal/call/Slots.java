@@ -53,7 +53,7 @@ public final class Slots {
         allAreMade = count == boxedSlots.length;
     }
 
-    /** Returns a free slot, and doubles the number of slots if needed. Returns null at the limit or without memory. */
+    /** Returns null at the limit or without memory. */
     private synchronized @Nullable Integer takeNew() {
         Integer slot = free.poll();
         while (slot == null && made < boxedSlots.length) {
@@ -92,7 +92,6 @@ public final class Slots {
         return whom;
     }
 
-    /** Adds {@code slot} to the queue of free slots, and spins until that queue accepts it. */
     private void putBack(int slot) {
         // The queue refuses, though it has room, while a caller taking from the very cell has not finished. With twice
         // the cells that caller must be a whole round behind; a slot that was not put back would be lost.

@@ -34,9 +34,8 @@ final class Standstill {
     }
 
     /**
-     * Returns the time that the monotonic clock may have missed since it showed {@code thenNs}. That is the growth of
-     * the lead over {@code baseLeadMs}, or 0 if it has grown by {@code ROUNDING_MS} at most. The call also updates the
-     * samples.
+     * Returns the time that the monotonic clock may have missed since it showed {@code thenNs}. The call also updates
+     * the samples.
      */
     long sinceNs(long thenNs, long nowNs) {
         final long leadMs = leadMs(nowNs);
@@ -51,7 +50,6 @@ final class Standstill {
         return leadMs - baseLeadMs > ROUNDING_MS ? TimeUnit.MILLISECONDS.toNanos(leadMs - baseLeadMs) : 0;
     }
 
-    /** Returns the wall clock minus the monotonic clock, in milliseconds. */
     private long leadMs(long nowNs) {
         return wallMillis.getAsLong() - TimeUnit.NANOSECONDS.toMillis(nowNs);
     }

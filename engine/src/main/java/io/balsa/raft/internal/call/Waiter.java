@@ -23,12 +23,10 @@ public abstract class Waiter<T> implements OwnCompletion {
         return (Outcome<R>) UNKNOWN;
     }
 
-    /** Returns {@code INTERRUPTED} if the calling thread's interrupt flag is set, and otherwise {@code TIMEOUT}. */
     public static Outcome.Cause whyUnanswered() {
         return Thread.currentThread().isInterrupted() ? Outcome.Cause.INTERRUPTED : Outcome.Cause.TIMEOUT;
     }
 
-    /** Stores {@code value}, and wakes the waiting thread. */
     final void answer(T value) {
         answer = value;
         NodeThread.unpark(thread);

@@ -6,10 +6,9 @@
  * nothing. {@code Backlog} measures a state machine that lags, so that callers who would wait too long are refused.
  *
  * <h2>Changes that another process asks for</h2>
- * Changes do not commute, so a follower that passes one on names the leader's term and <i>turn</i>, a number that rises
- * with each change that the leader begins or answers. A request with an old turn is only told the new one, and the
- * leader keeps each outcome while its sender waits. Before a leader says that nothing is left to change, a majority
- * confirms it.
+ * Changes do not commute, so a follower that passes one on names the leader's term and
+ * {@linkplain Changes#turn() turn}. A request with an old turn is only told the new one, and the leader keeps each
+ * outcome while its sender waits. Before a leader says that nothing is left to change, a majority confirms it.
  *
  * <p>A remote administrator reads linearizably at the leader, and its change names that term, turn and membership
  * index. The index alone would miss a removal that found nothing to write. The client takes a newer fence only with
