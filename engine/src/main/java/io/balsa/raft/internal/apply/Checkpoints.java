@@ -14,8 +14,8 @@ import io.balsa.raft.spi.StorageException;
  * Decides when an {@code OnDisk} state machine commits its open transaction, and runs its forces outside the loop
  * thread. The object belongs to the loop thread.
  *
- * <p>A <i>checkpoint</i> is such a commit, and its <i>mark</i> names the last entry that it covers. A <i>force</i>
- * makes it durable.
+ * <p>A <i>checkpoint</i> is such a commit, and its {@linkplain io.balsa.raft.spi.StateMark mark} names the last entry
+ * that it covers. A <i>force</i> makes it durable.
  */
 public final class Checkpoints {
     /** Bounds the open transaction, and what a restart replays. */
@@ -89,10 +89,6 @@ public final class Checkpoints {
         return bytes > 0;
     }
 
-    /**
-     * Returns whether {@code everyBytes} were applied since the last checkpoint, the state was restored, or
-     * {@code poll} found changes {@code MAX_NS} old. A running force makes no difference.
-     */
     boolean isDue() {
         return bytes >= everyBytes || isOverdue;
     }
@@ -103,8 +99,8 @@ public final class Checkpoints {
     }
 
     /**
-     * Records a checkpoint after the entry {@code index}. Its {@code force} replaces any that has not begun. It
-     * restarts the count of bytes and time, and starts no force.
+     * Records a checkpoint after the entry {@code index}. Its {@code force} replaces any that has not begun. The call
+     * starts no force.
      */
     void committed(long index, OnDisk.Force force) {
         bytes = 0;
@@ -115,8 +111,8 @@ public final class Checkpoints {
     }
 
     /**
-     * Starts the waiting force outside the loop, unless another one is running. When it ends, the loop tells
-     * {@code onForced} and starts the next one. A failure is thrown on the loop, as a {@code StorageException}.
+     * Starts the waiting force outside the loop, unless another one is running. A failure is thrown on the loop, as a
+     * {@code StorageException}.
      */
     void forceNext() {
         if (isForcing || waiting == null) {
@@ -171,8 +167,7 @@ public final class Checkpoints {
 
     /**
      * Forces the newest checkpoint on the calling thread, unless the loop has already learned that it is durable.
-     * {@link #stop} must have returned true. It does not tell {@code onForced}. An {@code IOException} is thrown as a
-     * {@code StorageException}.
+     * {@link #stop} must have returned true. It does not tell {@code onForced}.
      */
     void forceLast() {
         if (isForcing || waiting != null) {

@@ -26,7 +26,7 @@ public final class ClockWatch {
     private final Links links;
     private final Clocks clocks;
     private final String cureOfTimeAhead;
-    /** One bit for each peer whose clock counts as wrong, at the peer's index in {@code Rows}. */
+    /** One bit for each peer whose clock counts as wrong, at the peer's {@linkplain io.balsa.raft.core.Rows row}. */
     private long wrongRows;
     private boolean dateIsWrong;
     private long dateAheadMs = Clocks.UNKNOWN;
@@ -43,7 +43,7 @@ public final class ClockWatch {
         this.clocks = clocks;
     }
 
-    /** Calls {@code poll} with the last {@code dateAheadMs}, for when the group's date cannot be read. */
+    /** Stands in for {@code poll} while the group's date cannot be read. */
     void pollClocks() {
         poll(dateAheadMs);
     }
@@ -71,18 +71,10 @@ public final class ClockWatch {
         }
     }
 
-    /**
-     * Returns whether the offset, in either direction, exceeds {@code WRONG_MS}, or {@code RIGHT_MS} if
-     * {@code wasWrong} is set. An unknown offset gives {@code wasWrong}.
-     */
     private static boolean isWrong(long aheadMs, boolean wasWrong) {
         return aheadMs == Clocks.UNKNOWN ? wasWrong : Math.abs(aheadMs) > (wasWrong ? RIGHT_MS : WRONG_MS);
     }
 
-    /**
-     * Returns a warning that names each peer whose clock differs by over {@code RIGHT_MS}, the group's date if it is
-     * known to be wrong, and the remedy.
-     */
     private String buildWarning() {
         final StringJoiner facts = new StringJoiner(", ", "clocks disagree: compared with this node's clock, ", "");
         offsets().forEach((id, aheadMs) -> {

@@ -14,8 +14,6 @@ import io.balsa.raft.spi.Timed;
  * and the least time that a majority has not passed. The bounds hold while most clocks are right. Followers tell the
  * leader what their clocks show at each heartbeat interval. A reading counts for an election timeout: an older one may
  * be of a clock that was wrong.
- *
- * <p>A <i>row</i> is a peer's index in the tables and masks of {@code Rows}.
  */
 public final class Clocks implements Rows.Table {
     /** Stands for an unknown time. {@link #agreedMs} returns it if too few clocks are known. */
@@ -64,7 +62,6 @@ public final class Clocks implements Rows.Table {
         links.rows().register(this);
     }
 
-    /** Forgets the reading of the peer in {@code row}, whose clock is unknown until the next {@code onClock}. */
     @Override
     public void clear(int row) {
         isKnown[row] = false;
@@ -89,8 +86,7 @@ public final class Clocks implements Rows.Table {
 
     /**
      * Sends this follower's wall-clock time to its leader, at most once in a heartbeat interval. The leader of a new
-     * term gets it at once, since commands wait for it. Nothing is sent unless a leader was heard within an election
-     * timeout.
+     * term gets it at once, since commands wait for it.
      */
     void tellLeader() {
         final int leader = leaderRow();
@@ -107,19 +103,15 @@ public final class Clocks implements Rows.Table {
     }
 
     /**
-     * Returns the leader's row, or -1 unless a leader was heard within an election timeout. A removed server therefore
-     * stops sending.
+     * Returns the leader's {@linkplain Rows row}, or -1 unless a leader was heard within an election timeout. A removed
+     * server therefore stops sending.
      */
     private int leaderRow() {
         final int leader = core.belonging().leaderHeard();
         return leader < 0 ? -1 : links.rowOf(leader);
     }
 
-    /**
-     * Records that the wall clock of the follower in {@code row} shows {@code millis}. It also updates
-     * {@code maxAheadMs}, in a new window if the present one is an election timeout old. After an expired reading the
-     * peer begins with a first window again.
-     */
+    /** Records that the wall clock of the follower in {@code row} shows {@code millis}. */
     void onClock(int row, long millis) {
         final long aheadMs = millis - nowNs() / NS_PER_MS;
         if (!isFresh(row) || nowNs() - windowStartNs[row] >= timeoutNs) {
@@ -134,9 +126,9 @@ public final class Clocks implements Rows.Table {
     }
 
     /**
-     * Returns the greatest time that the clocks of a majority have reached, or {@code UNKNOWN}. A peer's reading is
-     * extrapolated by its age, but by two heartbeat intervals at most, since the clock that measures the age may jump.
-     * The call also expires old readings and refreshes {@code shownMs}.
+     * Returns the <i>agreed time</i>, the greatest that the clocks of a majority have reached, or {@code UNKNOWN}. A
+     * peer's reading is extrapolated by its age, but by two heartbeat intervals at most, since the clock that measures
+     * the age may jump. The call also expires old readings and refreshes {@code shownMs}.
      */
     long agreedMs() {
         for (int row = 0; row < links.rows().count(); row++) {
@@ -147,7 +139,6 @@ public final class Clocks implements Rows.Table {
         return core.reached(shownMs, isKnown, machine.ownClock());
     }
 
-    /** Returns whether the peer's last reading arrived within an election timeout. */
     private boolean isFresh(int row) {
         return isKnown[row] && nowNs() - heardNs[row] < timeoutNs;
     }
@@ -170,10 +161,7 @@ public final class Clocks implements Rows.Table {
         return maxEstimateMs == UNKNOWN ? UNKNOWN : maxEstimateMs - ownMs();
     }
 
-    /**
-     * Returns the least time that the clocks of a majority have not passed, or {@link #UNBOUNDED}. The time includes a
-     * margin of {@code ROUNDING_MS}, and a peer counts only while {@code maxEstimateMs} knows it.
-     */
+    /** Returns the least time that the clocks of a majority have not passed, or {@link #UNBOUNDED}. */
     long latestMs() {
         for (int row = 0; row < links.rows().count(); row++) {
             final long maxEstimateMs = maxEstimateMs(row);

@@ -18,19 +18,14 @@ import org.agrona.concurrent.UnsafeBuffer;
 
 /**
  * Writes the time that all members agree on into the leader's log, before commands and for timers: see {@link Timed}.
- * For a state machine that counts lifetimes, from {@link Levels#MONOTONIC_TIME} on, it writes how much has elapsed.
- * Otherwise it writes the time of {@link Clocks}, if that is later than what was written before.
+ * For a state machine that {@linkplain Timed#countsLifetimes counts lifetimes}, from {@link Levels#MONOTONIC_TIME} on,
+ * it writes how much has elapsed. Otherwise it writes the {@linkplain Clocks#agreedMs agreed time}, if that is later
+ * than what was written before.
  *
  * <p>A new leader writes none before the entry that opens its term is applied: only then has it seen all times that its
  * predecessors wrote. Commands wait for that, since the last time in the log of an idle group may be days old. The
  * leader counts elapsed time from the moment at which it applied its predecessors' last entry, so no span of time is
  * counted twice.
- *
- * <p>The agreed time, {@code agreedMs}, is the time that the wall clocks of a majority have reached. A state machine
- * counts lifetimes if it asks for timers that follow the monotonic clock. Its time may then fall behind the date, which
- * is the calendar time. A call of the state machine is away when it was so slow that another thread has taken over the
- * loop. A level is the group-wide version of the stored formats and features. A row is a peer's index in this node's
- * tables.
  */
 public final class ClusterTime {
     private static final long NS_PER_MS = 1_000_000;
@@ -67,7 +62,10 @@ public final class ClusterTime {
     private long seenChanges = -1;
     private long seenNs;
     private long nextReviewNs;
-    /** Whether the last {@link #review} could not read the state machine's date, since a call was away. */
+    /**
+     * Whether the last {@link #review} could not read the state machine's {@linkplain Timed#date date}, since a call
+     * was {@linkplain Applier away}.
+     */
     private boolean isReviewOwed;
     /** Whether a running timer needs an entry early: none was written for long, or the date has leapt. */
     private boolean isOverdue;
@@ -103,9 +101,7 @@ public final class ClusterTime {
 
     /**
      * Appends a time entry on a leader if a timer is due, and sends the clock's reading on a follower. The loop calls
-     * it in every cycle, before it takes commands. It also tells the state machine whether the time lags, and lets a
-     * leader {@code review} the clocks once in a heartbeat interval. With {@code isOverdue}, a timer gets an entry
-     * before it is due.
+     * it in every cycle, before it takes commands.
      *
      * @return how many entries were written
      */
@@ -130,12 +126,7 @@ public final class ClusterTime {
         return (isOverdue || call.wakeAt - call.now <= elapsedMs()) && elapsedMs() > 0 && write(agreedMs) ? 1 : 0;
     }
 
-    /**
-     * Sets {@code isOverdue}, passes the deviation of the group's date to {@code watch}, and schedules the next review.
-     * A time entry is overdue once {@code TIMEOUTS_UNWRITTEN} election timeouts have passed since {@code countedNs}, or
-     * if {@code dateHasLeapt} holds. {@code tellsTime} says whether this leader may write time entries yet; without it
-     * no entry is overdue.
-     */
+    /** {@code tellsTime} says whether this leader may write time entries yet. */
     private void review(boolean tellsTime) {
         nextReviewNs = clocks.nowNs() + heartbeatNs;
         final long agreedMs = clocks.agreedMs();
@@ -160,8 +151,9 @@ public final class ClusterTime {
      * Appends a time entry ahead of the commands that the leader is about to append, if the time has moved. Commands
      * wait for the predecessors' entries to be applied, for room in the log, and after a leap of the date for a
      * millisecond to elapse. They wait up to an election timeout for missing clock readings, or for a new group to
-     * reach the level of time entries. Apart from that wait, commands pass without a time entry while the group is
-     * below that level. So does a command that has to open the term, because the log has no entry of that term yet.
+     * reach the {@linkplain Levels level} of time entries. Apart from that wait, commands pass without a time entry
+     * while the group is below that level. So does a command that has to open the term, because the log has no entry of
+     * that term yet.
      *
      * @return false if the commands must wait
      */
@@ -188,8 +180,7 @@ public final class ClusterTime {
     /**
      * Writes the time of the wall clocks before the entry that raises the level to {@link Levels#MONOTONIC_TIME}. After
      * that entry the time no longer leaps to the date while a timer runs, so any lag that the time has there would
-     * delay every running timer. The method returns true at once for any other upgrade, below the level of time
-     * entries, and for a state machine that counts no lifetimes.
+     * delay every running timer.
      *
      * @param waitedNs how long the upgrade has waited; missing clocks delay it by an election timeout at most
      * @return false if the upgrade is to wait
@@ -219,16 +210,13 @@ public final class ClusterTime {
     }
 
     /**
-     * Tells whether the agreed time has gained over an election timeout on the monotonic clock since the last entry, or
-     * is known while {@code writtenAheadMs} is unknown, as in a new term. It is false unless {@code countsElapsed}
-     * holds.
+     * A known agreed time also counts as a leap while {@code writtenAheadMs} is unknown, as in a new term.
      */
     private boolean dateHasLeapt(long agreedMs) {
         return countsElapsed() && agreedMs != Clocks.UNKNOWN
             && (writtenAheadMs == Clocks.UNKNOWN || aheadMs(agreedMs) - writtenAheadMs > electionTimeoutNs / NS_PER_MS);
     }
 
-    /** Returns {@code agreedMs} minus the monotonic clock, or {@code Clocks.UNKNOWN} if the agreed time is unknown. */
     private long aheadMs(long agreedMs) {
         return agreedMs == Clocks.UNKNOWN ? Clocks.UNKNOWN : agreedMs - clocks.nowNs() / NS_PER_MS;
     }
@@ -263,10 +251,6 @@ public final class ClusterTime {
         return writtenMs > 0 && isMonotonic();
     }
 
-    /**
-     * Sets {@code seenNs} to the present if the state machine has applied or restored anything since the last check.
-     * Does nothing while a call is away.
-     */
     private void pollChanges() {
         if (!applier.isAway() && seenChanges != call.changes) {
             seenChanges = call.changes;
@@ -275,9 +259,8 @@ public final class ClusterTime {
     }
 
     /**
-     * Adopts the state machine's time as {@code writtenMs}, once in a term, and returns whether that has happened. It
-     * requires that no call is away and that an entry of this term is applied, and with it all time entries of earlier
-     * leaders. Elapsed time then counts from {@code seenNs}.
+     * Returns whether this term has adopted the state machine's time. An entry of this term must be applied first, and
+     * with it all time entries of earlier leaders.
      */
     private boolean tryAdoptLastTime() {
         if (writtenTerm != core.currentTerm()) {
@@ -294,11 +277,7 @@ public final class ClusterTime {
         return true;
     }
 
-    /**
-     * Appends a time entry, in the elapsed form if {@code isMonotonic} holds and otherwise with {@code agreedMs} alone.
-     * Returns false if the log has no room now. A success updates {@code countedNs}, {@code writtenMs},
-     * {@code writtenIndex} and {@code writtenAheadMs}, and clears {@code isOverdue}.
-     */
+    /** Returns false if the log has no room now. */
     private boolean write(long agreedMs) {
         if (log.roomFor(entry.capacity()) != RaftLog.Room.YES) {
             return false;
@@ -324,11 +303,7 @@ public final class ClusterTime {
             && (writtenTerm != core.currentTerm() || writtenIndex <= applier.appliedIndex());
     }
 
-    /**
-     * Returns when {@link #poll} next has work if no input arrives, or {@code Long.MAX_VALUE} for never. A follower is
-     * due for its next clock reading. A leader is due only while {@code hasTimer} holds and the level allows time
-     * entries: for the timer or the next {@code review}, whichever comes first.
-     */
+    /** Returns when {@link #poll} next has work if no input arrives, or {@code Long.MAX_VALUE} for never. */
     long dueNs() {
         if (core.role() != Role.LEADER) {
             return clocks.readingDueNs();

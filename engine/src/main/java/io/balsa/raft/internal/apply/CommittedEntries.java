@@ -36,8 +36,7 @@ final class CommittedEntries {
 
     /**
      * Replaces the copy with entries from {@code first} up to {@code lastIndex} at most, and moves the cursor to
-     * {@code first}. It takes at least one, and at most {@code wanted}, which it adapts to the entries' lengths. It
-     * throws if the log withholds an entry, or has one of an unknown kind.
+     * {@code first}. It takes at least one. It throws if the log withholds an entry, or has one of an unknown kind.
      */
     void read(RaftLog log, long first, long lastIndex) {
         firstIndex = first;
@@ -52,10 +51,7 @@ final class CommittedEntries {
         wanted = bytes < INITIAL_BYTES / 2 ? Math.min(2 * wanted, MAX_ENTRIES) : Math.max(1, Math.min(count, wanted));
     }
 
-    /**
-     * Adds one entry to the copy. Returns false if it does not fit; the buffer grows only for the first entry. Throws
-     * for an entry that is out of order or of an unknown kind.
-     */
+    /** Returns false if the entry does not fit. The buffer grows only for the first entry. */
     private boolean copy(long index, long entryTerm, byte entryKind, DirectBuffer source, int from, int bytesOfEntry) {
         if (index != firstIndex + count) {
             throw new IllegalStateException("the log hands over entry " + index + " for entry " + (firstIndex + count));
@@ -76,7 +72,6 @@ final class CommittedEntries {
         return true;
     }
 
-    /** Returns by how many bytes the buffer exceeds its initial size. */
     int grownBytes() {
         return buffer.capacity() - INITIAL_BYTES;
     }

@@ -6,12 +6,9 @@ import io.balsa.raft.internal.session.SessionMachine;
 import io.balsa.raft.spi.StateMachine;
 
 /**
- * Says how far the feed may read, and which commands of sessions up to there had no effect. The state machine keeps the
- * record of those commands. A call that is away may change that record, so the feed then reads from a copy, made when
- * the last such call came back. It belongs to the loop.
- *
- * <p>The feed hands applied log entries to consumers. A call of the state machine is away when it was so slow that
- * another thread has taken over the loop.
+ * Says how far the {@linkplain io.balsa.raft.Feed feed} may read, and which commands of sessions up to there had no
+ * effect. The state machine keeps the record of those commands. A call that is {@linkplain Applier away} may change
+ * that record, so the feed then reads from a copy, made when the last such call came back. It belongs to the loop.
  */
 final class FeedHorizon {
     private final Applier<?> applier;

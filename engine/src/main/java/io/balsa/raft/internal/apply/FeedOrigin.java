@@ -12,11 +12,8 @@ import io.balsa.raft.spi.Foundings;
 import io.balsa.raft.spi.Membership;
 
 /**
- * Decides whether a position of the feed belongs to this founding of the group, and names the founding in new
- * positions. Only a committed id counts. Only the node's loop may use this class.
- *
- * <p>The feed hands applied log entries to consumers. A founding is the start of a new group. Its id is stored in the
- * membership, and tells apart two groups that were started under one cluster id.
+ * Decides whether a position of the {@linkplain Feed feed} belongs to this {@linkplain Foundings founding} of the
+ * group, and names the founding in new positions. Only a committed id counts. Only the node's loop may use this class.
  */
 public final class FeedOrigin {
     private final long clusterId;
@@ -69,10 +66,7 @@ public final class FeedOrigin {
 
     /**
      * Decides whether a position with this {@code id} belongs to this founding. It may start a linearizable read to
-     * find out, and the caller asks again while the verdict is {@code UNDECIDED}. The id 0 and the cluster id always
-     * count as {@code OWN}. So does the committed founding's id, and once that exists every other id is
-     * {@code FOREIGN}. Before that, an id is {@code FOREIGN} if it cannot stem from this cluster id, or if the group
-     * still has no id after the read.
+     * find out, and the caller asks again while the verdict is {@code UNDECIDED}.
      */
     Verdict judge(long id) {
         if (id == 0 || id == clusterId || id == founding()) {
@@ -95,10 +89,6 @@ public final class FeedOrigin {
         return id == disproved ? Verdict.FOREIGN : Verdict.UNDECIDED;
     }
 
-    /**
-     * Returns the text that tells a consumer why a position with this {@code id} is foreign: the id may belong to
-     * another founding of this cluster, or else it belongs to another cluster.
-     */
     String describeForeign(long id) {
         return Foundings.mayBeOf(clusterId, id)
             ? "the position is of founding " + Long.toHexString(id) + ", and the group has been founded anew since"
@@ -118,10 +108,7 @@ public final class FeedOrigin {
         return isRestorePoint ? index - shift : -1;
     }
 
-    /**
-     * Returns whether {@code position} equals {@code Position.after(backupIndexOf(index))}, with cluster id and term 0.
-     * Its consumer has loaded the backup, and can continue after {@code index}.
-     */
+    /** Returns whether the consumer at {@code position} has loaded the backup, and can continue after {@code index}. */
     boolean isAfterBackup(Feed.Position position, long index) {
         return position.clusterId() == 0 && position.term() == 0 && position.index() == backupIndexOf(index);
     }

@@ -33,10 +33,6 @@ final class FeedRequest {
     /** The reason why the next entry cannot be delivered, or null. */
     String gone;
 
-    /**
-     * Creates a request for the entries after {@code from}. A negative {@code timeout} counts as 0, and a
-     * {@code maxBytes} below 1 throws an {@code IllegalArgumentException}.
-     */
     FeedRequest(Feed.Position from, int maxBytes, Duration timeout) {
         if (maxBytes < 1) {
             throw new IllegalArgumentException("maxBytes: at least 1, such as 1 << 20, not " + maxBytes);
@@ -48,7 +44,6 @@ final class FeedRequest {
         term = from.term();
     }
 
-    /** Returns whether the request has advanced past its starting position. */
     boolean hasMoved() {
         return index > from.index();
     }
@@ -67,7 +62,6 @@ final class FeedRequest {
         NodeThread.leaveUserCode();
     }
 
-    /** Fails {@code outcome} with a {@link RaftException} that gives {@code reason}. */
     void refuse(String reason) {
         outcome.completeExceptionally(new RaftException("no feed after entry " + from.index() + ": " + reason));
     }

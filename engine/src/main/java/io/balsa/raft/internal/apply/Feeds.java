@@ -14,11 +14,8 @@ import io.balsa.raft.spi.StateMachine;
 import org.agrona.DirectBuffer;
 
 /**
- * Copies applied entries from the log for the consumers of the feed, who take turns. It keeps nothing between two
- * requests of a consumer. It belongs to the loop, except where it says otherwise.
- *
- * <p>The feed hands applied log entries to consumers. A position carries the id of the founding, which tells apart two
- * groups that were started under one cluster id.
+ * Copies applied entries from the log for the consumers of the {@linkplain Feed feed}, who take turns. It keeps nothing
+ * between two requests of a consumer. It belongs to the loop, except where it says otherwise.
  */
 public final class Feeds {
     /** All consumers together get this many bytes in a cycle, so that they delay commands and heartbeats little. */
@@ -26,7 +23,10 @@ public final class Feeds {
     /** Slow calls make cycles rare, so a cycle may copy one byte for this many nanoseconds of the applier's overrun. */
     private static final int NS_PER_BYTE = 2;
     private static final int MAX_BYTES_PER_CYCLE = 16 << 20;
-    /** The interval at which a request that waits for the id of the founding is checked. */
+    /**
+     * The interval at which a request that waits for the id of the {@linkplain io.balsa.raft.spi.Foundings founding} is
+     * checked.
+     */
     private static final long RECHECK_NS = 20_000_000;
     private static final String STOPPED = "this member has stopped; ask another member";
     private static final String RELOAD = "; load the state, and go on after its index";
@@ -101,10 +101,7 @@ public final class Feeds {
         return work;
     }
 
-    /**
-     * Moves new requests into {@code waiting} and starts their timeouts, or refuses them while it is full. Returns how
-     * many it handled, which is {@code maxWaiting} at most.
-     */
+    /** Returns how many new requests it has accepted or refused. */
     private int take(long nowNs) {
         int taken = 0;
         for (FeedRequest request = asked.poll(); request != null; request = taken < maxWaiting ? asked.poll() : null) {
@@ -121,10 +118,7 @@ public final class Feeds {
     }
 
     /**
-     * Copies entries for {@code request}, and returns whether it has advanced or was answered. It is answered once it
-     * is full, has moved and can go no further now, has timed out, or has a position that this log cannot continue. A
-     * removed member refuses it instead of letting it wait. Nothing is copied while the founding's id is awaited, or
-     * while {@code mayRead} is false, as it is during a restore.
+     * Returns whether {@code request} has advanced or was answered. {@code mayRead} is false during a restore.
      *
      * <p>A consumer that loaded the backup from which this group was restored asks for the position right after that
      * backup. A restore shifts the indexes, so that position is first moved to the start of the log, if the log still
@@ -163,10 +157,7 @@ public final class Feeds {
         return request.index > before || request.outcome.isDone();
     }
 
-    /**
-     * Returns why this log cannot continue from the request's position, or null. Either the next entry precedes the
-     * start of the log, or the position's term contradicts the applied entries. A term of 0 is not compared.
-     */
+    /** Returns why this log cannot continue from the request's position, or null. A term of 0 is not compared. */
     private String goneReason(FeedRequest request) {
         if (request.index < log.firstIndex() - 1) {
             final long backupIndex = origin.backupIndexOf(log.firstIndex() - 1);
@@ -182,12 +173,7 @@ public final class Feeds {
             + request.term + ", as after an unsafe recovery" + RELOAD;
     }
 
-    /**
-     * Advances {@code served} over one log entry, and adds the entry if it is a time entry or a command. It omits a
-     * command that was passed over, and a session's command that had no effect. Returns false without advancing if the
-     * request is full or {@code bytesLeft} is spent. It does so too, and marks the request as gone, if no record says
-     * whether a session's command was applied.
-     */
+    /** Advances {@code served} over one log entry, or returns false and leaves it before that entry. */
     private boolean copy(long index, long term, byte kind, DirectBuffer buffer, int offset, int length) {
         final FeedRequest request = served;
         final int bytes = Applier.ENTRY_BYTES + length;

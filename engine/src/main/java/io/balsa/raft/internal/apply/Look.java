@@ -41,13 +41,11 @@ public final class Look<T> implements ReadCompletion {
         return outcome;
     }
 
-    /** Passes this look to {@code queue}. The function runs later. */
     @Override
     public void onReadable(long readIndex) {
         queue.accept(this);
     }
 
-    /** Completes the caller's future normally, with {@code NotReadable}. */
     @Override
     public void onNotReadable(Outcome.Reason reason, int leaderHint) {
         outcome.complete(new LookOutcome.NotReadable<>(reason, leaderHint));

@@ -1,15 +1,14 @@
 package io.balsa.raft.internal.apply;
 
 /**
- * Shares the state machine's time between looks and commands while both wait. After a look, commands run for as long as
- * the look took. If they run longer, looks are owed the excess. A side with nothing to run saves no time for later.
- * Each call counts for a nanosecond at least, so without a clock the two alternate. It belongs to the loop.
+ * Shares the state machine's time between {@linkplain Look looks} and commands while both wait. After a look, commands
+ * run for as long as the look took. If they run longer, looks are owed the excess. A side with nothing to run saves no
+ * time for later. Each call counts for a nanosecond at least, so without a clock the two alternate. It belongs to the
+ * loop.
  *
  * <p>A caller may send its next command only when the last one is answered. In that gap no command waits, and a look
  * could take the turn. So if commands follow a slow look, looks <i>pause</i>: while no command waits, the next look is
  * held back until a tenth of the slow look's time has passed.
- *
- * <p>A look is a caller's read-only function that runs on the state between two commands.
  */
 final class LookScheduler {
     /** The time that commands are owed after a look is divided by this to give the length of the one pause. */
@@ -28,7 +27,6 @@ final class LookScheduler {
     private boolean mayPause;
     private boolean haveCommandsFollowed;
 
-    /** Begins a cycle, which starts or ends the pause after a slow look. */
     void beginCycle(long nowNs) {
         if (nextPauseNs > 0) {
             pauseEndNs = nowNs + nextPauseNs;
@@ -38,15 +36,10 @@ final class LookScheduler {
         }
     }
 
-    /**
-     * Returns whether a waiting look may begin now. If {@code commandsWait}, it may once commands are owed no time,
-     * even during a pause. Otherwise it may unless {@code isPaused} holds.
-     */
     boolean isLooksTurn(boolean commandsWait) {
         return commandsWait ? owedNs <= 0 : !isPaused();
     }
 
-    /** Returns whether the pause after a slow look still runs, and an entry was applied since that look. */
     private boolean isPaused() {
         return mayPause && haveCommandsFollowed;
     }
@@ -56,10 +49,6 @@ final class LookScheduler {
         return isPaused() ? pauseEndNs : Long.MAX_VALUE;
     }
 
-    /**
-     * Deducts the {@code tookNs} of an applied entry from the time that commands are owed. {@code owedNs} ends up
-     * negative only if {@code looksWait}. The entry also puts a pending pause into effect.
-     */
     void onEntry(long tookNs, boolean looksWait) {
         haveCommandsFollowed = true;
         if (looksWait) {
@@ -71,9 +60,8 @@ final class LookScheduler {
     }
 
     /**
-     * Credits the {@code tookNs} of a look to the commands. Credit that the commands have left unused lapses. A slow
-     * look also prepares a pause. Returns an estimate of how long it delays the next look: {@code tookNs}, plus the
-     * time for which commands kept looks waiting since the previous look, up to {@code tookNs} again.
+     * Credits the {@code tookNs} of a look to the commands. Credit that the commands have left unused lapses. Returns
+     * an estimate of how long the look, and the commands that it gives a turn, delay the next look.
      */
     long onLook(long tookNs) {
         final long delayNs = tookNs + Math.min(tookNs, commandsNs);

@@ -3,8 +3,8 @@ package io.balsa.raft.internal.apply;
 import java.util.Arrays;
 
 /**
- * Estimates how long a {@link Look}, a read-only function that runs between two commands, delays the looks behind it.
- * The estimate comes from the latest ones. It belongs to the loop.
+ * Estimates how long a {@link Look} delays the looks behind it. The estimate comes from the latest ones. It belongs to
+ * the loop.
  */
 final class LookTimes {
     private static final int KEPT = 16;
@@ -14,7 +14,6 @@ final class LookTimes {
     private int next;
     private long sumNs;
 
-    /** Records the delay that one {@link Look} has caused. Only the newest {@code KEPT} delays count. */
     void add(long delayNs) {
         sumNs += delayNs - delaysNs[next];
         delaysNs[next] = delayNs;

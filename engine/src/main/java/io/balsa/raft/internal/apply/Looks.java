@@ -17,8 +17,6 @@ import io.balsa.raft.internal.call.Proposals;
  * Queues each {@link Look} whose state is fresh enough, until it is its {@linkplain LookScheduler turn}. It refuses one
  * that would wait for more than half of its caller's timeout: in a longer queue each look would begin just before its
  * caller leaves, and end too late. It belongs to the loop.
- *
- * <p>A look is a caller's read-only function that runs on the state between two commands.
  */
 public final class Looks {
     private final int maxWaiting;
@@ -62,17 +60,13 @@ public final class Looks {
         return look.outcome();
     }
 
-    /** Begins a cycle: records its time, and drops the cancelled looks. */
     public void beginCycle(long cycleNowNs) {
         nowNs = cycleNowNs;
         scheduler.beginCycle(nowNs);
         dropAbandoned();
     }
 
-    /**
-     * Queues {@code look}, or refuses it as overloaded if the queue is full or the wait would be too long. If no look
-     * waits or runs, it first lets {@code times} forget an outdated estimate.
-     */
+    /** Queues {@code look}, or refuses it as overloaded if the queue is full or the wait would be too long. */
     public void add(Look<?> look) {
         dropAbandoned();
         if (running == null && waiting.isEmpty()) {
@@ -95,10 +89,7 @@ public final class Looks {
         }
     }
 
-    /**
-     * Estimates a new look's wait: the usual time for each waiting look, plus what remains of the usual time for the
-     * running one. The usual time also allows for the commands that run between two looks.
-     */
+    /** The usual time also allows for the commands that run between two looks. */
     private long expectedWaitNs() {
         final long usualNs = times.usualNs();
         return waiting.size() * usualNs + (running == null ? 0 : Math.max(0, usualNs - (nowNs - beganNs)));
@@ -137,17 +128,13 @@ public final class Looks {
         return null;
     }
 
-    /**
-     * Records that the running look has returned after {@code tookNs}. Commands may then run for up to as long before
-     * the next look. The time also enters the estimate of later waits.
-     */
+    /** Records that the running look has returned after {@code tookNs}. */
     void finished(long tookNs) {
         running = null;
         endedNs = Math.max(nowNs, beganNs + tookNs); // the cycle is older than a look that kept the loop
         times.add(scheduler.onLook(tookNs));
     }
 
-    /** Charges the {@code tookNs} of an applied entry to the commands' share of the time. */
     void onEntry(long tookNs) {
         scheduler.onEntry(tookNs, !waiting.isEmpty());
     }

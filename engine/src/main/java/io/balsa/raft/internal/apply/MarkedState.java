@@ -23,9 +23,6 @@ import org.agrona.io.DirectBufferInputStream;
 /**
  * Writes and checks the {@link StateMark} that each checkpoint stores with a state on disk. It is used only at the
  * start and within calls of the state machine.
- *
- * <p>A mark names the state's owner and last entry, and holds its digest, time, members and sessions. A level is the
- * group-wide version of the stored formats and features.
  */
 public final class MarkedState {
     private static final String REBUILD = "start this node with BalsaNode.rebuild(true), so that its peers restore it";
@@ -90,11 +87,7 @@ public final class MarkedState {
             + " member that lags could never catch up; implement freeze and restore")).release();
     }
 
-    /**
-     * Restores the sessions from {@code mark}, and throws if the state's digest, time or date contradicts the mark. It
-     * first tells the state machine the mark's level. At the end it writes and forces a checkpoint on this thread,
-     * since the mark may not be durable yet.
-     */
+    /** Throws if the state contradicts the mark, and blocks for a force. */
     private void resume(StateMark mark) throws IOException {
         final int level = mark.members().map(entry -> entry.membership().level()).orElse(Levels.FIRST);
         machine.onLevel(level);
@@ -127,18 +120,14 @@ public final class MarkedState {
     }
 
     /**
-     * Returns the exception for a state that contradicts its mark. Its message names the difference, {@code finding},
-     * and the advice, {@code cure}. A rebuild never clears such a state by itself: a changed program would find the
-     * contradiction at every member, and lose all copies.
+     * A rebuild never clears such a state by itself: a changed program would find the contradiction at every member,
+     * and lose all copies.
      */
     private static LogCorruptException contradiction(StateMark mark, String finding, String cure) {
         return new LogCorruptException("the state on disk is not the one after entry " + mark.index() + " (" + finding
             + "): " + cure + ", delete the state, and " + REBUILD);
     }
 
-    /**
-     * Restores the sessions from {@code table}. Throws if {@code table} has bytes and the state machine lacks sessions.
-     */
     private void readSessions(InputStream table) throws IOException {
         if (machine instanceof SessionMachine<?> sessions) {
             sessions.restoreSessions(table);
@@ -168,12 +157,10 @@ public final class MarkedState {
         disk.clear();
     }
 
-    /** Returns the state machine's time, or 0 unless it is {@code Timed}. */
     private long time() {
         return machine instanceof Timed timed ? timed.now() : 0;
     }
 
-    /** Returns the state machine's date, or 0 unless it is {@code Timed}. */
     private long date() {
         return machine instanceof Timed timed ? timed.date() : 0;
     }

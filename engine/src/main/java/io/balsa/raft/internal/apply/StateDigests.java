@@ -8,8 +8,6 @@ import io.balsa.raft.spi.StateMachine;
 /**
  * Asks the state machine for its digest, in the forms that peers and snapshots get. It is used only at the start, by
  * {@link MarkedState}, and within an {@link ApplyCall}.
- *
- * <p>A level is the group-wide version of the stored formats and features.
  */
 final class StateDigests {
     private final StateMachine<?> machine;
@@ -23,7 +21,7 @@ final class StateDigests {
 
     /**
      * Returns the digest that peers compare, marked with {@code version}. Returns {@code StateMachine.NO_HASH} if the
-     * state machine has no digest, or if {@code version} is positive and {@code level} is below
+     * state machine has no digest, or if {@code version} is positive and the {@linkplain Levels level} is below
      * {@code Levels.HASH_VERSIONS}.
      */
     long compared(int level) {
@@ -34,10 +32,7 @@ final class StateDigests {
         return hash == StateMachine.NO_HASH ? hash : HashVersions.mark(hash, version);
     }
 
-    /**
-     * Returns the digest for the header of a snapshot. That is the result of {@code compared}, or of
-     * {@code ofSessionsAlone} if the former is {@code NO_HASH}.
-     */
+    /** Returns the digest for the header of a snapshot. */
     long stored(int level) {
         final long hash = compared(level);
         return hash == StateMachine.NO_HASH ? ofSessionsAlone() : hash;

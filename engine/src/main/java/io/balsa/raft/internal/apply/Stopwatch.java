@@ -50,11 +50,7 @@ final class Stopwatch {
         maxBatchNs = Math.max(budgetNs, limitNs);
     }
 
-    /**
-     * Starts the calls of one cycle, and sets their deadline. The batch gets {@code budgetNs}. If the previous one has
-     * left work, it gets {@code STRETCH} times the gap since then, clamped between {@code budgetNs} and
-     * {@code maxBatchNs}.
-     */
+    /** Starts the calls of one cycle, and sets their deadline. */
     void beginBatch() {
         final long lastEndNs = readNs;
         lapCalls = 1;
@@ -86,10 +82,7 @@ final class Stopwatch {
         return readNs;
     }
 
-    /**
-     * Counts a call. Returns the present time if that ends the lap, and otherwise the lap's start time. The end of a
-     * quick lap doubles {@code lapCalls} up to {@code MAX_CALLS} if there is a watcher; any other end resets it to 1.
-     */
+    /** Counts a call. Returns the present time if that ends the lap, and otherwise the lap's start time. */
     long afterCall() {
         if (--callsLeft == 0 || polls != loopOwner.polls()) {
             final long beganNs = readNs;
@@ -122,7 +115,6 @@ final class Stopwatch {
         return lapCalls > 1;
     }
 
-    /** Reads the clock and the watcher's count of polls, and starts a lap of {@code lapCalls} calls. */
     private void beginLap() {
         polls = loopOwner.polls();
         readNs = clock.getAsLong();

@@ -44,10 +44,6 @@ final class TimeEntry {
         return FieldRanges.ELAPSED_TIME_BYTES;
     }
 
-    /**
-     * Applies the entry to {@code machine}. The absolute form calls only {@code onTime}. The elapsed form calls
-     * {@code onDate} and then {@code onTime}, with the values that {@code ElapsedTime} computes.
-     */
     static void apply(Timed machine, long index, DirectBuffer entry, int offset, int length) {
         if (length == FieldRanges.ABSOLUTE_TIME_BYTES) {
             machine.onTime(index, entry.getLong(offset, LITTLE_ENDIAN));

@@ -26,10 +26,7 @@ public final class TimedCall<R> extends ApplyCall<R> {
         cacheTimes();
     }
 
-    /**
-     * Calls {@code Timed.onLag} if {@code lagsNow} differs from the last value, which is false at first. The time lags
-     * while a new timer could fire over an election timeout early.
-     */
+    /** The time lags while a new timer could fire over an election timeout early. */
     void tellLag(boolean lagsNow) {
         if (lags != lagsNow) {
             lags = lagsNow;
@@ -37,13 +34,11 @@ public final class TimedCall<R> extends ApplyCall<R> {
         }
     }
 
-    /** Returns true for time and session entries, which reach the state machine although they are no plain commands. */
     @Override
     boolean isFor(byte entryKind) {
         return entryKind == RaftLog.TIME || super.isFor(entryKind);
     }
 
-    /** Applies the current entry if it is a time entry, and ignores every other kind. */
     @Override
     void applyOther(CommittedEntries entries) {
         if (entries.kind() == RaftLog.TIME) {
@@ -51,10 +46,6 @@ public final class TimedCall<R> extends ApplyCall<R> {
         }
     }
 
-    /**
-     * Reads {@code now}, {@code date} and {@code wakeAt} from the state machine, and increments {@code changes} even if
-     * they are the same as before.
-     */
     @Override
     void cacheTimes() {
         changes++;
