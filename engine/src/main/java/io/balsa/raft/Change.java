@@ -152,28 +152,22 @@ public sealed interface Change {
         };
     }
 
-    /** Returns whether {@code member} has no vote before, during or after the change under way. */
     private static boolean isLearner(Member member) {
         return !member.votes() && !member.voted() && !member.willVote();
     }
 
-    /** Throws {@code IllegalArgumentException} with the message {@code refusal} unless {@code holds} is true. */
     private static void require(boolean holds, String refusal) {
         if (!holds) {
             throw new IllegalArgumentException(refusal);
         }
     }
 
-    /** Returns the member {@code id} of {@code now}, or throws {@code IllegalArgumentException} if there is none. */
     private static Member requireMember(Membership now, int id) {
         return now.find(id).orElseThrow(() -> new IllegalArgumentException("node " + id + " is no member: those are "
             + now.members().stream().map(Member::id).toList()));
     }
 
-    /**
-     * Drops a member without a vote at once. A voter stays listed, and is left out of the future voters. Throws if it
-     * is the only voter.
-     */
+    /** A voter stays listed, and is only left out of the future voters. */
     private static Membership removed(Membership now, Member leaving) {
         if (leaving.votes()) {
             if (now.members().stream().filter(Member::votes).count() == 1) {
@@ -185,9 +179,6 @@ public sealed interface Change {
         return now.withMembers(now.members().stream().filter(member -> member != leaving).toList());
     }
 
-    /**
-     * Applies {@code withoutNewcomers}, then adds {@code id} as a learner, or sets its address if it is still listed.
-     */
     private static Membership joined(Membership now, int id, String address) {
         final Membership before = withoutNewcomers(now);
         if (before.find(id).isPresent()) {
@@ -198,22 +189,16 @@ public sealed interface Change {
         return now.withMembers(members);
     }
 
-    /**
-     * Sets {@code willVote} for the target voters: the current voters, plus {@code joining}, minus {@code leaving}. It
-     * clears {@code voted}, which marks the old voters of a joint configuration, for all members.
-     */
     private static Membership voting(Membership now, Optional<Integer> joining, Optional<Integer> leaving) {
         return changed(now, member -> member.with(member.votes(), false, joining.filter(id -> id == member.id())
             .isPresent() || member.votes() && leaving.filter(id -> id == member.id()).isEmpty()));
     }
 
-    /** Drops the members that wait for a vote, and clears {@code voted} and {@code willVote} for the others. */
     private static Membership withoutNewcomers(Membership now) {
         return now.withMembers(now.members().stream().filter(member -> member.votes() || !member.willVote())
             .map(member -> member.with(member.votes(), false, false)).toList());
     }
 
-    /** Returns a copy of {@code now} with {@code mapper} applied to each member. */
     private static Membership changed(Membership now, UnaryOperator<Member> mapper) {
         return now.withMembers(now.members().stream().map(mapper).toList());
     }

@@ -5,7 +5,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Says what came of a {@link RaftNode#look(java.util.function.Supplier, Reading, java.time.Duration) look} at the
- * state. A look is a read-only function that runs between two commands.
+ * state.
  *
  * @param <T> the function's result
  */

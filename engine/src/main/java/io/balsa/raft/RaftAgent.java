@@ -56,12 +56,10 @@ public final class RaftAgent<R> {
             offLoop instanceof VirtualStandby standby ? standby::nowNs : null, Resources.ofOwn(Long.MAX_VALUE)));
     }
 
-    /** Wraps the existing {@code parts} of a member, and creates a duty cycle for them. */
     RaftAgent(Wiring<R> parts) {
         this(parts, new DutyCycle(parts));
     }
 
-    /** Wraps the existing {@code parts} and {@code cycle} of a member, and recovers nothing. */
     RaftAgent(Wiring<R> parts, DutyCycle cycle) {
         this.parts = parts;
         this.cycle = cycle;

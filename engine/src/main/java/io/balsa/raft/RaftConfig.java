@@ -286,7 +286,6 @@ public record RaftConfig(int nodeId, SortedSet<Integer> members, Duration electi
         return toBuilder().thrifty(thrifty).build();
     }
 
-    /** Throws an {@code IllegalArgumentException} with {@code message} unless {@code holds}. */
     private static void require(boolean holds, String message) {
         if (!holds) {
             throw new IllegalArgumentException(message);

@@ -79,16 +79,11 @@ final class ScratchGroup {
         return applied;
     }
 
-    /** Increments {@code applied} when {@code future} completes as {@code Applied}, and ignores any other outcome. */
     private void countWhenApplied(CompletableFuture<SubmitOutcome<Long>> future) {
         final CompletableFuture<Void> unused =
             future.thenAccept(outcome -> applied += outcome instanceof SubmitOutcome.Applied ? 1 : 0);
     }
 
-    /**
-     * Runs a cycle of each member every {@code cycleNs} of virtual time, until {@code isDone} is true. Throws
-     * {@code IllegalStateException} after {@code MAX_CYCLES}.
-     */
     private void runUntil(BooleanSupplier isDone, long cycleNs) {
         for (int cycles = 0; !isDone.getAsBoolean(); cycles++) {
             if (cycles == MAX_CYCLES) {

@@ -80,11 +80,7 @@ public final class WarmUp {
         return OF_JVM.runOnceBeside(start, machines, commands);
     }
 
-    /**
-     * Implements {@link #during(Supplier, Supplier, IntFunction)}. The warm-up is cancelled {@code maxDelayNs} after
-     * {@code start} has returned, or as soon as it throws. The caller then waits up to {@code MAX_STOP_NS} for the
-     * current round to end.
-     */
+    /** Implements {@link #during(Supplier, Supplier, IntFunction)}. */
     <T> T runOnceBeside(Supplier<T> start, Supplier<StateMachine<Long>> machines, IntFunction<byte[]> commands) {
         if (hasBegun.getAndSet(true) || isTurnedOff() || isHeapShort()) {
             return start.get();
@@ -107,7 +103,6 @@ public final class WarmUp {
         return isCancelled;
     }
 
-    /** Returns whether {@link #PROPERTY} is {@code false}, and logs a warning if its value is not a boolean. */
     private static boolean isTurnedOff() {
         final String value = System.getProperty(PROPERTY, "true");
         final boolean isOff = value.equalsIgnoreCase("false");
@@ -128,7 +123,7 @@ public final class WarmUp {
         return runtime.maxMemory() - runtime.totalMemory() + runtime.freeMemory();
     }
 
-    /** Starts a thread that runs {@code task} and logs its failure. Returns null if the process can start no thread. */
+    /** Returns null if the process can start no thread. */
     private @Nullable Thread tryToStart(Runnable task) {
         try {
             final Thread thread = threads.newThread(task);
@@ -141,10 +136,7 @@ public final class WarmUp {
         }
     }
 
-    /**
-     * Commits {@code ROUNDS} batches of varying size in a new scratch group. It ends early if it is cancelled, or if
-     * the heap becomes short, as when the member restores a large snapshot.
-     */
+    /** Checks the heap in each round, since the member may be restoring a large snapshot. */
     private void commitSamples(Supplier<StateMachine<Long>> machines, IntFunction<byte[]> commands) {
         final ScratchGroup group = new ScratchGroup(machines, commands);
         for (int round = 1; round <= ROUNDS && !isCancelled && !isHeapShort(); round++) {
