@@ -16,8 +16,7 @@ import org.jspecify.annotations.Nullable;
  * JDK sleeps for half a second before it refuses direct memory. After a refusal it backs off, since each refusal also
  * costs a garbage collection. Any thread may call it.
  *
- * <p>A <i>refusal</i> is an {@code OutOfMemoryError}. A <i>host</i> runs members of many groups in one process, within
- * one memory budget.
+ * <p>A <i>refusal</i> is an {@code OutOfMemoryError}.
  *
  * @hidden
  */
@@ -35,7 +34,9 @@ public final class BufferGrowth {
     private volatile @Nullable CompletableFuture<Void> attempt;
     /** The allocated buffer that no caller has taken yet, or null. */
     private @Nullable ByteBuffer ready;
-    /** The error of the last allocation, or null. A denial by the host's budget is no refusal. */
+    /**
+     * The error of the last allocation, or null. A denial by the {@linkplain MemoryBudget host's budget} is no refusal.
+     */
     private @Nullable OutOfMemoryError refusal;
     private long refusedNs;
     private MemoryBudget.Share share = MemoryBudget.UNBOUNDED;
@@ -95,11 +96,7 @@ public final class BufferGrowth {
         return poll(bytes, allocator, false);
     }
 
-    /**
-     * Takes the ready buffer, or else may begin an allocation and returns null. With {@code isNeeded}, a request that
-     * the budget denies waits in the budget's queue. It begins nothing while an allocation is under way, or within
-     * {@code POLL_BACKOFF_NS} of {@code refusal}. Every call updates {@code isOverBudget}.
-     */
+    /** With {@code isNeeded}, a request that the budget denies waits in the budget's queue. */
     private @Nullable ByteBuffer poll(int bytes, IntFunction<ByteBuffer> allocator, boolean isNeeded) {
         final ByteBuffer taken = ready;
         ready = null;
@@ -143,7 +140,7 @@ public final class BufferGrowth {
         }
     }
 
-    /** Starts the allocation on {@code executor}. Lack of memory for a thread counts as a refusal. */
+    /** Lack of memory for a thread counts as a refusal. */
     private void begin(int bytes, IntFunction<ByteBuffer> allocator) {
         final CompletableFuture<Void> done = new CompletableFuture<>();
         try {
@@ -156,10 +153,7 @@ public final class BufferGrowth {
         }
     }
 
-    /**
-     * Calls {@code allocator}, records the result, and completes {@code done}. Lack of memory is recorded as a refusal,
-     * and logged as a warning. Any other exception propagates, and leaves {@code attempt} set.
-     */
+    /** Any failure but a lack of memory propagates, and leaves {@code attempt} set. */
     private void allocate(int bytes, IntFunction<ByteBuffer> allocator, CompletableFuture<Void> done) {
         try {
             end(bytes, allocator.apply(bytes), null);
@@ -173,10 +167,6 @@ public final class BufferGrowth {
         }
     }
 
-    /**
-     * Ends the attempt with {@code made} or {@code error}. An error returns {@code bytes} to the budget, and starts the
-     * back-off.
-     */
     private synchronized void end(int bytes, @Nullable ByteBuffer made, @Nullable OutOfMemoryError error) {
         ready = made;
         refusal = error;

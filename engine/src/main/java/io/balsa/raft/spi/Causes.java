@@ -52,10 +52,6 @@ public final class Causes {
         return text(cause).strip().lines().findFirst().orElse("");
     }
 
-    /**
-     * Returns the message of {@code cause}, or {@code toString()} for a defect. The kind of failure replaces a missing
-     * message, and is added to a bare file or host name and to the message of an {@code OutOfMemoryError}.
-     */
     private static String text(Throwable cause) {
         if (isDefect(cause)) {
             return cause.toString();
@@ -81,10 +77,6 @@ public final class Causes {
             || cause instanceof ReflectiveOperationException;
     }
 
-    /**
-     * Returns a few words for the type of {@code cause}, and ignores its message. A type without a phrase of its own
-     * gets its class name in words.
-     */
     private static String kind(Throwable cause) {
         return switch (cause) {
             case NoSuchFileException missing -> "no such file or directory";
@@ -108,8 +100,7 @@ public final class Causes {
 
     /**
      * Turns a simple class name into lower-case words without its suffix, such as "read only file system" for
-     * {@code ReadOnlyFileSystemException}. A bare {@code Exception}, {@code IOException} or {@code Error} gives "no
-     * reason was given".
+     * {@code ReadOnlyFileSystemException}.
      */
     private static String inWords(String type) {
         final String words = type.replaceFirst("(IO)?(Exception|Error)$", "").replaceAll("(?<=[a-z])(?=[A-Z])", " ");

@@ -62,7 +62,6 @@ public interface Codec<T> {
         };
     }
 
-    /** Decodes exactly 8 big-endian bytes. Any other length throws {@code IllegalArgumentException}. */
     private static Long strictLong(byte[] bytes) {
         if (bytes.length != Long.BYTES) {
             throw new IllegalArgumentException("Codec.LONG reads 8 bytes, not " + bytes.length
@@ -71,7 +70,6 @@ public interface Codec<T> {
         return ByteBuffer.wrap(bytes).getLong();
     }
 
-    /** Decodes UTF-8. Malformed bytes throw {@code IllegalArgumentException}. */
     private static String strictText(byte[] bytes) {
         try {
             return UTF_8.newDecoder().decode(ByteBuffer.wrap(bytes)).toString();

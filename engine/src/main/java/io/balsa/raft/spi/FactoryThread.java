@@ -69,11 +69,6 @@ final class FactoryThread {
             cause);
     }
 
-    /**
-     * Returns an unstarted platform thread of {@code factory} for {@link #run}. Throws a {@code RaftException} if the
-     * factory throws, or returns null, a virtual thread or a started one. A {@code VirtualMachineError} propagates
-     * unchanged.
-     */
     private Thread make(ThreadFactory factory) {
         final Thread thread;
         try {
@@ -95,10 +90,7 @@ final class FactoryThread {
         return thread;
     }
 
-    /**
-     * Clears the interrupt flag and runs the task, at most once. Does nothing on another thread than {@code made}, or
-     * after {@code start} has given up.
-     */
+    /** Does nothing on another thread than {@code made}, or after {@code start} has given up. */
     private void run() {
         if (Thread.currentThread() == made && taken.compareAndSet(false, true)) {
             Thread.interrupted(); // a flag that the wrapper left set would close the first file that is used
@@ -113,7 +105,6 @@ final class FactoryThread {
         return cause == null ? new RaftException(message) : new RaftException(message, cause);
     }
 
-    /** Returns the first line of {@code thrown.toString()}. */
     static String firstLine(Throwable thrown) {
         return thrown.toString().lines().findFirst().orElse("");
     }

@@ -13,10 +13,7 @@ public interface GroupFate {
     GroupFate UNKNOWN = new GroupFate() {
     };
 
-    /**
-     * Returns whether this host or another has deleted the member's generation. A generation is a number that tells
-     * apart the successive groups of one name.
-     */
+    /** Returns whether this host or another has deleted the member's {@linkplain GroupId generation}. */
     default boolean isDeleted() {
         return false;
     }

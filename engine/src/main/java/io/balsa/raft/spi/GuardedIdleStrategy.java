@@ -17,10 +17,6 @@ final class GuardedIdleStrategy implements IdleStrategy {
         this.threadName = threadName;
     }
 
-    /**
-     * Calls {@code supplier} once, and returns its strategy in a guard. Throws a {@code RaftException} that names the
-     * thread if the supplier throws or returns null. A {@code VirtualMachineError} propagates unchanged.
-     */
     static IdleStrategy of(Supplier<? extends IdleStrategy> supplier, String threadName) {
         final String refusal = "thread " + threadName + " cannot start: the supplier of its IdleStrategy ";
         final String remedy = "; fix the supplier, or leave it out";
@@ -38,10 +34,6 @@ final class GuardedIdleStrategy implements IdleStrategy {
         return new GuardedIdleStrategy(strategy, threadName);
     }
 
-    /**
-     * Calls the strategy, and then clears the interrupt flag. What the strategy throws is wrapped in a
-     * {@code RaftException}, except a {@code VirtualMachineError}.
-     */
     @Override
     public void idle(int workCount) {
         try {
@@ -55,13 +47,11 @@ final class GuardedIdleStrategy implements IdleStrategy {
         Thread.interrupted(); // a flag that the strategy left set would close the next file that is used
     }
 
-    /** Calls {@code idle(0)}, as after a cycle without work. */
     @Override
     public void idle() {
         idle(0);
     }
 
-    /** Calls {@code idle(1)}, as after a cycle with work. The strategy's own {@code reset} is not called. */
     @Override
     public void reset() {
         idle(1);

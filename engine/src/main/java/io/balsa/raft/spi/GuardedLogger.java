@@ -31,10 +31,6 @@ public final class GuardedLogger implements System.Logger {
         return new GuardedLogger(backend(name));
     }
 
-    /**
-     * Returns the unguarded logger: a {@code JdkLogger} if {@code java.util.logging} is in use, and otherwise the
-     * system's.
-     */
     private static System.Logger backend(String name) {
         final Module finder = System.LoggerFinder.getLoggerFinder().getClass().getModule();
         return "java.logging".equals(finder.getName()) ? new JdkLogger(name) : System.getLogger(name);
@@ -70,17 +66,12 @@ public final class GuardedLogger implements System.Logger {
         queue(format, null, () -> logger.log(level, bundle, format, values));
     }
 
-    /**
-     * Queues {@code logging} for the shared thread. {@code message} and {@code trace} are printed only if it throws.
-     */
+    /** {@code message} and {@code trace} are printed only if {@code logging} throws. */
     private static void queue(@Nullable String message, @Nullable Throwable trace, Runnable logging) {
         QUEUE.add(() -> guard(message, trace, logging));
     }
 
-    /**
-     * Logs a warning with the number of dropped {@code lines}. The warning bypasses the queue, and is omitted if memory
-     * is exhausted.
-     */
+    /** Bypasses the queue. */
     private static void warnOfDroppedLines(long lines) {
         try {
             final String message = lines + " log lines were dropped while a log handler blocked; check what reads "
@@ -91,10 +82,6 @@ public final class GuardedLogger implements System.Logger {
         }
     }
 
-    /**
-     * Runs {@code logging}, and prints {@code message} and {@code trace} to standard error if it throws. Clears the
-     * interrupt flag, unless it was set before.
-     */
     private static void guard(@Nullable String message, @Nullable Throwable trace, Runnable logging) {
         final boolean wasInterrupted = Thread.currentThread().isInterrupted();
         try {
@@ -108,8 +95,8 @@ public final class GuardedLogger implements System.Logger {
     }
 
     /**
-     * Prints {@code message} to standard error together with {@code thrown}, the failure of the log handler. The stack
-     * trace of the logged exception {@code trace} follows, if there is one. It never throws.
+     * Never throws. {@code thrown} is the failure of the log handler, and {@code trace} the exception that was to be
+     * logged.
      */
     private static void printInstead(@Nullable String message, @Nullable Throwable trace, Throwable thrown) {
         try {

@@ -62,11 +62,6 @@ final class JdkLogger implements System.Logger {
         publish(record, bundle);
     }
 
-    /**
-     * Passes {@code record} to {@code logger}, with the logger's name and no source method. If {@link #defaultConsole}
-     * finds a handler, it instead prints one line and any stack trace to {@code STDERR}, provided that both the logger
-     * and that handler accept the record.
-     */
     private void publish(LogRecord record, @Nullable ResourceBundle bundle) {
         record.setResourceBundle(bundle);
         record.setLoggerName(logger.getName());

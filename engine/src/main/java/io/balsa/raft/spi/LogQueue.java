@@ -44,10 +44,7 @@ final class LogQueue {
         }
     }
 
-    /**
-     * Starts the writer thread if there is none, and queues {@code line} or counts it as dropped. Returns true in both
-     * cases, and false only if there is no memory for the queue or the thread.
-     */
+    /** Returns false only if there is no memory for the queue or the thread. A dropped line gives true. */
     private synchronized boolean offer(Runnable line) {
         try {
             if (writer == null) {
@@ -65,7 +62,6 @@ final class LogQueue {
         }
     }
 
-    /** Queues a line that passes {@code dropped} to {@code gaps}, and resets that count. Does nothing if it is 0. */
     private void queueGap() {
         final long count = dropped;
         if (count > 0) {
@@ -74,10 +70,7 @@ final class LogQueue {
         }
     }
 
-    /**
-     * Starts and returns the writer thread, and adds a shutdown hook that calls {@link #flush}. The writer removes the
-     * hook when it ends, so that the hook keeps no class loader alive.
-     */
+    /** The writer removes its shutdown hook when it ends, so that the hook keeps no class loader alive. */
     private Thread startWriter() {
         final Thread atExit = thread("balsa-logging-exit", this::flush);
         final Thread started = thread("balsa-logging", () -> write(atExit));
@@ -90,12 +83,10 @@ final class LogQueue {
         return started;
     }
 
-    /** Returns an unstarted daemon thread that inherits no thread-local values. */
     private static Thread thread(String name, Runnable task) {
         return Thread.ofPlatform().name(name).daemon().inheritInheritableThreadLocals(false).unstarted(task);
     }
 
-    /** Runs the queued lines until none is left, and then removes the shutdown hook {@code atExit}. */
     private void write(Thread atExit) {
         for (Runnable line = next(); line != null; line = next()) {
             line.run();
@@ -107,10 +98,7 @@ final class LogQueue {
         }
     }
 
-    /**
-     * Removes and returns the next line, which is the report of dropped lines if no other waits. If there is neither,
-     * it returns null and clears {@code writer}, so the calling thread must end.
-     */
+    /** After null the calling thread is no longer the writer, and must end. */
     private synchronized @Nullable Runnable next() {
         try {
             if (lines.isEmpty()) {

@@ -144,7 +144,6 @@ public record Membership(int level, List<Member> members, Duration lease, long f
             return new Member(id, votes, voted, willVote, store, address, newPriority);
         }
 
-        /** Returns the encoded roles: a bit set of {@code VOTES}, {@code VOTED} and {@code WILL_VOTE}. */
         private int roles() {
             return (votes ? VOTES : 0) | (voted ? VOTED : 0) | (willVote ? WILL_VOTE : 0);
         }
@@ -200,12 +199,10 @@ public record Membership(int level, List<Member> members, Duration lease, long f
         return new Membership(level, members, lease, newFounding);
     }
 
-    /** Returns the encoded length of the founding's id: 8 from {@code Levels.FOUNDING} on, and 0 below it. */
     private static int foundingBytes(int level) {
         return level >= Levels.FOUNDING ? Long.BYTES : 0;
     }
 
-    /** Returns whether there is a lease, or a member with a priority above 0. */
     private static boolean hasPolicy(List<Member> members, Duration lease) {
         return !lease.isZero() || members.stream().anyMatch(member -> member.priority > 0);
     }
@@ -297,14 +294,12 @@ public record Membership(int level, List<Member> members, Duration lease, long f
         return new Membership(level, members, Duration.ofMillis(bytes.getInt(at, ORDER)), founding);
     }
 
-    /** Throws a {@code RaftException} for a damaged membership unless {@code whole}, a check of lengths, is true. */
     private static void requireWhole(boolean whole) {
         if (!whole) {
             throw new RaftException("the members of this group are damaged: they do not end where they should");
         }
     }
 
-    /** Throws {@code IllegalArgumentException} with {@code message} unless {@code holds} is true. */
     private static void require(boolean holds, String message) {
         if (!holds) {
             throw new IllegalArgumentException(message);

@@ -10,14 +10,14 @@ import java.util.function.LongSupplier;
 import org.jspecify.annotations.NullMarked;
 
 /**
- * Divides one kind of memory among the members of a host. It only counts: each member allocates and frees by itself, on
- * its own thread. Any thread may call it.
+ * Divides one kind of memory among the members of a {@code RaftHost}. It only counts: each member allocates and frees
+ * by itself, on its own thread. Any thread may call it.
  *
  * <p>Up to {@code softBytes} in all, whoever comes first may have the memory. Beyond that, members with more than an
  * equal part are asked to release theirs. A reserve of another {@code softBytes} serves the others until the memory has
  * come back, and the needs that a member cannot do without.
  *
- * <p>A <i>host</i> runs members of many groups in one process. A <i>need</i> is a request by {@code borrowInTurn}.
+ * <p>A <i>need</i> is a request by {@code borrowInTurn}.
  *
  * @hidden
  */
@@ -127,7 +127,6 @@ public final class MemoryBudget {
         }
     }
 
-    /** Recomputes {@code level} from the current holdings of all shares, and resets {@code movedBytes}. */
     private void computeLevel() {
         movedBytes = 0;
         level = 0;
@@ -187,10 +186,7 @@ public final class MemoryBudget {
             }
         }
 
-        /**
-         * Sets {@code heldBytes} to {@code bytes}, and updates the budget's totals without serving the waiters. The
-         * caller holds the budget's monitor.
-         */
+        /** Leaves the waiters unserved. The caller holds the budget's monitor. */
         @SuppressWarnings("NonAtomicVolatileUpdate") // all writers hold the budget's monitor
         private void setHeldBytes(long bytes) {
             if (isOpen) {
@@ -201,10 +197,7 @@ public final class MemoryBudget {
             }
         }
 
-        /**
-         * Returns {@code softBytes} divided by the number of shares that hold memory, counting this one even if it is
-         * empty.
-         */
+        /** Counts this share among the holders even if it is empty. */
         private long equalPart() {
             return softBytes / Math.max(1, holders + (heldBytes == 0 ? 1 : 0));
         }
@@ -251,11 +244,6 @@ public final class MemoryBudget {
             }
         }
 
-        /**
-         * Queues this share for {@code bytes}, and serves the queue. It does not block. A share that waits already
-         * keeps its place, with the new size. If the queue has stood still for {@code STALL_NS}, its first request may
-         * exceed the budget.
-         */
         private void enqueue(long bytes) {
             if (waiting.isEmpty()) {
                 servedNs = clock.getAsLong();

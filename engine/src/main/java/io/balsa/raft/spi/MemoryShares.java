@@ -6,8 +6,7 @@ import io.balsa.raft.spi.MemoryBudget.Share;
 import org.jspecify.annotations.NullMarked;
 
 /**
- * Names one member's shares of the budgets of its host. A host runs members of many groups in one process, and has a
- * {@code MemoryBudget} for each kind of memory.
+ * Names one member's shares of the budgets of its host, which has a {@link MemoryBudget} for each kind of memory.
  *
  * @param replies   for the replies of sessions
  * @param tail      for the log's tail

@@ -7,22 +7,20 @@ import org.jspecify.annotations.NullMarked;
 
 /**
  * Lets a state machine keep its state on a disk of its own: implement it beside {@link StateMachine}. Commands write
- * into an open transaction, which only {@link #checkpoint} commits, together with the engine's {@linkplain StateMark
- * mark}. The mark is an opaque token that identifies the last applied entry. A restart applies the entries after it,
- * and snapshots are written only on demand.
+ * into an open transaction, which only {@link #checkpoint} commits, together with the engine's
+ * {@linkplain StateMark mark}. A restart applies the entries after the mark, and snapshots are written only on demand.
  *
  * <p><b>After a crash the state must be exactly that of the mark which {@link #open} returns, and that mark must be no
  * older than that of the last {@link Force} that has returned.</b> The state includes what
  * {@link StateMachine#stateHash}, {@link Timed#now}, {@link Timed#date} and {@link Timed#wakeAt} return.
  *
  * <p>The state machine must implement {@link StateMachine#freeze}, which is called with all changes committed, and
- * {@link StateMachine#restore}, which follows {@link #clear} and may commit its parts without a mark. A <i>view</i> is
- * the frozen state that {@code freeze} returns for a snapshot.
+ * {@link StateMachine#restore}, which follows {@link #clear} and may commit its parts without a mark.
  *
  * <p>These methods are called as those of the state machine are, one at a time. Whatever they throw stops the node.
  * Close the database after the node, and drop the open transaction then. Closing a node waits only for a limited time,
- * so on a stalled disk a call, a force or a view may outlast it: let the database's close wait for those, and refuse
- * later ones.
+ * so on a stalled disk a call, a force or a {@linkplain StateMachine#freeze view} may outlast it: let the database's
+ * close wait for those, and refuse later ones.
  */
 @NullMarked
 public interface OnDisk {

@@ -72,10 +72,6 @@ public record StateMark(long clusterId, int nodeId, long storeId, long index, lo
             in.getLong(), in.getLong(), readMembers(in), new UnsafeBuffer(bytes, in.position(), end - in.position()));
     }
 
-    /**
-     * Consumes the index, length and bytes of the membership. Returns empty if that length is 0. A length that does not
-     * fit the mark throws {@code LogCorruptException}.
-     */
     private static Optional<Membership.Entry> readMembers(ByteBuffer in) {
         final long index = in.getLong();
         final int length = in.getInt();
@@ -88,7 +84,6 @@ public record StateMark(long clusterId, int nodeId, long storeId, long index, lo
             : Optional.of(new Membership.Entry(index, Membership.decode(new UnsafeBuffer(members), 0, members.length)));
     }
 
-    /** Returns the exception for a damaged mark of {@code length} bytes, which the caller throws. */
     private static LogCorruptException damaged(int length) {
         return new LogCorruptException("the mark of the state on disk is damaged (" + length + " bytes): let open"
             + " return exactly what checkpoint was given; if it does, delete the state, and start this node with"
@@ -121,7 +116,6 @@ public record StateMark(long clusterId, int nodeId, long storeId, long index, lo
         }
     }
 
-    /** Returns the CRC32C of the first {@code length} bytes. */
     private static int checksum(byte[] bytes, int length) {
         final CRC32C checksum = new CRC32C();
         checksum.update(bytes, 0, length);

@@ -22,19 +22,13 @@ public final class StorageException extends RaftException {
         super(lacksDescriptors(cause) ? withAdviceOnDescriptors(message) : message, cause);
     }
 
-    /**
-     * Returns whether {@code cause} or any of its causes reports that the process ran out of file descriptors, which
-     * the JDK reveals only in the message. Null gives false.
-     */
+    /** The JDK reveals a lack of file descriptors only in the message. */
     private static boolean lacksDescriptors(@Nullable Throwable cause) {
         return cause != null && (String.valueOf(cause.getMessage()).contains("Too many open files")
             || lacksDescriptors(cause.getCause()));
     }
 
-    /**
-     * Returns {@code message} with the advice to raise the limit of file descriptors. That advice replaces the part
-     * after the last semicolon, which would blame the disk, or is appended if there is no semicolon.
-     */
+    /** Replaces the part after the last semicolon, which would blame the disk. */
     private static String withAdviceOnDescriptors(String message) {
         return message.replaceFirst("; [^;]*$", "")
             + "; the process is out of file descriptors: raise its limit (ulimit -n) and start it again";

@@ -102,10 +102,7 @@ public final class Trees {
         }
     }
 
-    /**
-     * Returns the owner of a probe file that it creates in {@code folder} and deletes again. This serves systems
-     * without {@code /proc}, and file systems that map accounts. It needs room for an empty file.
-     */
+    /** Serves systems without {@code /proc}, and file systems that map accounts. It needs room for an empty file. */
     private static UserPrincipal ownerOfNewFilesIn(Path folder) throws IOException {
         final Path probe = Files.createTempFile(folder, ".balsa-owner-", "");
         try {
@@ -116,8 +113,7 @@ public final class Trees {
     }
 
     /**
-     * Deletes the entries of {@code folder} that {@code which} accepts, with all that is in them, and keeps the folder.
-     * It throws if the folder was replaced since its attributes {@code seen} were read. Where the JDK has no
+     * Throws if the folder was replaced since its attributes {@code seen} were read. Where the JDK has no
      * {@code SecureDirectoryStream}, it deletes by path, and checks neither {@code seen} nor {@code MAX_DEPTH}.
      */
     private static void deleteEntries(Path folder, BasicFileAttributes seen, DirectoryStream.Filter<Path> which)
@@ -131,10 +127,6 @@ public final class Trees {
         }
     }
 
-    /**
-     * Deletes the entries of {@code open}, whose path is {@code folder}. It throws first if {@code open} is another
-     * folder than the one that {@code seen} describes, or if {@code depth} exceeds {@code MAX_DEPTH}.
-     */
     private static void deleteEntries(SecureDirectoryStream<Path> open, Path folder, BasicFileAttributes seen,
                                       int depth)
         throws IOException {
@@ -157,10 +149,6 @@ public final class Trees {
         });
     }
 
-    /**
-     * Deletes {@code entry}, with all that is in it, by its name within {@code open}. That folder lies {@code depth}
-     * below the top.
-     */
     private static void delete(SecureDirectoryStream<Path> open, Path entry, int depth) throws IOException {
         final Path name = entry.getFileName();
         final BasicFileAttributes found =
@@ -190,10 +178,7 @@ public final class Trees {
         return named;
     }
 
-    /**
-     * Lists {@code folder}, runs {@code deletion} for every entry, and only then throws the first failure. An entry
-     * that is gone is no failure. If the listing fails, it throws before any deletion.
-     */
+    /** Tries every entry before it throws the first failure. */
     private static void deleteEach(DirectoryStream<Path> folder, Deletion deletion) throws IOException {
         final List<Path> entries = new ArrayList<>();
         try {

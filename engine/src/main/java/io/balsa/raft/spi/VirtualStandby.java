@@ -3,11 +3,10 @@ package io.balsa.raft.spi;
 import java.util.concurrent.Executor;
 
 /**
- * Stands in for the standby thread where an agent runs in virtual time. The test kit passes one as the agent's
- * executor, and can then take the loop from a call of the state machine without a second thread.
+ * Stands in for the standby thread where a {@code RaftAgent} runs in virtual time. The test kit passes one as the
+ * agent's executor, and can then take the loop from a call of the state machine without a second thread.
  *
- * <p>The <i>standby</i> thread takes over a node's loop while a slow call holds the loop's thread. The <i>agent</i>
- * runs the node's duty cycles.
+ * <p>The <i>standby</i> thread takes over a node's loop while a slow call holds the loop's thread.
  *
  * @hidden
  */
