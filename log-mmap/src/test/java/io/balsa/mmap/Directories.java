@@ -20,6 +20,7 @@ import java.util.Optional;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
+import java.util.function.Predicate;
 import java.util.stream.Stream;
 
 import io.balsa.harness.Child;
@@ -189,11 +190,18 @@ public final class Directories {
 
     /** Returns the log's part of this type, for a test of what the log does not show. */
     public static <T> T partOf(Object log, Class<T> type) {
-        final Field field = Stream.of(log.getClass().getDeclaredFields()).filter(each -> each.getType() == type)
-            .findFirst().orElseThrow();
+        return type.cast(valueOf(log, field -> field.getType() == type));
+    }
+
+    public static Thread logThreadOf(RaftLog log) {
+        return partOf(valueOf(log, field -> field.getName().equals("runner")), Thread.class);
+    }
+
+    private static Object valueOf(Object owner, Predicate<Field> isWanted) {
+        final Field field = Stream.of(owner.getClass().getDeclaredFields()).filter(isWanted).findFirst().orElseThrow();
         field.setAccessible(true);
         try {
-            return type.cast(field.get(log));
+            return field.get(owner);
         } catch (IllegalAccessException e) {
             throw new IllegalStateException(e);
         }

@@ -138,15 +138,19 @@ public final class LogWiring {
         try {
             disk.keep(runDirectory);
             journal = new Journal(runDirectory, firstSegment, config.segmentBytes(), disk);
-            writer = new LogWriter(identity, runDirectory, config, MmapRaftLog.maxRecordLength(config), tail, progress,
+            writer = new LogWriter(identity, runDirectory, config, TailGrowth.maxRecordLength(config), tail, progress,
                 journal, preparer, disk, zeros, length, directories, recovered, idle, level, pools.isPresent(),
                 timing.clock());
             writer.begin();
             final ColdReader coldReader =
                 new ColdReader(recovered.indexMap(), recovered.segments()::file, identity.storeId(), disk);
-            final MmapRaftLog log = new MmapRaftLog(config, recovered, tail, progress, writer, preparer,
-                coldReader, identity.durability(), tailMemory(name, pools, progress), name);
-            pools.map(LogPools::forces).ifPresentOrElse(log::startPooled, () -> log.start(logThread.factory()));
+            final WriterRunner runner = pools.isPresent()
+                ? new PooledRunner(writer, preparer, progress, pools.get().forces(), coldReader)
+                : new ThreadRunner(writer, preparer, progress, logThread.factory(), name + "-log",
+                    identity.durability());
+            final MmapRaftLog log = new MmapRaftLog(config, recovered, tail, progress, writer, runner, preparer,
+                coldReader, identity.durability(), tailMemory(name, pools, progress));
+            runner.start();
             if (level.isReached()) { // the run before may have kept the front, for a reuse that never came
                 preparer.giveBackBefore(recovered.neededFrom());
             }

@@ -1,19 +1,11 @@
 package io.balsa.mmap.internal.log;
 
-import java.util.ArrayDeque;
-import java.util.Deque;
-import java.util.Optional;
-import java.util.concurrent.Executor;
-import java.util.concurrent.ThreadFactory;
-import java.util.concurrent.locks.LockSupport;
-
 import io.balsa.mmap.MmapConfig;
 import io.balsa.mmap.internal.directory.LogLevel;
 import io.balsa.mmap.internal.disk.ChronicleLibrary;
 import io.balsa.mmap.internal.recovery.Recovered;
 import io.balsa.mmap.internal.recovery.RecoveredConfigurations;
 import io.balsa.mmap.internal.segment.IndexMap;
-import io.balsa.mmap.internal.segment.RecordEntries;
 import io.balsa.mmap.internal.segment.Records;
 import io.balsa.mmap.internal.segment.SegmentTable;
 import io.balsa.mmap.internal.segment.TermRuns;
@@ -22,7 +14,6 @@ import io.balsa.mmap.internal.tail.Tail;
 import io.balsa.mmap.internal.tail.TailRun;
 import io.balsa.mmap.internal.writer.ForcePause;
 import io.balsa.mmap.internal.writer.LogWriter;
-import io.balsa.mmap.internal.writer.PooledTask;
 import io.balsa.mmap.internal.writer.SegmentPreparer;
 import io.balsa.mmap.record.CompactionEncoder;
 import io.balsa.mmap.record.ResetEncoder;
@@ -32,17 +23,12 @@ import io.balsa.raft.spi.Durability;
 import io.balsa.raft.spi.Durations;
 import io.balsa.raft.spi.MemoryBudget;
 import io.balsa.raft.spi.RaftLog;
-import io.balsa.raft.spi.Threads;
 import org.agrona.DirectBuffer;
-import org.agrona.concurrent.UnsafeBuffer;
 
 /**
- * Implements the loop thread's side of the log. It builds records in the {@link Tail}, a ring buffer in memory, and
- * reads entries from there or, once they are evicted, from the segment files. {@link Progress} tells it what the
- * {@link LogWriter} has forced to disk. The positions keep {@code head <= durable <= published <= appended}.
- *
- * <p>The <i>preparer</i> allocates the next segment file, and frees old ones. In a <i>pooled</i> log, the writer runs
- * as a task on an executor, in place of a log thread.
+ * Implements the loop thread's side of the log. It builds records in the {@link Tail}, and hands them in batches to the
+ * {@link LogWriter}, whose forces it learns of through {@link Progress}. The positions keep
+ * {@code head <= durable <= published <= appended}, where {@code head} belongs to {@link HotEntries}.
  *
  * <pre>
  *            head          durable            written           appended      positions in the tail
@@ -60,13 +46,14 @@ public final class MmapRaftLog implements RaftLog, MemoryBudget.Borrower {
     private static final int QUICK_BYTES = 16 << 10;
 
     private final Tail tail;
-    /** Packs consecutive entries of a batch into one item, called a run. An item is one record in the tail. */
     private final TailRun run;
     private final Progress progress;
     private final LogWriter writer;
-    private final String name;
+    private final WriterRunner runner;
     private final SegmentPreparer preparer;
+    private final SegmentRoom segmentRoom;
     private final EntryPlaces places;
+    private final HotEntries hot;
     private final ColdReader coldReader;
     private final LogLevel level;
     private final ForcePause pause;
@@ -74,7 +61,6 @@ public final class MmapRaftLog implements RaftLog, MemoryBudget.Borrower {
     private final TermRuns recoveredTerms;
     private final RecoveredConfigurations recoveredConfigurations;
     private final TermRuns terms;
-    /** Tracks the log's first index, and the one that a pending compaction or reset announces. */
     private final LogFront front;
     private final int maxCommandLength;
     private final TailGrowth growth;
@@ -82,39 +68,12 @@ public final class MmapRaftLog implements RaftLog, MemoryBudget.Borrower {
     private final long firstIndexSinceOpen;
     /** Whether entries are reported as persisted before their force, as under {@link Durability#MEMORY_QUORUM}. */
     private final boolean countsInMemory;
-    /** The indexes of configuration entries that await their force. These never count in memory alone. */
-    private final Deque<Long> unforcedConfigurations = new ArrayDeque<>();
+    private final CountedEntries counted;
+    private final ForcedEntries forced;
 
-    // One of these two runs the writer, and the other is null.
-    private Thread writerThread;
-    private PooledTask writerTask;
-    /**
-     * Whether the loop may force a batch itself. It is false for a pooled log, with {@code countsInMemory}, and if the
-     * application supplied the log thread's factory.
-     */
-    private boolean isLendable;
     private long lastIndex;
-    private long head;
     private long appended;
     private long durable;
-    /** The tail position of the last durable item that holds entries, or {@code Progress.NO_ENTRY}. */
-    private long durableEntry = Progress.NO_ENTRY;
-    /** The tail position after the latest truncation record; {@code resetEnd} is the same for a reset. */
-    private long truncationEnd;
-    private long resetEnd;
-    /** Whether {@link #pollPersisted} has yet to report {@code persistedIndex}. */
-    private boolean unreported;
-    /** The last index in the item at {@code durableEntry}. A truncation or reset may have dropped that entry. */
-    private long persistedIndex;
-    private long persistedTerm;
-    /** The last index that was reported as persisted, if {@code countsInMemory}. */
-    private long countedIndex;
-    /** The last index known to be on disk. Unlike {@code persistedIndex}, it follows truncations and resets at once. */
-    private long forcedIndex;
-    /**
-     * Whether {@code room} has answered {@code DISK_FULL}, and allocating the next segment still fails.
-     */
-    private boolean hasRefused;
     private boolean inBatch;
     /** Whether commands get {@code BUSY} until the tail's borrowed memory has been returned to the host. */
     private boolean isDraining;
@@ -125,13 +84,15 @@ public final class MmapRaftLog implements RaftLog, MemoryBudget.Borrower {
     private boolean closed;
 
     MmapRaftLog(MmapConfig config, Recovered recovered, Tail tail, Progress progress, LogWriter writer,
-                SegmentPreparer preparer, ColdReader coldReader, Durability durability, BufferGrowth memory,
-                String name) {
+                WriterRunner runner, SegmentPreparer preparer, ColdReader coldReader, Durability durability,
+                BufferGrowth memory) {
         this.tail = tail;
         this.run = new TailRun(tail);
         this.progress = progress;
         this.writer = writer;
+        this.runner = runner;
         this.preparer = preparer;
+        this.segmentRoom = new SegmentRoom(progress, preparer);
         this.coldReader = coldReader;
         this.level = writer.level();
         this.pause = writer.pause();
@@ -143,48 +104,12 @@ public final class MmapRaftLog implements RaftLog, MemoryBudget.Borrower {
         this.maxCommandLength = config.maxCommandBytes();
         this.countsInMemory = durability == Durability.MEMORY_QUORUM;
         this.lastIndex = recovered.lastIndex();
-        this.countedIndex = lastIndex;
-        this.forcedIndex = lastIndex;
         this.places = new EntryPlaces(tail, recovered.indexMap(), lastIndex + 1);
         this.firstIndexSinceOpen = lastIndex + 1;
         this.growth = new TailGrowth(config, tail, places, memory);
-        this.name = name;
-    }
-
-    /** Returns the length of a single-entry record with the longest command that {@code config} allows. */
-    static int maxRecordLength(MmapConfig config) {
-        return Records.ENTRY_OVERHEAD + config.maxCommandBytes();
-    }
-
-    /**
-     * Starts the log thread, from {@code factory} if one is given and otherwise as a daemon. It also sets
-     * {@code isLendable}, and has the preparer unpark the writer when a segment is ready.
-     */
-    void start(Optional<ThreadFactory> factory) {
-        // The thread is a daemon, so that a log left open by a failed start does not keep the process alive.
-        writerThread = factory.isPresent() ? Threads.start(factory.get(), name + "-log", this::write)
-            : Thread.ofPlatform().name(name + "-log").daemon().start(this::write);
-        preparer.setReadyCallback(this::unparkWriter);
-        isLendable = factory.isEmpty() && !countsInMemory;
-    }
-
-    /**
-     * Sets the writer up to run as a task on {@code forces}, in place of a thread of its own. It has the preparer
-     * unpark the writer and wake the loop when a segment is ready.
-     */
-    void startPooled(Executor forces) {
-        writerTask = new PooledTask(forces, writer::writePooled);
-        preparer.setReadyCallback(() -> {
-            unparkWriter();
-            progress.announceRoom();
-        });
-    }
-
-    /** Runs the writer until the log closes or fails. This is the body of the log thread. */
-    private void write() {
-        // The JVM throws the fault of a mapped page at a point of its choice, which may lie in the writer's handlers.
-        Thread.currentThread().setUncaughtExceptionHandler((thread, e) -> writer.fail(e));
-        writer.run();
+        this.hot = new HotEntries(tail, places);
+        this.counted = new CountedEntries(places, terms, lastIndex);
+        this.forced = new ForcedEntries(tail, progress, terms, lastIndex);
     }
 
     @Override
@@ -217,15 +142,11 @@ public final class MmapRaftLog implements RaftLog, MemoryBudget.Borrower {
         return maxCommandLength;
     }
 
-    /**
-     * Tells whether the tail and the disk have room for {@code bytes}, as {@code room} does. {@code BUSY} also requests
-     * a force. In a pooled log, any answer but {@code YES} wakes the preparer if its work is due.
-     */
     @Override
     public Room roomFor(int bytes) {
         final Room room = room(bytes);
-        if (room != Room.YES && writerTask != null) {
-            preparer.wakeIfDue(System.nanoTime());
+        if (room != Room.YES) {
+            runner.onNoRoom();
         }
         if (room == Room.BUSY) {
             forceSoon();
@@ -233,12 +154,6 @@ public final class MmapRaftLog implements RaftLog, MemoryBudget.Borrower {
         return room;
     }
 
-    /**
-     * Returns whether both the tail and the disk have room for {@code bytes}, and grows the tail if needed.
-     * {@code BUSY} means that the caller should ask again later. {@code DISK_FULL} comes only once all items are
-     * durable. After it even shorter commands are refused, until the preparer gets space. While {@code isDraining}, any
-     * positive {@code bytes} get {@code BUSY}.
-     */
     private Room room(int bytes) {
         refreshDurable();
         final long needed = (long) bytes + Tail.itemLength(Records.ENTRY_OVERHEAD);
@@ -248,25 +163,7 @@ public final class MmapRaftLog implements RaftLog, MemoryBudget.Borrower {
         if (isDraining && bytes > 0) {
             return Room.BUSY;
         }
-        if (preparer.isSpareSpent()) {
-            return durable == appended ? Room.DISK_FULL : Room.BUSY;
-        }
-        // Once a command was refused, the segment's remaining space stays unused. Otherwise a remainder too short for
-        // any command would hide the full disk from the node, which would go on leading.
-        hasRefused &= preparer.isRefused();
-        if (!hasRefused && appended + needed <= progress.limitAlone()) {
-            return Room.YES;
-        }
-        // The limit is read before isNextReady, because the writer takes the prepared segment before it publishes
-        // limits that count on the one after it.
-        final long limitWithNext = progress.limitWithNext();
-        if (preparer.isNextReady()) {
-            return appended + needed <= limitWithNext ? Room.YES : Room.BUSY;
-        }
-        // The size of unwritten records is overestimated, so the disk counts as full only once all are durable.
-        final boolean isFull = preparer.isRefused() && durable == appended;
-        hasRefused |= isFull;
-        return isFull ? Room.DISK_FULL : Room.BUSY;
+        return segmentRoom.roomFor(needed, appended, durable);
     }
 
     /**
@@ -283,7 +180,7 @@ public final class MmapRaftLog implements RaftLog, MemoryBudget.Borrower {
         final long index = lastIndex + 1;
         final long runEnd = run.endWith(term, length);
         if (runEnd != TailRun.NONE && runEnd - durable <= tail.capacity()) {
-            evictFor(runEnd);
+            hot.evictFor(runEnd, lastIndex);
             appended = run.add(kind, command, offset, length);
             places.add(index, run.start());
         } else {
@@ -295,7 +192,7 @@ public final class MmapRaftLog implements RaftLog, MemoryBudget.Borrower {
             publishToWriter();
         }
         if (kind == CONFIGURATION && countsInMemory) {
-            unforcedConfigurations.add(index);
+            counted.onConfiguration(index);
             forceSoon();
         }
         return index;
@@ -335,14 +232,12 @@ public final class MmapRaftLog implements RaftLog, MemoryBudget.Borrower {
         final long start = makeRoom(TRUNCATE_LENGTH);
         tail.putTruncate(appended, start, index);
         lastIndex = index - 1;
-        countedIndex = Math.min(countedIndex, lastIndex);
-        forcedIndex = Math.min(forcedIndex, lastIndex);
+        counted.onTruncation(lastIndex);
         terms.truncateFrom(index);
-        unforcedConfigurations.removeIf(configuration -> configuration >= index);
         places.truncateFrom(index);
         coldReader.forgetCursors();
         publish(start);
-        truncationEnd = appended;
+        forced.onTruncation(lastIndex, appended);
     }
 
     /**
@@ -409,15 +304,12 @@ public final class MmapRaftLog implements RaftLog, MemoryBudget.Borrower {
         final long start = makeRoom(RESET_LENGTH);
         tail.putReset(appended, start, index, term);
         lastIndex = index;
-        countedIndex = index;
-        forcedIndex = index; // the snapshot that replaces these entries is durable
+        counted.onReset(index);
         terms.truncateFrom(1);
-        unforcedConfigurations.clear();
         places.restartAt(index + 1);
         coldReader.forgetCursors();
         publish(start);
-        resetEnd = appended;
-        unreported = false;
+        forced.onReset(index, appended);
         front.moveTo(index, term);
         front.announce(start, appended, index, term, LogFront.OWN_PLACE);
         forceSoon();
@@ -447,10 +339,7 @@ public final class MmapRaftLog implements RaftLog, MemoryBudget.Borrower {
     @Override
     public void onLevel(int committed) {
         if (level.commit(committed)) {
-            if (writerTask != null) {
-                writerTask.wake();
-            }
-            unparkWriter();
+            runner.onLevel();
         }
     }
 
@@ -473,24 +362,16 @@ public final class MmapRaftLog implements RaftLog, MemoryBudget.Borrower {
         publishToWriter();
     }
 
-    /**
-     * Tells whether the loop may force the batch itself: it is not empty and has at most {@code QUICK_BYTES},
-     * {@code isLendable} is set, the writer is parked, and its recent forces were quick.
-     */
     @Override
     public boolean isBatchQuick() {
-        return published != appended && appended - published <= QUICK_BYTES && isLendable && progress.parked()
-            && writer.isQuick();
+        return published != appended && appended - published <= QUICK_BYTES && runner.isLendable()
+            && progress.parked() && writer.isQuick();
     }
 
-    /**
-     * Ends the batch, and writes and forces it on the calling thread, after running {@code beforeWait}. If
-     * {@code isLendable} is false or the log thread is not parked, it only calls {@link #endBatch}. The same holds for
-     * an empty batch.
-     */
+    /** Forces the batch on the calling thread if that can borrow the writer's work, and otherwise only ends it. */
     @Override
     public void forceBatch(Runnable beforeWait) {
-        if (published == appended || !isLendable || !progress.borrow()) {
+        if (published == appended || !runner.isLendable() || !progress.borrow()) {
             endBatch();
             return;
         }
@@ -501,7 +382,7 @@ public final class MmapRaftLog implements RaftLog, MemoryBudget.Borrower {
         beforeWait.run();
         // Another thread may now have taken over the loop, so this one must not touch the loop's fields any more.
         if (writer.writeBorrowed()) {
-            LockSupport.unpark(writerThread);
+            runner.unpark();
         }
     }
 
@@ -514,31 +395,13 @@ public final class MmapRaftLog implements RaftLog, MemoryBudget.Borrower {
             run.close();
             published = appended;
             progress.setAppended(appended);
-            wakeWriter();
+            runner.wake();
             if (appended - Math.max(durable, urgent) > tail.capacity() / FILLING_SHARE) {
                 urgent = appended;
             }
         }
         if (pause.endBefore(urgent)) {
-            unparkWriter();
-        }
-    }
-
-    /** Unparks the writer, which then checks again what it waits for. It does not schedule a pooled writer. */
-    private void unparkWriter() {
-        if (writerTask != null) {
-            writerTask.unpark();
-        } else {
-            LockSupport.unpark(writerThread);
-        }
-    }
-
-    /** Makes an idle writer check for new work. It does not end the pause between forces. */
-    private void wakeWriter() {
-        if (writerTask != null) {
-            writerTask.wake();
-        } else if (progress.markRunning()) {
-            LockSupport.unpark(writerThread);
+            runner.unpark();
         }
     }
 
@@ -562,8 +425,8 @@ public final class MmapRaftLog implements RaftLog, MemoryBudget.Borrower {
                     + " bytes: roomFor was not asked, or its answer ignored");
             }
         }
-        evictFor(end);
-        tail.dropRingsBefore(head);
+        hot.evictFor(end, lastIndex);
+        tail.dropRingsBefore(hot.head());
         return start;
     }
 
@@ -593,9 +456,7 @@ public final class MmapRaftLog implements RaftLog, MemoryBudget.Borrower {
             forceSoon();
             return false;
         }
-        while (head != appended) {
-            evict();
-        }
+        hot.evictAll(appended, lastIndex);
         growth.shrinkAt(appended);
         return true;
     }
@@ -615,30 +476,8 @@ public final class MmapRaftLog implements RaftLog, MemoryBudget.Borrower {
         coldReader.shrink();
         if (writer.grownBytes() > 0) {
             writer.shrinkSoon();
-            wakeWriter();
+            runner.wake();
         }
-    }
-
-    /** Evicts the oldest items until the tail can extend to the position {@code end}. */
-    private void evictFor(long end) {
-        while (end - head > tail.capacity()) {
-            evict();
-        }
-    }
-
-    /** Drops the durable item at {@code head} from the tail. Its entries are read from disk afterwards. */
-    private void evict() {
-        if (tail.recordLength(head) > 0) {
-            final UnsafeBuffer buffer = tail.buffer(head);
-            final int record = tail.record(head);
-            if (RecordEntries.areIn(buffer, record)) {
-                places.evict(Records.entryIndex(buffer, record), RecordEntries.lastIndex(buffer, record), lastIndex,
-                    head);
-            } else {
-                places.evictOther();
-            }
-        }
-        head = tail.next(head);
     }
 
     /**
@@ -655,7 +494,7 @@ public final class MmapRaftLog implements RaftLog, MemoryBudget.Borrower {
         long next = firstIndex;
         if (next < places.firstHot() && next <= lastIndex) {
             final long lastCold = Math.min(lastIndex, places.firstHot() - 1);
-            if (lastCold >= firstIndexSinceOpen && tail.hasLapped(head)) {
+            if (lastCold >= firstIndexSinceOpen && tail.hasLapped(hot.head())) {
                 growth.tryStep(appended); // a follower or the state machine is further behind than the tail reaches
             }
             final long consumed = coldReader.read(next, lastCold, consumer);
@@ -664,49 +503,9 @@ public final class MmapRaftLog implements RaftLog, MemoryBudget.Borrower {
             }
             next = consumed + 1;
         }
-        return readHot(next, lastIndex, consumer);
+        return hot.read(next, lastIndex, consumer);
     }
 
-    /**
-     * Passes the entries {@code first} to {@code last} from the tail to {@code consumer}, and returns the last index
-     * that it accepted. It stops at the first refusal, and returns {@code first - 1} if no entry was accepted.
-     */
-    private long readHot(long first, long last, EntryConsumer consumer) {
-        long next = first;
-        while (next <= last) {
-            final long position = places.position(next);
-            final UnsafeBuffer buffer = tail.buffer(position);
-            final int record = tail.record(position);
-            final long term = Records.entryTerm(buffer, record);
-            if (Records.isEntry(buffer, record)) {
-                if (!consumer.onEntry(next, term, Records.entryKind(buffer, record), buffer,
-                    Records.commandOffset(record), Records.commandLength(buffer, record))) {
-                    return next - 1;
-                }
-                next++;
-                continue;
-            }
-            // The run's own count cannot be used: the run may still be open, or cut short by a truncation.
-            int entry = RecordEntries.skip(buffer, record, (int) (next - Records.entryIndex(buffer, record)));
-            do {
-                final int offset = entry + RecordEntries.ENTRY_OVERHEAD;
-                final int length = RecordEntries.lengthAt(buffer, entry);
-                if (!consumer.onEntry(next, term, RecordEntries.kindAt(buffer, entry), buffer, offset, length)) {
-                    return next - 1;
-                }
-                entry = offset + length;
-                next++;
-            } while (next <= last && places.position(next) == position);
-        }
-        return next - 1;
-    }
-
-    /**
-     * Passes the newest persisted entry to {@code consumer} and returns 1, or returns 0 if there is none to report.
-     * With {@code countsInMemory} it reports as {@code pollAppended} does; otherwise it reports nothing while a
-     * truncation awaits its force. It also completes a durable compaction or reset and, for a pooled log, wakes the
-     * preparer when due and closes unused files. Throws if the log has failed.
-     */
     @Override
     public int pollPersisted(PersistedConsumer consumer) {
         progress.checkHealthy();
@@ -714,39 +513,8 @@ public final class MmapRaftLog implements RaftLog, MemoryBudget.Borrower {
         if (front.isDue()) {
             dropFront();
         }
-        if (writerTask != null) {
-            final long nowNanos = System.nanoTime();
-            preparer.wakeIfDue(nowNanos);
-            coldReader.dropUnused(nowNanos);
-        }
-        if (countsInMemory) {
-            return pollAppended(consumer);
-        }
-        // Nothing is reported until a pending truncation is durable: a truncated entry may have the same index and term
-        // as one that was appended after the truncation.
-        if (!unreported || durable < truncationEnd) {
-            return 0;
-        }
-        unreported = false;
-        consumer.onPersisted(persistedIndex, persistedTerm);
-        return 1;
-    }
-
-    /**
-     * Reports appended entries as persisted without waiting for their force, but stops before the first unforced
-     * configuration entry. Returns 1 if it called {@code consumer}, otherwise 0.
-     */
-    private int pollAppended(PersistedConsumer consumer) {
-        while (!unforcedConfigurations.isEmpty() && isDurable(unforcedConfigurations.getFirst())) {
-            unforcedConfigurations.removeFirst();
-        }
-        final long counts = unforcedConfigurations.isEmpty() ? lastIndex : unforcedConfigurations.getFirst() - 1;
-        if (counts <= countedIndex) {
-            return 0;
-        }
-        countedIndex = counts;
-        consumer.onPersisted(counts, terms.termOf(counts));
-        return 1;
+        runner.onPoll();
+        return countsInMemory ? counted.poll(durable, lastIndex, consumer) : forced.poll(durable, consumer);
     }
 
     @Override
@@ -754,19 +522,10 @@ public final class MmapRaftLog implements RaftLog, MemoryBudget.Borrower {
         return writer.forces();
     }
 
-    /**
-     * Reads the writer's progress, and returns the last forced index. That progress is ignored while a truncation or
-     * reset awaits its force.
-     */
     @Override
     public long forcedIndex() {
         refreshDurable();
-        final boolean isOfThisLog = durable >= truncationEnd && durableEntry >= resetEnd
-            && persistedIndex > forcedIndex && persistedIndex <= lastIndex;
-        if (isOfThisLog && terms.termOf(persistedIndex) == persistedTerm) {
-            forcedIndex = persistedIndex;
-        }
-        return forcedIndex;
+        return forced.forcedIndex(durable, lastIndex);
     }
 
     /** Completes a compaction or reset whose record is durable: forgets the old entries and has their space freed. */
@@ -781,21 +540,13 @@ public final class MmapRaftLog implements RaftLog, MemoryBudget.Borrower {
     }
 
     /**
-     * Updates {@code durable}, {@code persistedIndex} and {@code persistedTerm} from the writer's progress. Items are
-     * evicted only up to {@code durable}, so the last durable entry is still in the tail when it is first seen here. It
-     * also informs {@code front}, and sets {@code unreported} for a new entry unless a reset has dropped it.
+     * Reads the writer's progress. Items are evicted only up to {@code durable}, so {@code front} and {@code forced}
+     * still find the newly durable ones in the tail.
      */
     private void refreshDurable() {
         durable = progress.durable();
         front.durable(durable, tail);
-        final long entry = progress.entryBefore(durable);
-        if (entry != Progress.NO_ENTRY && entry != durableEntry) {
-            durableEntry = entry;
-            final int record = tail.record(entry);
-            persistedIndex = RecordEntries.lastIndex(tail.buffer(entry), record);
-            persistedTerm = Records.entryTerm(tail.buffer(entry), record);
-            unreported = entry >= resetEnd;
-        }
+        forced.onDurable(durable);
     }
 
     /**
@@ -832,12 +583,7 @@ public final class MmapRaftLog implements RaftLog, MemoryBudget.Borrower {
     private void stop() {
         endBatch();
         progress.close();
-        if (writerTask != null) {
-            writerTask.awaitEnd();
-        } else {
-            LockSupport.unpark(writerThread);
-            Threads.join(writerThread);
-        }
+        runner.awaitEnd();
         coldReader.close();
         preparer.stop();
         ChronicleLibrary.forgetEndedThreads();

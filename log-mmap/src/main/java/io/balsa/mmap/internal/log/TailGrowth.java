@@ -4,6 +4,7 @@ import java.nio.ByteBuffer;
 import java.util.function.IntFunction;
 
 import io.balsa.mmap.MmapConfig;
+import io.balsa.mmap.internal.segment.Records;
 import io.balsa.mmap.internal.tail.SpareBuffers;
 import io.balsa.mmap.internal.tail.Tail;
 import io.balsa.raft.spi.BufferGrowth;
@@ -51,8 +52,13 @@ final class TailGrowth {
         this.maxBytes = config.tailBytes();
         // A record does not wrap, so up to one may be lost at the ring's end; the rest is for the records' headers, for
         // no-ops and for truncations.
-        this.fullReserve = Tail.itemLength(MmapRaftLog.maxRecordLength(config)) + maxBytes / 16;
+        this.fullReserve = Tail.itemLength(maxRecordLength(config)) + maxBytes / 16;
         this.memory = memory;
+    }
+
+    /** Returns the length of a single-entry record with the longest command that {@code config} allows. */
+    static int maxRecordLength(MmapConfig config) {
+        return Records.ENTRY_OVERHEAD + config.maxCommandBytes();
     }
 
     /**

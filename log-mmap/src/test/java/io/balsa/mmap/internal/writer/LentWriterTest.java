@@ -53,7 +53,7 @@ class LentWriterTest {
         storage = opened;
         log = opened.log();
         progress = Directories.partOf(log, Progress.class);
-        logThread = Directories.partOf(log, Thread.class);
+        logThread = Directories.logThreadOf(log);
         Directories.awaitIdlePreparer(log);
     }
 
