@@ -9,7 +9,7 @@ import java.util.random.RandomGenerator;
 import io.balsa.raft.testkit.page.Recording;
 import io.balsa.raft.testkit.page.Recording.Note;
 
-/** Strikes the group from outside: crashes, pauses, partitions, full disks. */
+/** Injects faults, called <i>strikes</i>: crashes, pauses, partitions, clock jumps, and full, damaged or lost disks. */
 final class Nemesis<R> {
     private final SimCluster<R> cluster;
     private final SimWorld<R> world;
@@ -27,7 +27,7 @@ final class Nemesis<R> {
         this.strikes = strikes;
     }
 
-    /** Strikes now and then until {@link #calm()}. */
+    /** Injects faults at random intervals until {@link #calm()}. */
     void start() {
         world.schedule().after(1 + random.nextLong(2 * strikes.meanGapNs()), () -> {
             if (!calm) {
@@ -37,7 +37,7 @@ final class Nemesis<R> {
         });
     }
 
-    /** A leader was elected: the moments after are where most bugs live. */
+    /** May strike a new leader, since most bugs show just after an election. */
     void onElected(SimNode<R> leader) {
         if (!calm && random.nextDouble() < strikes.hunt()) {
             world.schedule().after(random.nextLong(strikes.huntWithinNs()), () -> {
@@ -48,13 +48,13 @@ final class Nemesis<R> {
         }
     }
 
-    /** A node is down; it comes back after a while. */
+    /** Schedules the restart of a node whose process has ended. */
     void onDown(SimNode<R> node) {
         final boolean atOnce = calm || random.nextDouble() < strikes.instant();
         world.schedule().after(atOnce ? 1 : 1 + random.nextLong(strikes.maxDownNs()), node::start);
     }
 
-    /** A node refused to start on a damaged disk; somebody puts an empty one in. */
+    /** Schedules the replacement of a damaged disk on which the node has refused to start. */
     void onCorrupt(SimNode<R> node) {
         world.schedule().after(calm ? 1 : 1 + random.nextLong(strikes.maxDownNs()), () -> {
             if (node.disk().isDamaged()) {
@@ -65,7 +65,7 @@ final class Nemesis<R> {
         });
     }
 
-    /** Heals everything and strikes no more. */
+    /** Stops injecting faults, and undoes the partitions, full disks, pauses and crashes. */
     void calm() {
         calm = true;
         world.network().heal();
@@ -76,7 +76,7 @@ final class Nemesis<R> {
         }
     }
 
-    /** Strikes no more, and leaves the network as it is. */
+    /** Stops injecting faults, and leaves the network as it is. */
     void stop() {
         calm = true;
     }
@@ -147,7 +147,7 @@ final class Nemesis<R> {
                 .toList());
     }
 
-    /** Parts these nodes from the others for a while. */
+    /** Partitions these nodes from the others for a random time. */
     void cutOff(Set<Integer> ids) {
         struck++;
         cutWhere((from, to) -> ids.contains(from) != ids.contains(to), "partition around " + new TreeSet<>(ids));
@@ -157,7 +157,7 @@ final class Nemesis<R> {
         cutWhere((from, to) -> from == node.id() || to == node.id(), "n" + node.id() + " is isolated");
     }
 
-    /** All it sends, all it hears, or one of these for one peer only. */
+    /** Drops the node's outgoing frames, its incoming frames, or its frames to one peer. */
     private void oneWayCut(SimNode<R> node) {
         final int peer = random.nextInt(world.nodes().size());
         switch (random.nextInt(3)) {
@@ -167,7 +167,7 @@ final class Nemesis<R> {
         }
     }
 
-    /** Two halves that meet in one node only. */
+    /** Splits the group into two halves that both reach {@code middle}. */
     private void bridge(SimNode<R> middle) {
         final int half = world.nodes().size() / 2;
         cutWhere((from, to) -> from != middle.id() && to != middle.id() && from < half != to < half,
@@ -209,7 +209,7 @@ final class Nemesis<R> {
         }
     }
 
-    /** Has this node crash and lose its disk to {@code loss}, if the group can bear that. */
+    /** Crashes the node and applies {@code loss} to its disk, unless that would endanger a majority. */
     void replaceDisk(SimNode<R> node, String how, Consumer<SimDisk> loss) {
         if (!isCalm() && node.isUp() && mayLose(node) && !node.disk().isDamaged()) {
             node.crash(how);
@@ -217,7 +217,7 @@ final class Nemesis<R> {
         }
     }
 
-    /** Somebody starts it as a new member, or has it rebuilt, with what is left of its term and vote or without. */
+    /** Empties the disk for a plain start or for a rebuild. A rebuild may keep or lose the term and vote. */
     private void empty(SimNode<R> node) {
         final int way = random.nextInt(6);
         if (way == 0) {
@@ -245,12 +245,15 @@ final class Nemesis<R> {
         }
     }
 
-    /** Where entries count in memory, a process that dies loses some as a disk does. */
+    /** Under {@code MEMORY_QUORUM} a crash loses acknowledged entries, so it is limited as the loss of a disk is. */
     boolean mayDie(SimNode<R> node) {
         return !node.disk().countsInMemory() || mayLose(node);
     }
 
-    /** What a majority has forced must stay on one disk of every majority: only a minority may ever lose theirs. */
+    /**
+     * Returns whether the node may lose its disk, and if so counts that disk as lost. A committed entry must survive on
+     * some disk, so only a minority of each set of voters may lack its disks at one time.
+     */
     private boolean mayLose(SimNode<R> node) {
         if (cluster.hosting().filter(hosts -> !hosts.mayLoseDisk(node.id())).isPresent()) {
             return false;
@@ -265,12 +268,12 @@ final class Nemesis<R> {
         return lostDisks.contains(node.id());
     }
 
-    /** Whether a majority of these is left whose disks are. */
+    /** Returns whether a majority of {@code voters} still has its disks. */
     boolean keepsMajority(Set<Integer> voters) {
         return lostDisks.stream().filter(voters::contains).count() <= (voters.size() - 1) / 2;
     }
 
-    /** Some of the wires. */
+    /** Selects the directed links to cut. */
     @FunctionalInterface
     private interface Wires {
         boolean contain(int from, int to);

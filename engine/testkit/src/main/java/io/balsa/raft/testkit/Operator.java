@@ -19,9 +19,8 @@ import io.balsa.raft.testkit.checks.JointEntries;
 import io.balsa.raft.testkit.checks.Violation;
 
 /**
- * Changes the members of the group all the time, as no sound person would: adds and replaces, removes and moves, asks
- * for the next change before the last one is complete, repeats and cancels, acts just after elections, reuses ids,
- * and starts directories that are out.
+ * Changes the group's members constantly and recklessly. It adds, replaces, removes and moves members; overlaps,
+ * repeats and cancels changes; acts just after elections; reuses ids; and starts {@link Outsiders}.
  */
 final class Operator<R> {
     private final SimCluster<R> cluster;
@@ -34,7 +33,7 @@ final class Operator<R> {
     private boolean stopped;
     private long asked;
     private long done;
-    /** The newest configuration that some caller was told of. */
+    /** The index of the newest configuration that an answer has reported. */
     private long toldIndex;
     private long handedOver;
     private int underWay;
@@ -48,7 +47,7 @@ final class Operator<R> {
         outsiders = new Outsiders<>(world, world.newRandom());
     }
 
-    /** Asks for something now and then until {@link #stop()}. */
+    /** Acts at random intervals until {@link #stop()}. */
     void start() {
         if (stopped) {
             return;
@@ -69,7 +68,7 @@ final class Operator<R> {
         outsiders.stop();
     }
 
-    /** Starts removed founders with their first command line, once the world is sound. */
+    /** Checks that removed founders stop serving if they found the group again. The faults must have ended. */
     void foundAgain() {
         outsiders.requireSecondFoundingToStop(timeoutNs());
     }
@@ -83,7 +82,7 @@ final class Operator<R> {
         return cluster.plan().timeoutNs();
     }
 
-    /** A new leader has heard little of its peers yet. */
+    /** Acts just after an election, while the new leader does not yet know which peers are up. */
     void onElected(SimNode<R> leader) {
         if (random.nextInt(3) == 0) {
             world.schedule().after(1 + random.nextLong(timeoutNs() / 2), () -> act(leader));
@@ -119,8 +118,8 @@ final class Operator<R> {
     }
 
     /**
-     * Lets only the rebuilt directory have the entry that names it, so that the next leader lacks it. Or has it crash
-     * soon and be replaced in its turn.
+     * Injects a fault if the entry gives a member's id to a rebuilt directory. Either a partition keeps the entry from
+     * all other followers, so that the next leader lacks it, or the directory soon crashes and is replaced as well.
      */
     private void disturbANaming(SimNode<R> leader, LogEntry entry) {
         final LogEntry before = entry.previous() == null ? null : entry.previous().configuration();
@@ -142,22 +141,22 @@ final class Operator<R> {
         }
     }
 
-    /** How many changes were asked for. */
+    /** Returns how many changes were requested. */
     long asked() {
         return asked;
     }
 
-    /** How many of them came to their end, as far as whoever asked was told. */
+    /** Returns how many changes were answered as done. */
     long done() {
         return done;
     }
 
-    /** Whether something was asked for that no log need show yet. */
+    /** Returns whether a requested change is unanswered, and so may be in no log yet. */
     boolean isAsking() {
         return underWay > 0;
     }
 
-    /** How often a leader was asked to hand over, and another one led then. */
+    /** Returns how many requested hand-overs have succeeded. */
     long handedOver() {
         return handedOver;
     }
@@ -210,7 +209,7 @@ final class Operator<R> {
         return kind < 15 ? Change.add(joining, address) : Change.replace(draw(voters), joining, address);
     }
 
-    @SuppressWarnings("FutureReturnValueIgnored") // the answer is all there is to it
+    @SuppressWarnings("FutureReturnValueIgnored") // the callback handles the outcome
     private void handOver(SimNode<R> node) {
         final int to = random.nextBoolean() ? Outcome.Rejected.NO_LEADER : random.nextInt(world.nodes().size());
         node.process().ifPresent(process -> {
@@ -226,7 +225,7 @@ final class Operator<R> {
         });
     }
 
-    /** Nobody in his senses removes sound servers while disks of others are lost. */
+    /** Returns whether a majority of the voters after the change still has its disks. */
     private boolean leavesAMajority(Change change, Membership now) {
         try {
             final Set<Integer> voters = change.from(now).members().stream()
@@ -234,7 +233,7 @@ final class Operator<R> {
                 .map(Member::id).collect(Collectors.toSet());
             return cluster.keepsMajority(voters);
         } catch (IllegalArgumentException e) {
-            return true; // it is refused
+            return true; // harmless, since the node will refuse the change
         }
     }
 
@@ -242,7 +241,7 @@ final class Operator<R> {
         return ids.get(random.nextInt(ids.size()));
     }
 
-    /** A server that was a member once joins again as it is, or with an empty disk. */
+    /** Sometimes wipes a joining server, so that former members rejoin both with old disks and with empty ones. */
     private void prepare(int joining) {
         final SimNode<R> node = world.nodes().get(joining);
         final boolean isNeeded = cluster.activeVoterSets().anyMatch(set -> set.contains(joining));
@@ -297,7 +296,7 @@ final class Operator<R> {
         });
     }
 
-    /** A server that was down may come back at another address. */
+    /** Called between a server's end and its next start. Sometimes moves the server to another address. */
     void beforeStart(SimNode<R> node) {
         jointEntries.onDown(node.id(), world.schedule().now());
         outsiders.remember(node);
@@ -306,13 +305,13 @@ final class Operator<R> {
         }
     }
 
-    /** As the leader has it; empty while there is none. */
+    /** Returns the status of the leader with the highest term, or empty without a leader. */
     private Optional<RaftStatus> leaderStatus() {
         return world.nodes().stream().filter(SimNode::leads).flatMap(node -> node.process().stream())
             .map(process -> process.agent().status()).max(Comparator.comparingLong(RaftStatus::term));
     }
 
-    /** Does what only an operator can, once the world is sound: ends a change whose newcomer cannot join. */
+    /** Makes the repairs that need an operator after the faults, such as cancelling a change that is stuck. */
     void tidyUp() {
         leaderStatus().ifPresent(this::locateStrays);
         leaderStatus().filter(status -> status.members().membership().members().stream().anyMatch(Member::willVote))
@@ -320,9 +319,9 @@ final class Operator<R> {
     }
 
     /**
-     * Tells the leader where a member is that has moved and knows none of the others, since it has lost its directory
-     * or was away while all were replaced. No message could bring them together. A directory that is not named yet is
-     * taken only at the member's address.
+     * Gives the leader the new address of each moved member that cannot announce it. Such a member knows no current
+     * peer, because it lost its directory or was away while all were replaced. Or the membership does not list its
+     * directory yet, in which case the leader accepts it only at the listed address.
      */
     private void locateStrays(RaftStatus leader) {
         final Membership members = leader.members().membership();

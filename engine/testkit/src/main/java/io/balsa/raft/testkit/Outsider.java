@@ -11,8 +11,8 @@ import io.balsa.raft.spi.Transport;
 import io.balsa.raft.testkit.checks.Violation;
 
 /**
- * Runs a directory that is out under a server's id: one that was replaced, or one that founds the group again. The
- * world's checks look at the server's own disk, so nothing may come to rely on this one.
+ * Runs, under a server's id, a directory that must stay out of the group: a replaced one, or one that founds the group
+ * again. The world's checks count only the server's own disk, so they fail if the group relies on this one.
  */
 final class Outsider<R> {
     private final SimWorld<R> world;
@@ -25,7 +25,7 @@ final class Outsider<R> {
     private boolean hasProof;
     private boolean gone;
 
-    /** Starts it; {@code plug} connects each of its processes. */
+    /** Starts the outsider. {@code plug} supplies the transport for each of its processes. */
     Outsider(SimWorld<R> world, SimNode<R> node, SimDisk disk, Supplier<Transport> plug) {
         this.world = world;
         this.node = node;
@@ -86,7 +86,7 @@ final class Outsider<R> {
         }
     }
 
-    /** Ends it, and gives the address back to the server if it had that. */
+    /** Ends the outsider, and restarts the server if the outsider ran in its place. */
     void end() {
         if (!gone) {
             gone = true;

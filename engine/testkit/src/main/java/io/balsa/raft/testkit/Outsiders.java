@@ -16,14 +16,16 @@ import io.balsa.raft.testkit.checks.Violation;
 /**
  * Starts {@link Outsider}s, and checks that they stay out: former directories, and second foundings by a majority of
  * the founders. They run in the place of the server with their id, or beside it at another address.
+ *
+ * <p>A <i>proof</i> is a committed configuration by which the members can tell that an outsider is out.
  */
 final class Outsiders<R> {
-    /** In a healthy world a second founding under removed ids is told within so many election timeouts. */
+    /** In a healthy group, a second founding under removed ids must stop within this many election timeouts. */
     private static final int TIMEOUTS_TO_LEARN = 10;
 
     private final SimWorld<R> world;
     private final RandomGenerator random;
-    /** By server and store id. */
+    /** Copies of former directories, by server id and storage id. */
     private final Map<Integer, Map<Long, SimDisk>> former = new HashMap<>();
     private final List<Outsider<R>> running = new ArrayList<>();
 
@@ -32,7 +34,7 @@ final class Outsiders<R> {
         this.random = random;
     }
 
-    /** Keeps a copy of the directory of a voter that is down, for when it has another. */
+    /** Copies the directory of a voter that is down, to run it as an outsider once it has been replaced. */
     void remember(SimNode<R> node) {
         final SimDisk disk = node.disk();
         if (disk.isVoter() && !disk.isDamaged()) {
@@ -40,12 +42,11 @@ final class Outsiders<R> {
         }
     }
 
-    /** Whether some run now. */
     boolean areRunning() {
         return !running.isEmpty();
     }
 
-    /** Starts some for this long, if the group holds the proof against them. */
+    /** May start outsiders for {@code lastsNs}, if all members hold a proof. Returns whether any are running. */
     boolean start(long lastsNs) {
         settled().filter(first -> before(first) == null).ifPresent(this::refoundAgainstSurvivors);
         proof().ifPresent(proof -> {
@@ -123,14 +124,14 @@ final class Outsiders<R> {
         }
     }
 
-    /** A member that has lost the proof cannot tell the two apart, so it is kept away from the outsider. */
+    /** Only members that hold the proof meet the outsider, since the others cannot tell it from the real server. */
     private void startBeside(SimNode<R> node, SimDisk disk, List<Integer> companions, LogEntry proof) {
         final Membership members = Deciders.members(proof);
         running.add(new Outsider<>(world, node, disk, () -> world.network().connectBeside(node.id(), companions,
             id -> members.find(id).isPresent() && knows(world.nodes().get(id), proof))));
     }
 
-    /** A snapshot that is saved and not yet restored tells a running node nothing. */
+    /** Also checks a running node's log, since a snapshot that is saved and not yet restored has no effect on it. */
     private static boolean knows(SimNode<?> node, LogEntry proof) {
         return node.disk().durablyHolds(proof)
             && node.process().map(process -> process.log().holds(proof)).orElse(true);
@@ -141,7 +142,10 @@ final class Outsiders<R> {
         return IntStream.range(0, world.setup().founders()).filter(id -> members.find(id).isEmpty()).boxed().toList();
     }
 
-    /** In a healthy world: founds the group again if a majority of its founders was removed, and sees that stop. */
+    /**
+     * Founds the group again if a majority of its founders was removed, and checks that this second founding stops
+     * serving. The faults must have ended.
+     */
     void requireSecondFoundingToStop(long timeoutNs) {
         proof().filter(proof -> removedFounders(proof).size() > world.setup().founders() / 2)
             .ifPresent(this::refoundBeside);
@@ -159,7 +163,7 @@ final class Outsiders<R> {
         return settled().filter(newest -> before(newest) != null);
     }
 
-    /** Returns the newest configuration, if it is settled and each member holds it durably. */
+    /** Returns the committed configuration, if no change is under way and each member holds it durably. */
     private Optional<LogEntry> settled() {
         final long committed = world.committed().lastIndex();
         final LogEntry newest = committed == 0 ? null : world.committed().get(committed).configuration();
@@ -183,7 +187,7 @@ final class Outsiders<R> {
             .filter(member -> member.store() == node.disk().storeId()).isPresent();
     }
 
-    /** Whether this id is no member's, or that of a known directory. */
+    /** Returns false if the configuration lists this id without a storage id, so that any directory could take it. */
     private static boolean isAbsentOrNamed(LogEntry configuration, int id) {
         return Deciders.members(configuration).find(id).filter(member -> member.store() == Membership.ANY_STORE)
             .isEmpty();

@@ -12,18 +12,18 @@ import io.balsa.raft.RaftConfig;
 import io.balsa.raft.spi.Durability;
 
 /**
- * What a seed decides before the first event: the group, its configuration, its world and its load.
+ * Holds what a seed decides before the first event: the group, its configuration, its faults and its load.
  *
- * @param tickNs        how often an idle node runs its duty cycle; 0 where it sleeps as long as it may
- * @param pendingBytes  how many bytes of unforced commands a log holds
- * @param meanOfferNs   mean time between operations of clients
- * @param readShare     how many of them are reads
- * @param snapshotEveryBytes often so small that a run takes hundreds; 0 in one run of four
- * @param chaosNs       how long faults last before the group must recover
- * @param durability    when an entry counts
- * @param newcomers     servers that do not belong to the group when it is founded
- * @param meanChangeNs  mean time between changes of the members, where there are newcomers; 0 for no random ones
- * @param link          present in one run of four, whose transport then keeps order and repairs loss
+ * @param tickNs             the interval between an idle node's duty cycles; 0 if it sleeps until work is due
+ * @param pendingBytes       how many bytes of unforced commands a log holds
+ * @param meanOfferNs        the mean time between bursts of client operations
+ * @param readShare          the fraction of operations that are reads
+ * @param snapshotEveryBytes often so small that a run takes hundreds of snapshots; 0 in one run of four
+ * @param chaosNs            how long faults last before the group must recover
+ * @param durability         when an entry counts towards a majority
+ * @param newcomers          the number of servers beyond the founders
+ * @param meanChangeNs       the mean time between changes of members, given newcomers; 0 for no random changes
+ * @param link               present in one run of four, whose transport then keeps order and repairs loss
  */
 record Plan(long seed, List<Integer> members, Duration electionTimeout, Duration heartbeat, boolean preVote,
             boolean checkQuorum, int maxCommandBytes, int windowBytes, int maxPending, int controlFrame,
@@ -42,11 +42,11 @@ record Plan(long seed, List<Integer> members, Duration electionTimeout, Duration
         final long timeoutNs = timeoutMs * 1_000_000;
         // Short frames keep entries apart that would otherwise travel, arrive and become durable together.
         final int appendFrame = APPEND_FRAMES[random.nextInt(APPEND_FRAMES.length)];
-        // Mostly small, so that a run is many short stories; now and then big enough for hundreds of parts.
+        // Mostly small, so that a run has many commands; sometimes large enough to be sent in hundreds of parts.
         final int maxCommandBytes = (appendFrame < 1024 ? 256 : random.nextInt(3) == 0 ? 256 << 10 : 4 << 10) - 64;
-        // an idle log takes the longest frame and the longest command there is
+        // An idle log must have room for the longest frame and the longest command.
         final long pendingBytes = Math.max(maxCommandBytes, appendFrame) + (1L << (10 + random.nextInt(10)));
-        final RandomGenerator sizes = new SplittableRandom(Mix.in(seed, 1)); // of its own: older seeds stay as they are
+        final RandomGenerator sizes = new SplittableRandom(Mix.in(seed, 1)); // separate, to keep seeds' other draws
         final long snapshotEvery = sizes.nextInt(4) == 0 ? 0 : 50L << sizes.nextInt(10);
         final long keepLog = sizes.nextInt(2) == 0 ? 0 : 50L << sizes.nextInt(8);
         final RandomGenerator links = new SplittableRandom(Mix.in(seed, 4));
@@ -79,7 +79,7 @@ record Plan(long seed, List<Integer> members, Duration electionTimeout, Duration
             random.nextBoolean() ? link : Optional.empty());
     }
 
-    /** Returns this plan with room for a crowd of callers at each member. */
+    /** Returns this plan with enough pending calls at each member for a {@link Crowd}. */
     Plan roomy() {
         return new Plan(seed, members, electionTimeout, heartbeat, preVote, checkQuorum, maxCommandBytes, windowBytes,
             Math.max(maxPending, 256), controlFrame, appendFrame, controlWindow, appendWindow, tickNs, pendingBytes,

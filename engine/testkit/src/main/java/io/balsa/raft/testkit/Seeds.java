@@ -18,23 +18,23 @@ public final class Seeds {
     }
 
     /**
-     * What a number of runs came to.
+     * Sums the {@linkplain SimReport reports} of many runs.
      *
-     * @param faults     strikes from outside and frames lost
-     * @param operations answers to clients that were checked
-     * @param unknown    commands whose outcome their clients never learnt
-     * @param snapshots  taken
-     * @param installed  snapshots that came from another node, whole
-     * @param goneOn     transfers of a snapshot that went on where something had been lost
-     * @param handedOver transfers of a snapshot that a new leader went on with
-     * @param cutShort   snapshots on their way in when their process ended
-     * @param changes     of the members that came to their end
-     * @param successions how often a leader handed over to another one
+     * @param faults      injected faults, including lost frames
+     * @param operations  answers to clients that were checked
+     * @param unknown     commands whose outcome their clients never learnt
+     * @param snapshots   snapshots taken
+     * @param installed   snapshots received in full from another node
+     * @param goneOn      how often a snapshot transfer resumed after a loss
+     * @param handedOver  how often a new leader resumed another leader's snapshot transfer
+     * @param cutShort    snapshots that were partly received when the receiving process ended
+     * @param changes     completed changes of members
+     * @param successions requested hand-overs of leadership that succeeded
      */
     public record Totals(long seeds, long events, long virtualNs, long elections, long committed, long faults,
                          long operations, long unknown, long snapshots, long installed, long goneOn,
                          long handedOver, long cutShort, long changes, long successions) {
-        /** Of groups whose members stayed the same. */
+        /** Creates the totals of groups with fixed members. */
         public Totals(long seeds, long events, long virtualNs, long elections, long committed, long faults,
                       long operations, long unknown, long snapshots, long installed, long goneOn, long handedOver,
                       long cutShort) {
@@ -64,10 +64,10 @@ public final class Seeds {
     }
 
     /**
-     * Plays {@code count} seeds from {@code first} on and stops at the first that breaks.
+     * Plays {@code count} seeds from {@code first} on, and stops at the first failure.
      *
-     * @param progress is told now and then how far it is, and at the end
-     * @throws Violation with the transcript of the seed that broke, its page and how to replay it
+     * @param progress receives a line with the totals at intervals, and at the end
+     * @throws Violation with the failed seed's transcript, its page, and the command that replays it
      */
     public static Totals play(Simulation<?> simulation, long first, long count, Consumer<String> progress)
         throws InterruptedException {
@@ -75,8 +75,8 @@ public final class Seeds {
     }
 
     /**
-     * Plays the seeds 1 to {@code count}, or to N with {@code -Dseeds=N}, and tells how far it is. With
-     * {@code -Dseed=N} it plays that seed alone, tells its last events and writes its page.
+     * Plays the seeds 1 to {@code count}, or to N with {@code -Dseeds=N}, and prints the progress. With
+     * {@code -Dseed=N} it plays that seed alone, prints its last events and writes its page.
      *
      * @throws Violation as {@link #play}
      */

@@ -16,9 +16,9 @@ import io.balsa.raft.testkit.checks.Violation;
 import io.balsa.raft.testkit.page.Recording.Note;
 import org.agrona.concurrent.UnsafeBuffer;
 
-/** Clients on every node: they propose and read, mostly at the leader, and hold every node to what it answers. */
+/** Drives clients that propose and read at every node, mostly at the leader, and checks each answer. */
 final class SimClients<R> {
-    /** Big commands are fun, but a run shall not be about copying. */
+    /** After this many bytes all commands are short, so that copying does not dominate the run's time. */
     private static final long BYTES_PER_RUN = 2 << 20;
 
     private final SimCluster<R> cluster;
@@ -37,7 +37,7 @@ final class SimClients<R> {
     private long readable;
     private long readsRefused;
 
-    /** @param readings whether reads are asked for by each {@link Reading} */
+    /** @param readings whether clients draw a {@link Reading} for each read, instead of {@link Reading#LEADER} */
     SimClients(SimCluster<R> cluster, Commands commands, RandomGenerator random, boolean readings) {
         this.readings = readings;
         this.cluster = cluster;
@@ -72,7 +72,7 @@ final class SimClients<R> {
         });
     }
 
-    /** Two who both think they lead are rare, short, and where stale reads come from: ask all there are. */
+    /** Stale reads arise while two nodes both act as leader, which is too rare and brief for random reads to hit. */
     private void readWhereSeveralLead() {
         int leaders = 0;
         for (final SimNode<R> node : world.nodes()) {
@@ -100,7 +100,7 @@ final class SimClients<R> {
         stopped = true;
     }
 
-    /** One command at this node, if it runs. */
+    /** Offers one command to this node, if its process is awake. */
     void propose(SimNode<R> node) {
         final SimProcess<R> process = node.process().filter(SimProcess::isAwake).orElse(null);
         if (process == null) {
@@ -120,7 +120,7 @@ final class SimClients<R> {
         outcomes.onOffered(proposal.content);
         process.rouse();
         final int answer = process.agent().offer(buffer, margin, command.length, proposal);
-        // the bytes belong to the caller again
+        // Exposes a node that keeps the buffer beyond the call.
         buffer.setMemory(0, buffer.capacity(), (byte) 0x5A);
         if (answer == RaftNode.ACCEPTED) {
             process.onAccepted();
@@ -181,7 +181,7 @@ final class SimClients<R> {
         };
     }
 
-    /** Every acknowledged command is still where it was acknowledged, on every node. */
+    /** Checks that this log holds every acknowledged command at the acknowledged index. */
     void requireAllKept(SimNode<R> node, LogImage log) {
         outcomes.requireAllKept(node.id(), log);
     }
@@ -198,7 +198,7 @@ final class SimClients<R> {
         return rejected;
     }
 
-    /** Never answered, or answered that it is not known. */
+    /** Returns how many commands have no answer, or an unknown outcome. */
     long indeterminate() {
         return number - lent - rejected - acknowledged();
     }
@@ -211,7 +211,7 @@ final class SimClients<R> {
         return readsRefused;
     }
 
-    /** Something that is answered exactly once, by the process it was asked. */
+    /** Tracks a request that its process must answer exactly once. */
     private abstract class Operation {
         final SimNode<R> node;
         final SimProcess<R> process;
@@ -229,7 +229,7 @@ final class SimClients<R> {
             answered = true;
         }
 
-        /** As {@link #answer}, for what was accepted before. */
+        /** Records the answer to a request that the node had accepted. */
         final void answerLater(String what, Object detail) {
             answer();
             process.onAnswered();

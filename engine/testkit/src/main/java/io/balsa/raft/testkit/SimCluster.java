@@ -25,13 +25,17 @@ import io.balsa.raft.testkit.page.Recording;
 import io.balsa.raft.testkit.page.Recording.Note;
 
 /**
- * A group of real nodes in one thread, driven by one seed. First the world is bad and every safety property is checked
- * as things happen; then it is healthy, and the group must recover in bounded virtual time and agree on everything.
+ * Runs a group of real nodes in one thread, driven by one seed. The first phase injects faults, and checks every safety
+ * property as events happen. In the second the faults have ended, and the members must recover and converge in bounded
+ * virtual time.
  */
 public final class SimCluster<R> implements SimWorld.Story<R> {
-    /** From the last fault to a new command applied everywhere, in election timeouts. */
+    /** The longest time from the last fault until all members have applied a new command, in election timeouts. */
     private static final int RECOVERY_TIMEOUTS = 60;
-    /** That bound leaves no time for a backlog on a narrow link; {@link LinkTrial} checks progress there. */
+    /**
+     * Replaces a narrow link after the faults, since its backlog would outlast {@link #RECOVERY_TIMEOUTS}.
+     * {@link LinkTrial} checks progress on narrow links.
+     */
     private static final SimLink HEALTHY_LINK = SimLink.of(10_000, 256, 1);
 
     private final Simulation<R> simulation;
@@ -138,7 +142,7 @@ public final class SimCluster<R> implements SimWorld.Story<R> {
         return feeds;
     }
 
-    /** Plays the seed. */
+    /** Runs both phases, and throws a {@link Violation} at the first check that fails. */
     SimReport run() {
         try {
             transcript.line(0, 0, plan.toString());
@@ -163,7 +167,6 @@ public final class SimCluster<R> implements SimWorld.Story<R> {
         }
     }
 
-    /** Schedules the nodes, the clients and the faults. */
     void start() {
         leases.ifPresent(all -> all.start(clients::readByLease, this::cutOff));
         world.startWithin(plan.timeoutNs());
@@ -189,7 +192,7 @@ public final class SimCluster<R> implements SimWorld.Story<R> {
         nemesis.stop();
     }
 
-    /** Stops the clients, and heals the world. */
+    /** Stops the clients, and heals the network, the disks and the processes. */
     void endFaults() {
         world.mark(Recording.NONE, Note.ACTION, "the world is healthy from here on");
         stop();
@@ -198,7 +201,12 @@ public final class SimCluster<R> implements SimWorld.Story<R> {
         nemesis.calm();
     }
 
-    /** A leader must be elected, commit a new command, and all must agree. The faults have ended at {@code start}. */
+    /**
+     * Runs the group until it has committed a new command and all members agree.
+     *
+     * @param start the virtual time at which the faults ended
+     * @return the nanoseconds since {@code start}
+     */
     long recover(long start) {
         final long before = committed.lastIndex();
         final long acknowledgedBefore = clients.acknowledged();
@@ -246,7 +254,7 @@ public final class SimCluster<R> implements SimWorld.Story<R> {
         return true;
     }
 
-    /** Of which some server may take a majority for a decision, or soon will. */
+    /** Returns every set of voters in which some server may count a majority, now or after a pending change. */
     Stream<Set<Integer>> activeVoterSets() {
         return nodes.stream().flatMap(node -> committed.deciders()
             .counted(node.process().map(process -> process.log().last()).orElse(node.disk().image().last()),
@@ -254,22 +262,22 @@ public final class SimCluster<R> implements SimWorld.Story<R> {
             .stream()).distinct();
     }
 
-    /** Whether a majority of these is left whose disks are. */
+    /** Returns whether a majority of {@code voters} still has its disks. */
     boolean keepsMajority(Set<Integer> voters) {
         return nemesis.keepsMajority(voters);
     }
 
-    /** Parts these nodes from the others for a while. */
+    /** Partitions these nodes from the others for a random time. */
     void cutOff(Set<Integer> ids) {
         nemesis.cutOff(ids);
     }
 
-    /** Has this node crash and be rebuilt on a new disk, if the group can bear that. */
+    /** Crashes the node and rebuilds it on a new disk, unless that would endanger a majority. */
     void rebuildElsewhere(SimNode<R> node) {
         nemesis.replaceDisk(node, "crashes, and is rebuilt on another disk", disk -> disk.rebuild(true));
     }
 
-    /** Has this node crash and lose its disk to {@code loss}, if the group can bear that. */
+    /** Crashes the node and applies {@code loss} to its disk, unless that would endanger a majority. */
     void replaceDisk(SimNode<R> node, Consumer<SimDisk> loss) {
         nemesis.replaceDisk(node, "crashes, and gets an empty disk", loss);
     }
@@ -279,12 +287,12 @@ public final class SimCluster<R> implements SimWorld.Story<R> {
         operator.orElseThrow().ask(node, change);
     }
 
-    /** Whether members are being changed, and no log need show it yet. */
+    /** Returns whether a requested change of members is unanswered, and so may be in no log yet. */
     boolean isAsking() {
         return operator.filter(Operator::isAsking).isPresent();
     }
 
-    /** Those that belong to the group by what is committed; nobody while a change is under way. */
+    /** Returns the members of the committed configuration, or an empty list while a change is under way. */
     List<SimNode<R>> members() {
         final LogEntry configuration = committed.lastIndex() == 0 ? null
             : committed.get(committed.lastIndex()).configuration();
@@ -458,7 +466,7 @@ public final class SimCluster<R> implements SimWorld.Story<R> {
         return transcript;
     }
 
-    /** A node: the leader with this chance, if there is one, otherwise any. */
+    /** Picks a leader with probability {@code leaderChance}, if there is one, and otherwise a random node. */
     SimNode<R> draw(RandomGenerator source, double leaderChance) {
         final SimNode<R> any = nodes.get(source.nextInt(nodes.size()));
         return source.nextDouble() < leaderChance

@@ -19,8 +19,8 @@ import io.balsa.raft.testkit.checks.CommittedLog;
 import io.balsa.raft.testkit.checks.Violation;
 
 /**
- * The disk of one simulated server: it outlives its processes and holds exactly what was forced. Each
- * {@link #open} is one run of a process over it.
+ * Models one server's disk, which outlives its processes and holds the data that they have forced. Each {@link #open}
+ * starts the life of one process.
  */
 public final class SimDisk implements CommittedLog.Disk {
     /** Watches what a node does to its disk. */
@@ -38,36 +38,36 @@ public final class SimDisk implements CommittedLog.Disk {
         default void onPersistVote(int node, long term, int votedFor, long newTerm, int newVotedFor) {
         }
 
-        /** The entry that was appended somewhere under this index and term, or null where nobody remembers. */
+        /** Returns the entry that any node has appended with this index and term, or null if it is unknown. */
         default LogEntry find(long index, long term) {
             return null;
         }
 
-        /** The state of a node's machine was written. */
+        /** Called when a node has saved a snapshot of its state machine. */
         default void onSnapshot(int node, SnapshotStore.Snapshot snapshot) {
         }
 
-        /** A node has broken a rule in a task beside its loop, whose failure it would swallow. */
+        /** Reports a violation in a background task, where the node would swallow an exception. */
         default void onViolation(String what) {
             throw new Violation(what);
         }
 
-        /** A force has ended well; {@code last} is the last entry on the disk now, or null. */
+        /** Called after a successful force; {@code last} is the last entry on the disk now, or null. */
         default void onForced(int node, LogEntry last) {
         }
     }
 
-    /** An append meets a failing force with a quarter of the chance of a force, see {@link SimLog}. */
+    /** The probability that makes even appends fail for certain, since {@link SimLog} divides it by four for them. */
     private static final double CERTAIN = 4;
 
     private final int nodeId;
     private final long clusterId;
     private long storeId;
-    /** The store id with which the group was founded, until that directory is demoted. */
+    /** The storage id with which the group was founded, until that directory is demoted. */
     private long foundingStoreId;
     private long secondFoundingStoreId;
     private long namedStoreId;
-    /** The founders that were kept last, under the store id of that time. */
+    /** The founders that were stored last, keyed by the storage id of that time. */
     private Map<Long, Set<Integer>> founders = Map.of();
     private Storage.Standing standing = Storage.Standing.VOTER;
     private Durability durability = Durability.FORCED;
@@ -83,11 +83,11 @@ public final class SimDisk implements CommittedLog.Disk {
     private final RandomGenerator random;
     private final Observer observer;
     private final LogImage image = new LogImage();
-    /** What was on the disk before it was lost. */
+    /** The log before its last loss. Acknowledgements that were sent from it may still be counted. */
     private LogImage lost = new LogImage();
     private final SimSnapshots snapshots = new SimSnapshots();
     private final SimState state = new SimState();
-    /** The state was wiped, and nothing else stands for the front of the log. */
+    /** Whether the state was wiped, and no snapshot covers the entries that the log has dropped. */
     private boolean lacksState;
     private final LogImage snapshotImage = new LogImage();
     private SnapshotStore.Snapshot imagedSnapshot;
@@ -114,7 +114,7 @@ public final class SimDisk implements CommittedLog.Disk {
         foundingStoreId = storeId;
     }
 
-    /** Of a group whose entries count so; before it is opened for the first time. */
+    /** Sets the group's durability. Must be called before the disk is first opened. */
     public void format(Durability whenEntriesCount) {
         durability = whenEntriesCount;
     }
@@ -123,7 +123,7 @@ public final class SimDisk implements CommittedLog.Disk {
         return durability == Durability.MEMORY_QUORUM;
     }
 
-    /** Whether its next processes are told to go on with the longest log that is left. */
+    /** Sets whether later processes recover unsafely, and continue with the longest surviving log. */
     void recoverUnsafely(boolean told) {
         recoversUnsafely = told;
     }
@@ -154,8 +154,8 @@ public final class SimDisk implements CommittedLog.Disk {
     /**
      * Opens the disk for a new process.
      *
-     * @param wake called when the log has news for its process
-     * @param hold called with nanoseconds that the process spends waiting for a vote to be forced
+     * @param wake called when a force of the log has ended or failed
+     * @param hold called with the nanoseconds that the process spends waiting for a vote to be forced
      */
     Storage open(KillSwitch killSwitch, Runnable wake, LongConsumer hold) {
         return open(killSwitch, wake, hold, false);
@@ -249,23 +249,23 @@ public final class SimDisk implements CommittedLog.Disk {
         return open(new KillSwitch(), () -> {}, ns -> {});
     }
 
-    /** The log of the present process, or of the last one. */
+    /** Returns the log of the running process, or null after that process has ended. */
     SimLog openLog() {
         return openLog;
     }
 
-    /** What was snapshotted, by all processes of this server. */
+    /** Returns the snapshots on this disk, which outlive its processes. */
     public SimSnapshots snapshots() {
         return snapshots;
     }
 
-    /** The entry of this index and term. */
+    /** Returns the entry with this index and term, or a placeholder if the observer does not know it. */
     LogEntry entry(long index, long term) {
         final LogEntry known = observer.find(index, term);
         return known == null ? new LogEntry(index, term) : known;
     }
 
-    /** The disk of its state machine, where that has one. */
+    /** Returns the storage of a state machine that keeps its state on disk. */
     SimState state() {
         return state;
     }
@@ -276,12 +276,12 @@ public final class SimDisk implements CommittedLog.Disk {
         return state.forced().filter(mark -> file.isEmpty() || mark.index() > file.get().index()).or(() -> file);
     }
 
-    /** Returns the last entry that a durable snapshot or a forced mark stands for. */
+    /** Returns the last index that a durable snapshot or a forced mark covers, or 0. */
     long coveredIndex() {
         return covering().map(SnapshotStore.Snapshot::index).orElse(0L);
     }
 
-    /** The state of a process that is down is wiped, and its log stays. */
+    /** Wipes the state on disk, and keeps the log. The process must be down. */
     void wipeState() {
         if (isVoter()) {
             lost = surviving().copy();
@@ -290,11 +290,11 @@ public final class SimDisk implements CommittedLog.Disk {
         lacksState = image.firstIndex() - 1 > coveredIndex();
     }
 
-    /** Whether a durable snapshot or a forced mark stands for the log's entries up to this index. */
+    /** Returns whether a durable snapshot or a forced mark covers the log's entries up to this index. */
     boolean standsFor(long index, LogImage log) {
         return covering().filter(snapshot -> snapshot.index() >= index
             && (snapshot.index() > log.lastIndex() || log.get(snapshot.index()).term() == snapshot.term()
-                || snapshotImage().holds(log.get(index)))) // one that has just arrived may differ further on
+                || snapshotImage().holds(log.get(index)))) // a received snapshot may conflict with later entries
             .isPresent();
     }
 
@@ -304,7 +304,7 @@ public final class SimDisk implements CommittedLog.Disk {
         return (openLog == null ? image.holds(entry) : openLog.durablyHolds(entry)) || snapshotImage().holds(entry);
     }
 
-    /** The entries that the newest snapshot stands for. */
+    /** Returns the entries that the newest snapshot or forced mark covers. */
     private LogImage snapshotImage() {
         final SnapshotStore.Snapshot newest = covering().orElse(null);
         if (newest != imagedSnapshot) {
@@ -318,13 +318,13 @@ public final class SimDisk implements CommittedLog.Disk {
         return snapshotImage;
     }
 
-    /** What a process that opened this disk now would take as its log. */
+    /** Returns the log that a process would recover from this disk now. */
     private LogImage surviving() {
         final LogEntry covered = snapshotImage().last();
         return covered == null || image.holds(covered) ? image : snapshotImage;
     }
 
-    /** Whether the server may say that it has the entry: for good, or in its process's memory where that counts. */
+    /** Returns whether the server may acknowledge the entry: it is durable, or in memory where that suffices. */
     @Override
     public boolean counts(LogEntry entry) {
         return durablyHolds(entry) || (countsInMemory() && openLog != null && openLog.countedInMemory().holds(entry));
@@ -335,7 +335,7 @@ public final class SimDisk implements CommittedLog.Disk {
         return ((isVoter() || recoversUnsafely) && counts(entry)) || lost.holds(entry);
     }
 
-    /** A process ends without having marked a clean stop: where entries count in memory, it may have lost some. */
+    /** Records a crash. Under {@code MEMORY_QUORUM} a voter may have lost acknowledged entries, so it must rebuild. */
     void endsUncleanly(LogImage memory) {
         if (countsInMemory() && isVoter()) {
             lost = memory.copy();
@@ -343,7 +343,7 @@ public final class SimDisk implements CommittedLog.Disk {
         }
     }
 
-    /** A bit flips in a record on the disk of a process that is down: whoever opens it next must notice. */
+    /** Corrupts a log record, so that the next {@link #open} fails. The process must be down. */
     void damage() {
         damaged = true;
     }
@@ -352,7 +352,7 @@ public final class SimDisk implements CommittedLog.Disk {
         return standing == Storage.Standing.VOTER;
     }
 
-    /** Whether it may become one by being rebuilt. */
+    /** Returns whether the server is being rebuilt, and may vote again afterwards. */
     boolean awaitsReadmission() {
         return standing == Storage.Standing.REBUILDING || standing == Storage.Standing.VOTE_LOST;
     }
@@ -361,14 +361,14 @@ public final class SimDisk implements CommittedLog.Disk {
         return damaged || lacksState;
     }
 
-    /** The disk of a process that is down is replaced by an empty one, which nobody bootstraps: it is no voter's. */
+    /** Replaces the disk by an empty one that follows without a vote. The process must be down. */
     void replace() {
         loseLog();
         loseVotes();
         standing = Storage.Standing.FOLLOWER;
     }
 
-    /** The disk of a process that is down is replaced by an empty one, of a server that joins a group which runs. */
+    /** Replaces the disk by an empty one that joins a running group. The process must be down. */
     public void join() {
         loseLog();
         loseVotes();
@@ -376,9 +376,9 @@ public final class SimDisk implements CommittedLog.Disk {
     }
 
     /**
-     * What is left of the disk of a process that is down is prepared to be rebuilt from the peers.
+     * Prepares the disk for a rebuild from the peers. The process must be down.
      *
-     * @param withoutVotes term and vote are lost as well; else only the log is, and a state on disk stays
+     * @param withoutVotes whether the term, the vote and a state on disk are lost along with the log
      */
     void rebuild(boolean withoutVotes) {
         final boolean neverKnewVotes = standing == Storage.Standing.FOLLOWER || standing == Storage.Standing.VOTE_LOST;
@@ -386,7 +386,7 @@ public final class SimDisk implements CommittedLog.Disk {
         if (withoutVotes || neverKnewVotes) {
             loseVotes();
             standing = Storage.Standing.VOTE_LOST;
-        } else if (standing != Storage.Standing.JOINING) { // which has promised nothing that could be lost
+        } else if (standing != Storage.Standing.JOINING) { // a newcomer has made no promise that it could lose
             standing = Storage.Standing.REBUILDING;
         }
     }
@@ -426,11 +426,11 @@ public final class SimDisk implements CommittedLog.Disk {
         return other;
     }
 
-    /** All that a disk holds, as of some moment. */
+    /** Holds the contents of a disk at one moment. */
     public record Copy(LogImage log, long currentTerm, int votedFor, long boots, Storage.Standing standing) {
     }
 
-    /** All that is forced now. Not for a disk with snapshots. */
+    /** Copies the forced contents. The disk must have no snapshots. */
     Copy copy() {
         if (snapshots.newest().isPresent()) {
             throw new IllegalStateException("n" + nodeId + " has snapshots, which a copy leaves out");
@@ -438,7 +438,7 @@ public final class SimDisk implements CommittedLog.Disk {
         return new Copy(image.copy(), currentTerm, votedFor, boots, standing);
     }
 
-    /** The disk of a process that is down becomes again what it was. */
+    /** Rolls the disk back to an earlier copy. The process must be down. */
     void putBack(Copy copy) {
         loseLog();
         state.clear();
@@ -462,7 +462,7 @@ public final class SimDisk implements CommittedLog.Disk {
         lacksState = false;
     }
 
-    /** The directory gets another identity, to which no state on disk belongs. */
+    /** Also clears a state on disk, since that belongs to the old storage id. */
     private void loseVotes() {
         state.clear();
         currentTerm = 0;
@@ -471,7 +471,7 @@ public final class SimDisk implements CommittedLog.Disk {
         storeId = random.nextLong();
     }
 
-    /** The process dies: unforced operations are lost; sometimes a prefix of them, even all, had reached the disk. */
+    /** Crashes the process. Unforced operations are lost, except that a torn write keeps a prefix of them, or all. */
     public void crash() {
         final int unforced = openLog.unforced();
         final boolean torn = random.nextDouble() < faults.torn();
@@ -481,18 +481,18 @@ public final class SimDisk implements CommittedLog.Disk {
         openLog = null;
     }
 
-    /** A process closed its storage in good order. */
+    /** Records that the process has closed its storage cleanly. */
     void closed() {
         snapshots.endsProcess();
         openLog = null;
     }
 
-    /** Whether the disk takes no more entries. */
+    /** Sets whether the disk is full, and so refuses entries and snapshots. */
     public void setFull(boolean full) {
         this.full = full;
     }
 
-    /** Every force fails from now on. */
+    /** Makes every later force fail. */
     public void failForces() {
         faults = new Faults.Disk(faults.minForceNs(), faults.maxForceNs(), 0, 1, 0, 0, CERTAIN, 1, 0);
     }
@@ -513,17 +513,17 @@ public final class SimDisk implements CommittedLog.Disk {
         return random.nextDouble() < chance;
     }
 
-    /** Whether the present process had a force fail. */
+    /** Returns whether a force of the running process's log has failed. */
     boolean hasFailed() {
         return openLog != null && openLog.hasFailed();
     }
 
-    /** From now on a force of the log takes this long; votes and snapshots take what they took. */
+    /** Sets the duration of later forces of the log. Votes and snapshots are unaffected. */
     void slowDownLog(long forceNs) {
         logForceNs = forceNs;
     }
 
-    /** From now on a force of a vote takes this long. */
+    /** Sets the duration of later forces of a vote. */
     void slowDownVotes(long forceNs) {
         voteForceNs = forceNs;
     }
@@ -561,7 +561,7 @@ public final class SimDisk implements CommittedLog.Disk {
         return pendingLimit;
     }
 
-    /** What is forced. */
+    /** Returns the forced part of the log. */
     LogImage image() {
         return image;
     }
@@ -574,7 +574,7 @@ public final class SimDisk implements CommittedLog.Disk {
         return votedFor;
     }
 
-    /** Term and vote as one process sees them; there is nothing between it and the disk. */
+    /** Stores the term and vote for one process, and writes them straight through to the disk. */
     private final class Votes implements VoteStore {
         private final KillSwitch killSwitch;
         private final LongConsumer hold;

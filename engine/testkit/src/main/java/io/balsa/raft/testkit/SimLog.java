@@ -13,14 +13,14 @@ import org.agrona.DirectBuffer;
 import org.agrona.concurrent.UnsafeBuffer;
 
 /**
- * One process's open log over a {@link SimDisk}. Operations wait in memory; a force takes all that wait, needs virtual
- * time, and only then reaches the disk, in order. What was not forced when the process dies is gone, up to a torn rest.
+ * Models one process's open log on a {@link SimDisk}. Operations wait in memory, and reach the disk in order when a
+ * force ends, which takes virtual time. A crash loses the unforced operations, except for a prefix in a torn write.
  */
 public final class SimLog implements RaftLog {
     private sealed interface Operation {
         void applyTo(LogImage image);
 
-        /** Whether the entry is still there after it. */
+        /** Returns whether the entry survives this operation. */
         default boolean keeps(LogEntry entry) {
             return true;
         }
@@ -58,7 +58,7 @@ public final class SimLog implements RaftLog {
             image.resetTo(base);
         }
 
-        /** The snapshot covers what leads to the base, and nothing else. */
+        /** Only the base and its predecessors survive, since the snapshot covers just those. */
         @Override
         public boolean keeps(LogEntry entry) {
             LogEntry own = base;
@@ -70,9 +70,9 @@ public final class SimLog implements RaftLog {
     }
 
     private static final int MARGIN = 24;
-    /** So many bytes of an entry are overwritten after each read. */
+    /** How many leading bytes of an entry's buffer are overwritten after each read. */
     private static final int SPOILED = 64;
-    /** What an entry takes beside its command, for the bytes that are kept when the log is compacted. */
+    /** The bytes that an entry counts beyond its command towards the {@code keepBytes} of {@link #compact}. */
     private static final long ENTRY_OVERHEAD = 32;
 
     private final SimDisk disk;
@@ -85,7 +85,7 @@ public final class SimLog implements RaftLog {
     private final List<Operation> pending = new ArrayList<>();
     private final List<Operation> beingForced = new ArrayList<>();
     private final UnsafeBuffer scratch = new UnsafeBuffer(new byte[4096]);
-    /** Where entries count in memory: the configurations that do not count yet, as they are not forced. */
+    /** The unforced configurations under {@code MEMORY_QUORUM}. Unlike other entries, they count only once forced. */
     private final Deque<LogEntry> unforcedConfigurations = new ArrayDeque<>();
     private int unforcedTruncations;
     private long pendingBytes;
@@ -110,7 +110,7 @@ public final class SimLog implements RaftLog {
         this.recovered = disk.image().copy();
     }
 
-    /** The log as the node sees it, durable or not. */
+    /** Returns the log as the node sees it, including the unforced entries. */
     public LogImage memory() {
         return memory;
     }
@@ -175,7 +175,7 @@ public final class SimLog implements RaftLog {
         requireOpen();
         killSwitch.onCall();
         if (random.nextDouble() < disk.faults().failedForce() / 4 && killSwitch.mayFire()) {
-            failForce(); // on the log's own thread, just before this call
+            failForce(); // as if on the log thread, just before this call
         }
         requireSound();
         if (length > disk.maxCommandLength()) {
@@ -290,13 +290,13 @@ public final class SimLog implements RaftLog {
     private void planForce() {
         if (!forcing && failure == null) {
             forcing = true;
-            // the log's thread takes a moment to notice, and takes what has gathered by then
+            // A real log thread wakes after a short delay, in which more operations gather.
             schedule.after(1 + random.nextInt(20_000), this::beginForce);
         }
     }
 
     private void beginForce() {
-        // what one duty cycle appends need not be forced together: the log's thread takes what is there when it looks
+        // A real log thread may begin a force in the middle of a cycle, and so split that cycle's appends.
         final int ready = pending.size() - held;
         final int taken = random.nextBoolean() ? ready : 1 + random.nextInt(ready);
         beingForced.addAll(pending.subList(0, taken));
@@ -366,7 +366,7 @@ public final class SimLog implements RaftLog {
         scratch.putBytes(MARGIN, entry.command(), 0, entry == inScratch ? Math.min(length, SPOILED) : length);
         inScratch = entry;
         final boolean taken = consumer.onEntry(entry.index(), entry.term(), entry.kind(), scratch, MARGIN, length);
-        // whoever keeps the buffer beyond the call shall notice
+        // Exposes a consumer that keeps the buffer beyond the call.
         scratch.setMemory(MARGIN, Math.min(length, SPOILED), (byte) 0x5A);
         return taken;
     }
@@ -407,7 +407,7 @@ public final class SimLog implements RaftLog {
         return unforcedConfigurations.peekFirst();
     }
 
-    /** The part of this log that counts in memory: all before the first configuration that is not forced. */
+    /** Returns the entries that count under {@code MEMORY_QUORUM}: all before the first unforced configuration. */
     LogImage countedInMemory() {
         final LogEntry waiting = firstUnforcedConfiguration();
         if (waiting == null) {
@@ -427,7 +427,7 @@ public final class SimLog implements RaftLog {
         return Math.max(index, firstIndex() - 1);
     }
 
-    /** Whether the entry is on the disk and nothing under way can take it away again. */
+    /** Returns whether the entry is on the disk, and no pending truncation or reset will remove it. */
     boolean durablyHolds(LogEntry entry) {
         return disk.image().holds(entry)
             && (unforcedTruncations == 0 || (keeps(beingForced, entry) && keeps(pending, entry)));
@@ -446,7 +446,7 @@ public final class SimLog implements RaftLog {
         return failure != null;
     }
 
-    /** The process is gone: what was not forced is lost, but for a prefix that had reached the disk. */
+    /** Crashes the log. Only the first {@code survivors} unforced operations reach the disk. */
     void crash(int survivors) {
         disk.endsUncleanly(countedInMemory());
         end(survivors);

@@ -15,8 +15,8 @@ import org.agrona.DirectBuffer;
 import org.agrona.concurrent.UnsafeBuffer;
 
 /**
- * The wires between the nodes {@code 0..nodes-1}. A frame outlives the process that sent it, and arrives at whatever
- * process runs at its destination then.
+ * Simulates the network between the nodes {@code 0..nodes-1}. A frame outlives the process that sent it, and is
+ * delivered to the process that runs at its destination when it arrives.
  *
  * <p>Each node has an address, a text that {@link #move} changes. A process that connects knows where all nodes are at
  * that moment, and follows one that moves only when {@link Transport#locate} tells it. So a group may begin with fewer
@@ -43,27 +43,27 @@ public final class SimNetwork {
         }
     }
 
-    /** Decides, in place of {@link Faults.Network}, what becomes of each frame. Cut links lose it all the same. */
+    /** Decides each frame's delay or loss, in place of {@link Faults.Network}. A cut link still loses every frame. */
     public interface Rule {
-        /** Instead of a travel time: the frame is lost on the way. */
+        /** The result of {@link #onOffer} for a frame that is lost. */
         long LOST = -1;
 
-        /** A process offers a frame; returns how many nanoseconds it travels, or {@link #LOST}. */
+        /** Returns how many nanoseconds an offered frame travels, or {@link #LOST}. */
         long onOffer(int from, int to, DirectBuffer buffer, int offset, int length);
 
-        /** A frame has come all the way; its receiver will poll it. */
+        /** Called when a frame has arrived, before its receiver polls it. */
         default void onArrival(int from, int to, byte[] frame) {
         }
     }
 
     private static final int MARGIN = 40;
-    /** In place of a count of moves: the address of a second process with a node's id. */
+    /** The value of {@code Address.move} for a second process with a node's id; see {@link #connectBeside}. */
     private static final int BESIDE = 0;
 
     /**
-     * Where a node is, or was.
+     * Identifies a current or former address of a node.
      *
-     * @param move how often it has moved, from 1
+     * @param move 1 for the node's first address, and one more after each move
      */
     private record Address(int node, int move, String text) {
         private static final Pattern TEXT = Pattern.compile("n(\\d{1,5})/(\\d{1,9})");
@@ -89,7 +89,7 @@ public final class SimNetwork {
 
     /** A frame that has arrived and waits for its receiver to poll. */
     private static final class Arrived {
-        /** In place of a pair: the frame takes no room in any window. */
+        /** The value of {@code pair} for a frame that counts against no window. */
         private static final int UNCOUNTED = -1;
 
         private final int pair;
@@ -109,7 +109,7 @@ public final class SimNetwork {
     private final Observer observer;
     private final Endpoint[] endpoints;
     private final Endpoint[] beside;
-    /** The nodes that exchange frames with those processes. */
+    /** Selects the nodes that exchange frames with the processes in {@link #beside}. */
     private IntPredicate meetsThoseBeside = node -> false;
     private final Address[] addresses;
     private final boolean[][] cut;
@@ -124,9 +124,12 @@ public final class SimNetwork {
     private long lost;
 
     /**
-     * @param nodes          how many there can ever be
-     * @param maxFrameLength by stream
-     * @param windowBytes    by stream: with more than this sent to a node and not polled, offers are BACK_PRESSURED
+     * Creates a network to which no process is connected yet.
+     *
+     * @param nodes          the number of nodes, including those that join later
+     * @param maxFrameLength the longest frame of each stream
+     * @param windowBytes    for each stream, the unpolled bytes to one node above which offers are
+     *                       {@code BACK_PRESSURED}
      */
     public SimNetwork(int nodes, int[] maxFrameLength, int[] windowBytes, Schedule schedule, RandomGenerator random,
                       Faults.Network faults, Observer observer) {
@@ -146,23 +149,23 @@ public final class SimNetwork {
         this.inFlight = new int[nodes * nodes][Transport.STREAMS];
     }
 
-    /** Plugs a new process of {@code node} in, in place of its former one. */
+    /** Connects a new process of {@code node}, in place of its former one. */
     Endpoint connect(int node, KillSwitch killSwitch, Runnable wake) {
         disconnect(node);
         endpoints[node] = new Endpoint(node, killSwitch, wake);
         return endpoints[node];
     }
 
-    /** Plugs in a process that is never killed. */
+    /** Connects a process that is never killed. */
     public Transport connect(int node) {
         return connect(node, new KillSwitch(), () -> {});
     }
 
     /**
-     * Plugs in a second process with this id, at an address of its own. No observer sees its frames.
+     * Connects a second process with this id, at an address of its own. No observer sees its frames.
      *
-     * @param companions the ids that it looks for at such addresses too
-     * @param meets      whether a node exchanges frames with such processes now
+     * @param companions the ids for which it addresses the second process instead of the node
+     * @param meets      whether a node exchanges frames with second processes now
      */
     Transport connectBeside(int node, List<Integer> companions, IntPredicate meets) {
         final Endpoint endpoint = new Endpoint(node, new KillSwitch(), () -> {});
@@ -172,7 +175,7 @@ public final class SimNetwork {
         return endpoint;
     }
 
-    /** Nothing of {@code node} runs any more; what it had not polled is gone. */
+    /** Disconnects the node's process, and drops the frames that it has not polled. */
     public void disconnect(int node) {
         if (endpoints[node] != null) {
             endpoints[node].clear();
@@ -180,7 +183,7 @@ public final class SimNetwork {
         }
     }
 
-    /** Where this node is now, as {@link Transport#locate} takes it. */
+    /** Returns the node's current address, in the form that {@link Transport#locate} takes. */
     public String addressOf(int node) {
         return addresses[node].toString();
     }
@@ -195,12 +198,12 @@ public final class SimNetwork {
         return addressOf(node);
     }
 
-    /** Frames from one to the other are lost from now on, also those under way. */
+    /** Cuts a link in one direction. Frames in flight on it are lost too. */
     public void cut(int from, int to) {
         cut[from][to] = true;
     }
 
-    /** Undoes {@link #cut} of these two. */
+    /** Undoes a {@link #cut}, in the same direction only. */
     public void join(int from, int to) {
         cut[from][to] = false;
     }
@@ -229,14 +232,14 @@ public final class SimNetwork {
         this.faults = faults;
     }
 
-    /** From here on {@code rule} decides, and no offer is refused but for a full window. */
+    /** Lets {@code rule} decide each later frame's delay or loss. Only a full window then refuses an offer. */
     public void setRule(Rule rule) {
         this.rule = rule;
     }
 
     /**
-     * From here on each node sends over such a link, by a transport that keeps order. A loss costs a round trip for its
-     * repair; only a cut or the end of a process leaves a gap.
+     * Makes each node send over its own {@code link}, through a transport that keeps order. A loss costs a round trip
+     * for its repair; only a cut or the end of a process leaves a gap.
      */
     void setLink(SimLink link) {
         while (uplinks.size() < nodes) {
@@ -268,7 +271,7 @@ public final class SimNetwork {
         return lost;
     }
 
-    /** Whether a frame from there to this address is lost if it arrives now. */
+    /** Returns whether a frame would be lost if it arrived now. */
     private boolean isLost(int from, Address address) {
         final int to = address.node;
         return endpoints[to] == null || cut[from][to] || address.move != addresses[to].move;
@@ -425,7 +428,7 @@ public final class SimNetwork {
             }
         }
 
-        /** The process is busy until then; what it sends meanwhile leaves then. */
+        /** Delays the departure of new frames until {@code time}, since the process is blocked until then. */
         void holdUntil(long time) {
             heldUntil = time;
         }
@@ -513,7 +516,7 @@ public final class SimNetwork {
             }
             scratch.putBytes(MARGIN, frame);
             handler.onFrame(scratch, MARGIN, frame.length);
-            // whoever keeps the buffer beyond the call shall notice
+            // Exposes a handler that keeps the buffer beyond the call.
             scratch.setMemory(MARGIN, Math.min(frame.length, 256), (byte) 0x5A);
         }
 

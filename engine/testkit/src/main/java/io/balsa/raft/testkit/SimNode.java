@@ -10,9 +10,9 @@ import io.balsa.raft.spi.StorageException;
 import io.balsa.raft.testkit.checks.Violation;
 import io.balsa.raft.testkit.page.Recording.Note;
 
-/** One server of the group: its disk, its clock, and its present process if it runs. */
+/** Models one server: its disk, its clocks, and its current process if it is up. */
 final class SimNode<R> {
-    /** Two clocks that are right are no further apart. */
+    /** The greatest skew between two correct wall clocks. */
     static final long MAX_APART_MS = 40;
 
     private final SimWorld<R> world;
@@ -45,7 +45,7 @@ final class SimNode<R> {
         return disk;
     }
 
-    /** This server's monotonic clock. */
+    /** Returns this server's monotonic clock, in nanoseconds. */
     long clock() {
         return clockOrigin + aheadNs + (long) (world.schedule().now() * clockRate);
     }
@@ -55,32 +55,31 @@ final class SimNode<R> {
         clockRate = rate;
     }
 
-    /** Its clock shows this much later from now on, as after a virtual machine was moved. */
+    /** Moves the monotonic clock forward, as the migration of a virtual machine may. */
     void jumpAhead(long ns) {
         world.note(id, Note.FAULT, "its clock jumps by ns ", ns);
         aheadNs += ns;
         world.trueTime().onJump(ns);
     }
 
-    /** What its clock shows, in milliseconds since 1970. Clocks differ by some milliseconds. */
+    /** Returns this server's wall clock, with its skew, in milliseconds since 1970. */
     long wallClock() {
         return world.wallClock() + clockOrigin % MAX_APART_MS + wrongByMs;
     }
 
-    /** Its clock is wrong by this much from now on; 0: it is right. */
+    /** Sets the error of the wall clock; 0 corrects the clock. */
     void turnClock(long ms) {
         world.note(id, "its clock is wrong by ms ", ms);
         wrongByMs = ms;
         mostAheadMs = Math.max(mostAheadMs, ms);
-        process().ifPresent(SimProcess::rouse); // no thread can know of a step when it goes to sleep
+        process().ifPresent(SimProcess::rouse); // the node has planned its sleep by the old clock
     }
 
-    /** The most that its clock has ever been turned ahead. */
+    /** Returns the furthest that {@link #turnClock} has ever set the wall clock ahead. */
     long mostAheadMs() {
         return mostAheadMs;
     }
 
-    /** What its processes are started with. */
     RaftConfig config() {
         if (config == null) {
             config = world.setup().configOf().apply(id);
@@ -100,7 +99,7 @@ final class SimNode<R> {
         return process != null && process.status().role() == Role.LEADER;
     }
 
-    /** Lets another directory use this server's id and address, so that it cannot start; null ends that. */
+    /** Lends this server's id and address to an outsider, or takes them back with null. Meanwhile it cannot start. */
     void lendTo(Outsider<R> other) {
         outsider = other;
     }
@@ -131,7 +130,7 @@ final class SimNode<R> {
                 disk.crash();
                 world.story().onDown(this);
                 return;
-            } catch (StorageException failed) { // whoever starts a node closes what it would have owned
+            } catch (StorageException failed) { // after a failed start, the caller closes storage and transport
                 world.note(id, "does not start: ", failed.getMessage());
                 giveUpStart();
                 world.story().onDown(this);
@@ -147,7 +146,7 @@ final class SimNode<R> {
         disk.closed();
     }
 
-    /** Power off: what was not forced is lost. */
+    /** Cuts the power, so unforced writes may be lost. */
     void crash(String how) {
         if (process != null) {
             process.vanish();
@@ -159,7 +158,7 @@ final class SimNode<R> {
         }
     }
 
-    /** Stops in good order. */
+    /** Shuts the process down cleanly. */
     void stop(String how) {
         if (process != null) {
             world.mark(id, Note.FAULT, how);

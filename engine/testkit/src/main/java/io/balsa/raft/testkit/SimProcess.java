@@ -21,9 +21,12 @@ import io.balsa.raft.testkit.checks.Violation;
 import org.agrona.DirectBuffer;
 import org.agrona.concurrent.UnsafeBuffer;
 
-/** One life of one simulated node: the real node between simulated ports, and when it gets to run. */
+/**
+ * Runs one incarnation (a <i>life</i>) of a {@link SimNode}: it connects a real {@link RaftAgent} to the simulated disk
+ * and network, and schedules its duty cycles. It also wraps the state machine, so that the checks see its calls.
+ */
 final class SimProcess<R> implements StateMachine<R> {
-    /** So late a thread may wake for what is due. */
+    /** How late a thread may wake for work that is due. */
     private static final long LATE_NS = 1_000_000;
 
     private final SimWorld<R> world;
@@ -43,17 +46,17 @@ final class SimProcess<R> implements StateMachine<R> {
     private long busyUntil;
     private long pausedUntil;
     private boolean wasRemoved;
-    /** The time that a paused cycle has read already; negative without one. */
+    /** The clock value that a cycle read before {@link #pauseInCycle}; negative without such a pause. */
     private long readNs = -1;
     private boolean wakeScheduled;
-    /** Until when the agent said it could be left alone, by the node's clock. */
+    /** The time until which the agent has declared that no work is due, by the node's clock. */
     private long restsUntilNs = Long.MIN_VALUE;
-    /** When a process that sleeps runs next by itself. */
+    /** The virtual time at which a sleeping process wakes by itself. */
     private long alarmNs = Long.MAX_VALUE;
     private boolean gone;
     private int outstanding;
     private long lastAnswered;
-    /** How much longer the next task beside the loop takes, which writes the view that was frozen last. */
+    /** The extra duration of the next background task, which writes the view that was frozen last. */
     private long viewNs;
 
     SimProcess(SimWorld<R> world, SimNode<R> node, int life, RandomGenerator random) {
@@ -75,13 +78,13 @@ final class SimProcess<R> implements StateMachine<R> {
             world.story().isOverloaded() || hosting.isPresent() ? slowCalls : this::runOffLoop, random, node.clock());
         this.status = agent.status();
         lastApplied = status.appliedIndex();
-        if (lastApplied > 0) { // by its mark
+        if (lastApplied > 0) { // a state on disk has resumed from its mark
             world.count(Milestone.START_FROM_MARK, 1);
             world.afterRestore(node, lastApplied, stateHash());
         }
     }
 
-    /** Runs a duty cycle now and again and again. */
+    /** Starts the duty cycles, which from then on schedule themselves or are run by the host. */
     void tick() {
         if (hosting.isPresent()) {
             wake();
@@ -93,7 +96,7 @@ final class SimProcess<R> implements StateMachine<R> {
         }
     }
 
-    /** Runs one duty cycle for its host, and returns how long it may be left alone. */
+    /** Runs one duty cycle for the host, and returns the nanoseconds until the next one is due. */
     long visit() {
         restsUntilNs = Long.MIN_VALUE; // frames wake the host, unseen by this process
         dutyCycle();
@@ -110,7 +113,7 @@ final class SimProcess<R> implements StateMachine<R> {
         return world.setup().tickNs() == 0 && hosting.isEmpty();
     }
 
-    /** Has a process that sleeps run again by this time. */
+    /** Ensures that a sleeping process runs a cycle no later than {@code timeNs}. */
     private void runBy(long timeNs) {
         if (sleeps() && timeNs < alarmNs) {
             alarmNs = timeNs;
@@ -123,7 +126,7 @@ final class SimProcess<R> implements StateMachine<R> {
         }
     }
 
-    /** Something has arrived: run soon, as a thread would that is woken or comes round. */
+    /** Schedules a duty cycle after the short delay that a real thread needs to notice new input. */
     void wake() {
         restsUntilNs = Long.MIN_VALUE;
         if (hosting.isPresent() && !gone) {
@@ -137,7 +140,7 @@ final class SimProcess<R> implements StateMachine<R> {
         }
     }
 
-    /** Something was handed over, for which a thread that sleeps would be woken. */
+    /** Signals new work. Unlike {@link #wake}, it leaves a ticking process to find the work at its next tick. */
     void rouse() {
         restsUntilNs = Long.MIN_VALUE;
         if (sleeps() || hosting.isPresent()) {
@@ -145,7 +148,7 @@ final class SimProcess<R> implements StateMachine<R> {
         }
     }
 
-    /** The process waits for its disk; what it does next it does later. */
+    /** Models a blocking wait for the disk, which delays the next cycle and the frames sent from now on. */
     private void hold(long ns) {
         busyUntil = Math.max(busyUntil, world.schedule().now()) + ns;
         if (transport instanceof SimNetwork.Endpoint endpoint) {
@@ -153,7 +156,7 @@ final class SimProcess<R> implements StateMachine<R> {
         }
     }
 
-    /** Not scheduled for a while: a collector's pause, a stopped virtual machine, SIGSTOP. */
+    /** Suspends the process, as a garbage collection, a stopped virtual machine or SIGSTOP would. */
     void pause(long ns) {
         busyUntil = Math.max(busyUntil, world.schedule().now() + ns);
         pausedUntil = busyUntil;
@@ -176,7 +179,7 @@ final class SimProcess<R> implements StateMachine<R> {
         return world.schedule().now() < pausedUntil;
     }
 
-    /** Whether it has ever said that it is removed. A server that is added again takes that back. */
+    /** Returns whether the node has ever reported its removal. Its status forgets that once it is added again. */
     boolean wasRemoved() {
         return wasRemoved || status.removed() || agent.status().removed();
     }
@@ -207,7 +210,7 @@ final class SimProcess<R> implements StateMachine<R> {
             stopAfter(failed);
             return;
         } catch (RuntimeException broken) {
-            if (killSwitch.fired()) { // in a call of the state machine, from which a node keeps what is thrown
+            if (killSwitch.fired()) { // inside a call of the state machine, whose errors the node wraps
                 node.crash("is killed while it restores its state");
                 return;
             }
@@ -225,7 +228,7 @@ final class SimProcess<R> implements StateMachine<R> {
         if (work > 0 || killSwitch.calls() != callsBefore) {
             observe();
         }
-        // A leader looks at each heartbeat, and not sooner, whether another one should lead.
+        // A hand-over is exempt: a leader considers one only at each heartbeat, and asks for no earlier wake-up.
         final boolean stepsDown = led && status.role() != Role.LEADER;
         if (work > 0 && nowNs < restsUntilNs && !stepsDown) {
             throw new Violation("n" + node.id() + " had something to do " + (restsUntilNs + LATE_NS - nowNs)
@@ -239,7 +242,7 @@ final class SimProcess<R> implements StateMachine<R> {
         }
     }
 
-    /** What a node says about itself is checked whenever it did anything. */
+    /** Checks the node's status. Must follow every cycle that did any work. */
     private void observe() {
         final RaftStatus before = status;
         status = agent.status();
@@ -254,7 +257,10 @@ final class SimProcess<R> implements StateMachine<R> {
         }
     }
 
-    /** Checks what a leader has committed in the cycle that ends it, by a configuration that its followers may lack. */
+    /**
+     * Records what a leader committed in the cycle in which it died. It may have counted the majority in a
+     * configuration that its followers lack.
+     */
     private void observeLastCommit() {
         final RaftStatus last = agent.status();
         world.recorder().ifPresent(recorder -> recorder.onLastStatus(node, last));
@@ -263,7 +269,7 @@ final class SimProcess<R> implements StateMachine<R> {
         }
     }
 
-    /** What a log has dropped must be found elsewhere on this very disk. */
+    /** Checks that a snapshot or a forced mark on the same disk covers all entries that the log has dropped. */
     private void requireSnapshotBefore(long firstIndex) {
         final long covered = node.disk().coveredIndex();
         if (firstIndex - 1 > covered) {
@@ -279,18 +285,18 @@ final class SimProcess<R> implements StateMachine<R> {
         node.stop("stops: " + failed.getMessage());
     }
 
-    /** The process ends without a word. */
+    /** Ends the process as a crash does, without answering its callers. */
     void vanish() {
         gone = true;
         world.disconnect(node.id());
     }
 
-    /** Stops in good order: everybody who waits must be told. */
+    /** Shuts the node down cleanly, and checks that it has answered every waiting caller. */
     void close() {
         try {
             agent.close();
         } catch (KillSwitch.Killed killed) {
-            // it was armed and dies while closing
+            // a kill from killWithin was still pending
             node.crash("is killed while closing");
             return;
         } catch (RaftException failed) { // at the last checkpoint of a state on disk
@@ -320,19 +326,18 @@ final class SimProcess<R> implements StateMachine<R> {
         return reply;
     }
 
-    /** Makes the call of the machine that runs now last this long, while the loop goes on without it. */
+    /** Makes the state machine's current call take {@code ns} of virtual time; see {@link SlowCalls}. */
     void spend(long ns) {
         if (ns > 0) {
             slowCalls.spend(ns);
         }
     }
 
-    /** Returns the machine, if it is told the time. */
     Optional<Timed> timed() {
         return machine instanceof Timed timed ? Optional.of(timed) : Optional.empty();
     }
 
-    /** An entry tells the machine the time. */
+    /** Applies a time entry, under the checks. */
     void onTime(long index, long millis, Timed timed) {
         final UnsafeBuffer bytes = new UnsafeBuffer(new byte[Long.BYTES]);
         bytes.putLong(0, millis, ByteOrder.LITTLE_ENDIAN);
@@ -384,7 +389,7 @@ final class SimProcess<R> implements StateMachine<R> {
         world.afterRestore(node, lastApplied, stateHash());
     }
 
-    /** A task that waits for the disk takes a while, and none outlives the process. */
+    /** Runs a background task after a disk delay, unless the process has ended by then. */
     private void runOffLoop(Runnable task) {
         final long lastsNs = world.drawOffLoop(node.disk().faults()) + viewNs;
         viewNs = 0;
@@ -400,17 +405,17 @@ final class SimProcess<R> implements StateMachine<R> {
         });
     }
 
-    /** Kills the process at one of its next calls to a port. */
+    /** Kills the process at the {@code calls}-th call to its disk or network from now. */
     void killWithin(int calls) {
         killSwitch.arm(calls);
     }
 
-    /** Takes back a kill that has not happened yet. */
+    /** Cancels a pending {@link #killWithin}. */
     void spare() {
         killSwitch.disarm();
     }
 
-    /** Whether its threads run now. */
+    /** Returns whether the process is alive, and neither paused nor blocked on its disk. */
     boolean isAwake() {
         return !gone && !killSwitch.fired() && world.schedule().now() >= busyUntil;
     }
@@ -419,7 +424,7 @@ final class SimProcess<R> implements StateMachine<R> {
         return agent;
     }
 
-    /** As of its last duty cycle that did anything. */
+    /** Returns the status after the last duty cycle that did any work. */
     RaftStatus status() {
         return status;
     }
@@ -436,7 +441,7 @@ final class SimProcess<R> implements StateMachine<R> {
         return lastApplied;
     }
 
-    /** Commands are answered in the order they were offered to this process. */
+    /** Checks that this process acknowledges commands in the order in which they were offered to it. */
     void requireInOrder(long order) {
         if (order <= lastAnswered) {
             throw new Violation("n" + node.id() + " commits offer " + order + " after offer " + lastAnswered);

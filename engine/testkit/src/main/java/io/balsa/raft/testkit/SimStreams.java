@@ -21,12 +21,12 @@ import io.balsa.raft.testkit.checks.Violation;
 import org.agrona.concurrent.UnsafeBuffer;
 
 /**
- * Clients that pipeline commands in streams: at a member, or from outside through a {@link RoamingStream}. What is
- * applied is a prefix of each stream. In a healthy group an open stream has all its commands applied, also those whose
- * callers have given up.
+ * Drives clients that pipeline commands in streams, at a member or from outside through a {@link RoamingStream}. The
+ * applied commands of each stream must be a prefix of it. A healthy group must apply all commands of an open stream,
+ * including those whose callers have given up.
  */
 final class SimStreams<R> implements SimWorkload<R> {
-    /** The reason with which a client from outside is ended. */
+    /** The failure message of a remote client's streams when the test ends that client. */
     static final String RUN_IS_OVER = "the run is over";
     /** The first byte of an ordered command's entry, with the long header. */
     static final byte ORDERED = 3;
@@ -111,7 +111,7 @@ final class SimStreams<R> implements SimWorkload<R> {
         for (long before = index - 1; continuesRun(entry); before--) {
             entry = world.committed().get(before);
         }
-        // Other clients may send equal bytes.
+        // Only ordered entries count, since a client without a stream may send a command with the same bytes.
         if (entry.kind() == RaftLog.SESSION
             && (entry.command()[0] == ORDERED || entry.command()[0] == SHORT_ORDERED)) {
             order.onFirstApplied(index, content);
@@ -138,7 +138,8 @@ final class SimStreams<R> implements SimWorkload<R> {
             long endNs = 0;
             while (client.home.map(serving::contains).orElse(!serving.isEmpty()) && client.isOpen()
                 && !client.taken.isComplete()) {
-                // With little room at the members, a stream from outside tries a random server for each command.
+                // Progress renews the deadline: at full members, a roaming stream tries random servers for each
+                // command.
                 if (applied < client.taken.applied()) {
                     applied = client.taken.applied();
                     endNs = world.schedule().now() + RECOVERY * plan.timeoutNs();
@@ -151,21 +152,21 @@ final class SimStreams<R> implements SimWorkload<R> {
         clients.forEach(Client::close);
     }
 
-    /** Returns a client of a stream from outside, with all checks of safety. The caller drives it. */
+    /** Wraps a remote stream in a client that checks its safety. The caller submits the commands. */
     Client follow(CommandStream<byte[], R> stream) {
         return new Client(stream, Optional.empty(), Milestone.ORDERED_REMOTE);
     }
 
     final class Client {
         private final CommandStream<byte[], R> stream;
-        /** Empty for a stream from outside. */
+        /** The process that runs the stream; empty for a stream from outside. */
         private final Optional<SimProcess<R>> home;
         private final StreamOrder.Stream taken = order.open();
         private final Milestone milestone;
         private final long openedAtIndex = world.committed().lastIndex();
         private boolean closed;
         private long answeredIndex;
-        /** Whether the group had the level of streams before the first command; empty until then. */
+        /** Whether the group's {@linkplain Levels level} allowed streams at the first command; empty until then. */
         private Optional<Boolean> wasUpgraded = Optional.empty();
 
         Client(CommandStream<byte[], R> stream, Optional<SimProcess<R>> home, Milestone milestone) {
@@ -182,7 +183,7 @@ final class SimStreams<R> implements SimWorkload<R> {
 
         private void requireCauseOfFailure(boolean homeMayHaveStopped) {
             final String why = stream.failure().orElse("");
-            // A roaming stream takes the word of any one member, also of one that lags.
+            // A roaming stream trusts any one member's refusal, even if that member has yet to see the upgrade.
             final boolean mayBeBelowLevel = milestone == Milestone.ORDERED_ROAMING || !wasUpgraded.orElse(true);
             final boolean isSound = why.isEmpty() || (why.contains("expired") && sessionsExpire)
                 || (why.contains("node has stopped") && homeMayHaveStopped)
@@ -194,7 +195,10 @@ final class SimStreams<R> implements SimWorkload<R> {
             }
         }
 
-        /** A leader that has removed itself may append another change in that cycle, and its status then hides it. */
+        /**
+         * Also searches the committed log: a leader that has removed itself may append another change in the same
+         * cycle, and its status then never shows the removal.
+         */
         private boolean wasRemoved(SimProcess<R> process) {
             final int id = process.status().nodeId();
             return process.wasRemoved() || LongStream.rangeClosed(Math.max(1, openedAtIndex),
@@ -207,7 +211,7 @@ final class SimStreams<R> implements SimWorkload<R> {
             return taken;
         }
 
-        /** The highest index that a caller was told. */
+        /** Returns the highest index at which this stream has acknowledged a command. */
         long answeredIndex() {
             return answeredIndex;
         }
@@ -226,7 +230,7 @@ final class SimStreams<R> implements SimWorkload<R> {
             submit(commands.nextCommand(plan.maxCommandBytes() - ExactlyOnce.HEADER_BYTES), timeout);
         }
 
-        /** Returns nothing for a command that equals an earlier one, which is not sent. */
+        /** Returns empty and sends nothing if the command equals an earlier one, since the checks go by digests. */
         Optional<CompletableFuture<SubmitOutcome<R>>> submit(byte[] command, Duration timeout) {
             final long content = Mix.bytes(new UnsafeBuffer(command), 0, command.length);
             if (order.knows(content)) {

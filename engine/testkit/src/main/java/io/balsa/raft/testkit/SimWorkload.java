@@ -5,9 +5,12 @@ import java.util.function.Supplier;
 
 import io.balsa.raft.spi.Codec;
 
-/** Clients of one feature with their checks, which {@link SimCluster} runs beside all others. */
+/** Drives and checks the clients of one feature. {@link SimCluster} runs all workloads at the same time. */
 interface SimWorkload<R> {
-    /** Commands that bring further clients of streams. The tests of a module that the kit cannot use plug in here. */
+    /**
+     * Generates commands, and adds its own workload to a run with streams. Tests implement it to bring in clients from
+     * a module on which the test kit cannot depend.
+     */
     interface Source extends Commands {
         <R> SimWorkload<R> open(SimCluster<R> cluster, SimStreams<R> streams, Codec<R> replies);
 
@@ -20,17 +23,17 @@ interface SimWorkload<R> {
     /** Schedules the clients. */
     void start();
 
-    /** The faults have ended, and the clients begin nothing new. */
+    /** Stops the clients from making new calls. Called when the faults end. */
     void stop();
 
-    /** Checks that the recovered group serves them. */
+    /** Checks that the recovered group serves this workload's clients. */
     void requireService(Supplier<List<SimNode<R>>> members);
 
-    /** A process is about to open {@code disk} under this node's id. */
+    /** Called before a process opens {@code disk} under this node's id. */
     default void beforeStart(SimNode<R> node, SimDisk disk) {
     }
 
-    /** A command with this digest was applied for the first time in the group. */
+    /** Called when the first node of the group has applied the command whose digest is {@code content}. */
     default void onFirstApplied(SimNode<R> node, long index, long content) {
     }
 }

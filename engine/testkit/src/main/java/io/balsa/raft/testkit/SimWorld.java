@@ -36,59 +36,58 @@ import io.balsa.raft.testkit.page.Recording.Note;
 import org.agrona.DirectBuffer;
 
 /**
- * Real nodes between simulated ports, all in one thread and in virtual time, and every check that looks at them
- * whatever they go through. What they go through is somebody else's: see {@link Story}.
+ * Runs real nodes over a simulated network, disks and clocks, in one thread and in virtual time, under the safety
+ * checks that apply to every run. The load and the faults come from a {@link Story}.
  */
 final class SimWorld<R> {
     /**
-     * What the nodes {@code 0..nodes-1} and their machines are like.
+     * Describes the nodes {@code 0..nodes-1}, their network and their disks.
      *
-     * @param founders     the first so many of them found the group, unless hosts name others; the rest may join it
-     * @param tickNs       how often an idle node runs its duty cycle; 0 where it sleeps as long as it may
+     * @param founders     how many nodes, from id 0, found the group, unless hosts name others; the rest may join it
+     * @param tickNs       the interval between an idle node's duty cycles; 0 if it sleeps until work is due
      * @param pendingBytes how many bytes of unforced commands a log holds
-     * @param durability   when an entry counts
+     * @param durability   when an entry counts towards a majority
      */
     record Setup(int nodes, int founders, IntFunction<RaftConfig> configOf, int maxCommandBytes, int controlFrame,
                  int appendFrame,
                  int controlWindow, int appendWindow, long tickNs, long pendingBytes, Durability durability) {
     }
 
-    /** What happens to the world, as far as the world asks or tells. */
+    /** Drives a world: it receives the world's events, and says which features and failures the run has. */
     interface Story<R> {
         /** Returns the hosts that run the nodes; empty where each node is a process of its own. */
         default Optional<SimHosting> hosting() {
             return Optional.empty();
         }
 
-        /** A process is about to open {@code disk} under this node's id: the node's own, or an outsider's. */
+        /** Called before a process opens {@code disk} under this node's id. It may be an {@link Outsider}'s disk. */
         default void beforeStart(SimNode<R> node, SimDisk disk) {
         }
 
-        /** The process of this node has ended, whatever the reason. */
+        /** Called when this node's process has ended, for any reason. */
         default void onDown(SimNode<R> node) {
         }
 
-        /** This node refused to start, since its disk is damaged. */
+        /** Called when this node has refused to start on a damaged disk. */
         default void onCorrupt(SimNode<R> node) {
         }
 
-        /** This node was seen to lead a new term. */
+        /** Called when this node is first seen as the leader of a term. */
         default void onElected(SimNode<R> node) {
         }
 
-        /** An event is over. */
         default void afterEvent() {
         }
 
-        /** This node appends an entry to its log, as leader or as follower. */
+        /** Called when this node appends an entry to its log, as leader or as follower. */
         default void onAppend(SimNode<R> node, LogEntry entry) {
         }
 
-        /** A command with this digest was applied for the first time in the group. */
+        /** Called when the first node of the group has applied the command whose digest is {@code content}. */
         default void onFirstApplied(SimNode<R> node, long index, long content) {
         }
 
-        /** Returns what a node is started with, given the machine that the checks watch. */
+        /** Returns the state machine to start a node with, given the inner one that the checks watch. */
         default StateMachine<R> wrap(StateMachine<R> machine) {
             return machine;
         }
@@ -98,17 +97,17 @@ final class SimWorld<R> {
             return false;
         }
 
-        /** Whether the digests of snapshots cover sessions, beside the state that the checks watch. */
+        /** Whether the state hash of a snapshot also covers sessions, and so differs from the inner machine's. */
         default boolean hasSessions() {
             return false;
         }
 
-        /** Whether calls of the machines may be slow, and replies outweigh their bound. */
+        /** Whether calls of the machines may be slow, and replies exceed their bound. */
         default boolean isOverloaded() {
             return false;
         }
 
-        /** Whether replies outweigh their bound or the budget of a host, so that members drop some. */
+        /** Whether replies exceed their bound or the budget of a host, so that members drop some. */
         default boolean hasLargeReplies() {
             return false;
         }
@@ -123,21 +122,21 @@ final class SimWorld<R> {
             return 0;
         }
 
-        /** This node has saved a snapshot of its own state. */
+        /** Called when this node has saved a snapshot of its own state. */
         default void onSnapshot(SimNode<R> node, SnapshotStore.Snapshot snapshot) {
         }
 
-        /** Whether a storage failure of this node is of our making. */
+        /** Whether an injected fault explains a storage failure of this node. */
         default boolean mayFail(SimNode<R> node) {
             return node.disk().hasFailed();
         }
 
-        /** Whether the process of this node may die now, where faults of its own draw that. */
+        /** Whether a fault inside a call to its disk or network may kill this node's process now. */
         default boolean mayDie(SimNode<R> node) {
             return true;
         }
 
-        /** Whether this node has a reason of our making to stop with these words. */
+        /** Whether an injected fault explains that this node stops with this exception. */
         default boolean mayStop(SimNode<R> node, RuntimeException words) {
             return false;
         }
@@ -163,7 +162,7 @@ final class SimWorld<R> {
     private final StateMachineSafety stateMachineSafety = new StateMachineSafety();
     private final TimeSafety timeSafety = new TimeSafety();
     private final TrueTime trueTime;
-    /** Time that former voters have set ahead runs on from there. */
+    /** The furthest that a majority's clocks were ever ahead. The group's time keeps that lead after they leave. */
     private long timeAheadMs;
     private final CommittedLog committed;
     private final LeaderCompleteness leaderCompleteness;
@@ -172,7 +171,7 @@ final class SimWorld<R> {
     private final Map<Milestone, Long> milestones = new EnumMap<>(Milestone.class);
     private long fingerprint;
     private long snapshots;
-    /** Whether snapshots hold the hash with its version, or none. Their state is then checked at a restore only. */
+    /** Whether the state hash has a version. Snapshots then lack the plain hash, and are checked only on restore. */
     private boolean hasHashVersion;
     private Violation violation;
 
@@ -222,14 +221,14 @@ final class SimWorld<R> {
         nodes.forEach(node -> schedule.after(jitter.nextLong(ns), node::start));
     }
 
-    /** Lets everything happen that is due by then. */
+    /** Runs all events that are due by {@code time}. */
     void runUntil(long time) {
         while (runNext(time)) {
-            // one after the other
+            // runNext does the work
         }
     }
 
-    /** Lets the next thing happen if it is due by then; otherwise moves time there and returns false. */
+    /** Runs the next event if it is due by {@code time}; otherwise advances the clock to it and returns false. */
     boolean runNext(long time) {
         if (recorder != null) {
             recorder.sample(); // what the last action, or a script since, has changed
@@ -250,17 +249,17 @@ final class SimWorld<R> {
         });
     }
 
-    /** A violation as it was found, even if a node has swallowed it and broke of something else. */
+    /** Returns the first recorded violation, else {@code broken}. A node may swallow a violation and fail later. */
     Throwable firstOf(Throwable broken) {
         return violation == null ? broken : violation;
     }
 
-    // What nodes show of themselves, and which checks look at it.
+    // Events of the nodes, which feed the checks.
 
     /**
-     * A node shows what it is.
+     * Checks the commit index and the role that a node reports.
      *
-     * @param counted if it has led since it last did: the index of the newest configuration in its log then
+     * @param counted the index of the node's newest configuration at its previous status, if it has led ever since
      */
     void onStatus(SimNode<R> node, int life, RaftStatus status, Optional<Long> counted) {
         guarded(() -> {
@@ -273,14 +272,14 @@ final class SimWorld<R> {
         });
     }
 
-    /** A node has come to take itself for out of the group. */
+    /** Checks a node's conclusion that it was removed or replaced. */
     void onOut(SimNode<R> node) {
         note(node.id(), "takes itself for out");
         guarded(() -> Removals.requireProof(node.id(), node.disk().storeId(), log(node).last(),
             committed.lastIndex() == 0 ? null : committed.get(committed.lastIndex())));
     }
 
-    /** A client was told that {@code index} is committed. */
+    /** Checks a node's claim that {@code index} is committed. */
     void onCommitted(SimNode<R> node, long index) {
         guarded(() -> onCommittedUpTo(node, index));
     }
@@ -300,7 +299,7 @@ final class SimWorld<R> {
         });
     }
 
-    /** As the two above, of an entry that tells the time. */
+    /** Takes the place of {@link #afterApply} for a time entry, and also checks its time. */
     void onTime(SimNode<R> node, long index, long millis, long stateHash) {
         guarded(() -> {
             final LogEntry entry = log(node).get(index);
@@ -313,7 +312,7 @@ final class SimWorld<R> {
         });
     }
 
-    /** A machine that is told the time has applied a command or a time. */
+    /** Checks lifetimes after a {@link Timed} machine has applied a command or a time entry. */
     void afterTimed(SimNode<R> node, long index, Timed machine) {
         if (machine.countsLifetimes()) {
             guarded(() -> trueTime.onApplied(log(node).get(index), machine.now(), machine.wakeAt() != Timed.NEVER));
@@ -324,7 +323,7 @@ final class SimWorld<R> {
         return trueTime;
     }
 
-    /** By how much the clocks of a majority of these voters have ever been ahead. */
+    /** Returns the greatest lead over true time that each clock of some majority has reached at some moment. */
     private long mostAheadMs(LogEntry configuration) {
         long mostMs = 0;
         for (final SimNode<R> node : nodes) {
@@ -337,7 +336,7 @@ final class SimWorld<R> {
         return mostMs;
     }
 
-    /** What clocks that are right show, in milliseconds since 1970. */
+    /** Returns the true time, in milliseconds since 1970. */
     long wallClock() {
         return 1_700_000_000_000L + schedule.now() / 1_000_000;
     }
@@ -365,7 +364,7 @@ final class SimWorld<R> {
         return node.disk().openLog().memory();
     }
 
-    /** Checks run inside the node's own calls; should the node swallow a violation, it is thrown after the event. */
+    /** Runs a check and records its violation, which {@link #runNext} throws again in case the node swallows it. */
     void guarded(Runnable check) {
         try {
             check.run();
@@ -377,7 +376,7 @@ final class SimWorld<R> {
         }
     }
 
-    /** Sees every frame as it leaves. */
+    /** Checks every frame as it is sent. */
     private final class Wire implements SimNetwork.Observer {
         @Override
         public void onSend(int from, int to, DirectBuffer buffer, int offset, int length) {
@@ -388,7 +387,7 @@ final class SimWorld<R> {
                 transcript.line(schedule.now(), from, "-> n" + to + " " + frame.describe());
             }
             if (sender.outsider().isPresent()) {
-                return; // the checks below speak of the member's own disk
+                return; // the checks below read the member's disk, not the outsider's
             }
             guarded(() -> {
                 if (frame.from() != from || frame.to() != to) {
@@ -428,7 +427,7 @@ final class SimWorld<R> {
         }
     }
 
-    /** Sees every append, truncation and vote as it is made. */
+    /** Checks every append, truncation, vote and snapshot as it is made. */
     private final class Disks implements SimDisk.Observer {
         @Override
         public void onAppend(int node, LogEntry entry) {
@@ -482,7 +481,7 @@ final class SimWorld<R> {
         }
     }
 
-    // What the parts of the simulator need of each other.
+    // Services for the other parts of the simulator.
 
     Setup setup() {
         return setup;
@@ -526,7 +525,7 @@ final class SimWorld<R> {
         return milestones.getOrDefault(what, 0L);
     }
 
-    /** How many snapshots were taken. */
+    /** Returns how many snapshots the nodes have taken. */
     long snapshots() {
         return snapshots;
     }
@@ -535,12 +534,12 @@ final class SimWorld<R> {
         return transfers;
     }
 
-    /** How many leaders there were. */
+    /** Returns how many terms have had a leader. */
     int elections() {
         return electionSafety.elections();
     }
 
-    /** Of every frame sent and when: equal for equal runs. */
+    /** Returns a hash of every frame sent and its time. Equal runs have equal fingerprints. */
     long fingerprint() {
         return fingerprint;
     }
@@ -557,18 +556,18 @@ final class SimWorld<R> {
     }
 
     long drawTick() {
-        // Outsiders tick also where the members sleep.
+        // An Outsider needs ticks even in runs whose members sleep between cycles.
         final long meanNs =
             setup.tickNs() > 0 ? setup.tickNs() : nodes.getFirst().config().heartbeatInterval().toNanos() / 2;
         return meanNs / 2 + jitter.nextLong(meanNs);
     }
 
-    /** Mostly microseconds, as a loop that is awake or just parked. */
+    /** Draws the delay of a wake-up in nanoseconds. It is mostly short, as for a spinning or just parked thread. */
     long drawWake() {
         return 1 + jitter.nextLong(jitter.nextInt(16) == 0 ? 500_000 : 20_000);
     }
 
-    /** How long a task beside the loop waits for this disk: a few forces, and now and then a stall. */
+    /** Draws the nanoseconds that a background task waits for this disk: a few forces, and sometimes a stall. */
     long drawOffLoop(Faults.Disk disk) {
         final long usual = 1 + offLoopJitter.nextLong(4 * disk.maxForceNs());
         return offLoopJitter.nextDouble() < 4 * disk.stall() ? usual + offLoopJitter.nextLong(disk.maxStallNs())
@@ -579,7 +578,7 @@ final class SimWorld<R> {
         return story;
     }
 
-    /** A server that is down, and no member, is to join again with an empty disk. */
+    /** Gives a server an empty disk to join with. The server must be down, and outside the group. */
     void beginAnew(SimNode<R> node) {
         note(node.id(), "gets an empty disk as a newcomer");
         node.disk().join();
@@ -601,7 +600,7 @@ final class SimWorld<R> {
         mark(node, Note.DETAIL, what);
     }
 
-    /** As above; the words are made only when they are kept. */
+    /** Notes {@code what + of}, and builds that text only in a transcribed run. */
     void note(int node, String what, Object of) {
         note(node, Note.DETAIL, what, of);
     }

@@ -16,9 +16,9 @@ import io.balsa.raft.testkit.checks.JvmAccess;
 import io.balsa.raft.testkit.checks.Violation;
 
 /**
- * What to simulate: your state machine under your commands. {@link #run} plays one seed and throws
- * {@link io.balsa.raft.testkit.checks.Violation} when anything was broken, with the URL of its page and
- * the command that replays it.
+ * Simulates a group that runs your state machine under your commands and random faults. {@link #run} plays one seed. If
+ * a check fails, it throws a {@link io.balsa.raft.testkit.checks.Violation} with the URL of the run's page and the
+ * command that replays it.
  *
  * <pre>{@code
  * Simulation.of(Bank::new, Bank::randomTransfer).run(42);
@@ -26,21 +26,21 @@ import io.balsa.raft.testkit.checks.Violation;
  *
  * @param machine    makes the state machine of a starting process; when it has a {@link StateMachine#stateHash} the
  *                   states are compared after every command, otherwise only the replies are (by equals)
- * @param groupSizes one of them is drawn for each seed
+ * @param groupSizes the numbers of founders, of which each seed draws one
  * @param durability when an entry counts; under {@link Durability#MEMORY_QUORUM} no more than a minority of the servers
  *                   ever lacks what it may have acknowledged
- * @param replay     how to tell a person to play a seed again
- * @param newcomers  so many servers more than the group is founded with; where there are any, its members change all
+ * @param replay     gives the command that replays a seed, for the message of a failure
+ * @param newcomers  the number of servers beyond the founders; if there are any, the group's members change all
  *                   the time
- * @param readings   whether clients read by each {@link io.balsa.raft.Reading}, wherever they are; else at the leader
- * @param replies    present where clients also submit in sessions, at any server
- * @param features   what further clients use
+ * @param readings   whether clients draw a {@link io.balsa.raft.Reading} for each read; else only leaders serve reads
+ * @param replies    the codec of replies, present if clients also submit in sessions, at any server
+ * @param features   the optional parts that the simulation includes
  * @param <R>        the state machine's result
  */
 public record Simulation<R>(Supplier<? extends StateMachine<R>> machine, Commands commands, List<Integer> groupSizes,
                             Durability durability, LongFunction<String> replay, int newcomers,
                             boolean readings, Optional<Codec<R>> replies, Set<Feature> features) {
-    /** What further clients use, each with its checks. Later versions add constants. */
+    /** Names an optional part of a simulation, with its own load and checks. Later versions add constants. */
     public enum Feature {
         /** Ordered commands, at members and from outside: what is applied is a prefix of each stream. */
         STREAMS,
@@ -49,15 +49,16 @@ public record Simulation<R>(Supplier<? extends StateMachine<R>> machine, Command
         /** Leases and priorities, with half of the reads by lease: see {@link Simulation#withLeases}. */
         LEASES,
         /**
-         * A machine that lives in memory runs as one that is {@link io.balsa.raft.spi.OnDisk}: each checkpoint stores
-         * what its view writes on a disk of its own, which loses unforced checkpoints, fails, and may be wiped alone.
+         * Runs an in-memory machine as an {@link io.balsa.raft.spi.OnDisk} one. Each checkpoint stores the machine's
+         * view on a separate disk, which loses unforced checkpoints, fails, and may be wiped while the log survives.
          */
         STATE_ON_DISK,
         /** Followers are asked for snapshots, and a view takes up to twelve election timeouts to write. */
         SLOW_VIEWS,
         /**
-         * Slow calls of the machine without a gap, large replies, and more callers than the group can serve. Checks
-         * that each part gets its turn, the work for each request, and the bytes held. Needs {@link #STREAMS}.
+         * Adds back-to-back slow calls of the machine, large replies, and more callers than the group can serve. Checks
+         * that no part of a member starves, and that the work for each request and the bytes held stay bounded. Needs
+         * {@link #STREAMS}.
          */
         OVERLOAD
     }
@@ -74,14 +75,14 @@ public record Simulation<R>(Supplier<? extends StateMachine<R>> machine, Command
         }
     }
 
-    /** Without further features. */
+    /** Creates a simulation without any {@link Feature}. */
     public Simulation(Supplier<? extends StateMachine<R>> machine, Commands commands, List<Integer> groupSizes,
                       Durability durability, LongFunction<String> replay, int newcomers, boolean readings,
                       Optional<Codec<R>> replies) {
         this(machine, commands, groupSizes, durability, replay, newcomers, readings, replies, Set.of());
     }
 
-    /** Of a group whose members stay the same. */
+    /** Creates a simulation of a group with fixed members. */
     public Simulation(Supplier<? extends StateMachine<R>> machine, Commands commands, List<Integer> groupSizes,
                       Durability durability, LongFunction<String> replay) {
         this(machine, commands, groupSizes, durability, replay, 0, false, Optional.empty());
@@ -92,7 +93,7 @@ public record Simulation<R>(Supplier<? extends StateMachine<R>> machine, Command
             seed -> "seed " + seed);
     }
 
-    /** The simulator's own state machine. */
+    /** Returns a simulation of the built-in state machine, {@link Registers}. */
     public static Simulation<Long> ofRegisters() {
         return of(Registers::new, Registers::command);
     }
@@ -112,7 +113,7 @@ public record Simulation<R>(Supplier<? extends StateMachine<R>> machine, Command
             features);
     }
 
-    /** Clients read at any server, and ask for as new a state as each {@link io.balsa.raft.Reading} promises. */
+    /** Lets clients read at any server with a random {@link io.balsa.raft.Reading}, whose guarantee is checked. */
     public Simulation<R> withReadings() {
         return new Simulation<>(machine, commands, groupSizes, durability, replay, newcomers, true, replies, features);
     }
@@ -155,19 +156,19 @@ public record Simulation<R>(Supplier<? extends StateMachine<R>> machine, Command
     }
 
     /**
-     * Runs a seed without the {@link SimLink} that it may draw, and writes no page. For a seed that found a fault in a
-     * version that drew no links.
+     * Runs a seed without the {@link SimLink} that it may draw, and writes no page. Use it for a seed that found a bug
+     * in a version that drew no links.
      */
     public SimReport runWithoutLink(long seed) {
         return new SimCluster<>(this, seed, false, false).run();
     }
 
-    /** Plays one seed again and tells its last events, whether it holds or not. */
+    /** Replays one seed and returns its last events, whether it passes or fails. */
     public String transcriptOf(long seed) {
         return record(seed).transcript();
     }
 
-    /** Plays one seed with recording, whether it holds or not. It is the same run as that of {@link #run}. */
+    /** Plays and records one seed, whether it passes or fails. The run is the same as that of {@link #run}. */
     public Replay record(long seed) {
         final SimCluster<R> cluster = new SimCluster<>(this, seed, true);
         final WorldRecorder recorder = cluster.world().recorder().orElseThrow();
