@@ -3,7 +3,7 @@ package io.balsa.raft.testkit;
 import io.balsa.raft.spi.RaftLog;
 import org.agrona.DirectBuffer;
 
-/** Keeps an open batch of a {@link SimLog} from the disk, which matters where a batch outlasts its cycle. */
+/** Delays a {@link SimLog}'s force of a batch until the batch ends, which matters if it spans several cycles. */
 record BatchingLog(SimLog log) implements RaftLog {
     @Override
     public long firstIndex() {

@@ -10,13 +10,13 @@ import java.util.function.Consumer;
 import io.balsa.raft.CommandId;
 import io.balsa.raft.SubmitOutcome;
 
-/** Checks that what streams leave in a healthy group is bounded and given back. */
+/** Checks that the replies and sessions that a healthy group keeps for streams are bounded and released. */
 final class ByteTrials<R> {
-    /** Their replies weigh twice the bound. */
+    /** Enough commands for their replies to total about twice {@link LargeReplies#BOUND_BYTES}. */
     private static final int STREAMED = 64;
-    /** More than any table with tight limits holds. */
+    /** More sessions than a session table with tight limits holds. */
     private static final int SESSIONS = 10;
-    /** A stream counts as idle after a second, by a clock that may be slow. */
+    /** The second after which a stream counts as idle, with a margin for a slow clock. */
     private static final long IDLE_NS = 1_200_000_000;
 
     private final SimWorld<R> world;
@@ -36,7 +36,7 @@ final class ByteTrials<R> {
             : List.of(this::aStreamGetsAllItsLargeReplies, this::aClosedStreamLeavesNoSession);
     }
 
-    /** The snapshot at the end is weighed as every other one is. */
+    /** Ends with a snapshot, so that {@link LargeReplies#requireBound} checks the replies that are kept. */
     private void aStreamGetsAllItsLargeReplies(Calm<R> calm) {
         overload.withEachStream(calm, stream -> {
             final List<Crowd.Command<R>> commands = overload.submitAll(calm, stream, STREAMED);
@@ -73,7 +73,7 @@ final class ByteTrials<R> {
         });
     }
 
-    /** Reads the header of an ordered command, long or short. */
+    /** Reads the session id from an ordered command's header, long or short. */
     private static long sessionOf(LogEntry entry) {
         return ByteBuffer.wrap(entry.command()).order(ByteOrder.LITTLE_ENDIAN)
             .getLong(1 + (entry.command()[0] == SimStreams.ORDERED ? 2 : 1) * Long.BYTES);

@@ -8,8 +8,9 @@ import java.util.random.RandomGenerator;
 import io.balsa.raft.testkit.checks.Violation;
 
 /**
- * A healthy group during one trial of overload. A change of members or a hand-over from the time of faults may still be
- * due, so a trial's checks of progress count only while the members stay, and those of work while the leader does too.
+ * Gives one overload trial access to a healthy group. A change of members or a hand-over that was requested during the
+ * faults may still happen. So {@link #await} fails only if the members are unchanged, and {@link #require} only if the
+ * leader is unchanged too.
  */
 final class Calm<R> {
     /** The longest that a trial waits for anything, in election timeouts. */
@@ -32,7 +33,7 @@ final class Calm<R> {
         elections = world.elections();
     }
 
-    /** Returns nothing unless all members run, at this level or above, and follow one of them. */
+    /** Returns empty unless all members are up, have reached {@code level}, and follow the same member. */
     static <R> Optional<Calm<R>> of(SimWorld<R> world, long timeoutNs, List<SimNode<R>> members, int level) {
         return members.stream().filter(SimNode::leads).findFirst()
             .filter(leader -> members.stream().allMatch(node -> node.process().map(it -> it.agent().leadership())
@@ -86,7 +87,7 @@ final class Calm<R> {
         world.runUntil(world.schedule().now() + timeouts * timeoutNs);
     }
 
-    /** Runs the group until this holds. Returns false if it does not and the members have changed. */
+    /** Runs the group until the condition holds. Returns false if the members change first. */
     boolean await(String otherwise, BooleanSupplier holds) {
         final long endNs = world.schedule().now() + patienceNs();
         while (!holds.getAsBoolean()) {
@@ -101,7 +102,7 @@ final class Calm<R> {
         return true;
     }
 
-    /** Checks what must hold as long as the leader and the members are those of the trial's start. */
+    /** Throws if {@code holds} is false, provided that the leader and the members are those of the trial's start. */
     void require(boolean holds, String otherwise) {
         if (!holds && world.elections() == elections && leader.leads()
             && last().configuration() == first.configuration()) {

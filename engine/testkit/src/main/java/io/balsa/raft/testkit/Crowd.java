@@ -16,9 +16,9 @@ import org.agrona.concurrent.UnsafeBuffer;
 
 /** Makes the calls of an overload, at members and from outside, and keeps count of the work that each has caused. */
 final class Crowd<R> {
-    /** A client that is no member. Its ports call {@link Crowd#onQuery}. */
+    /** Models a remote client. The client ports that serve it must call {@link Crowd#onQuery}. */
     interface Outside<R> {
-        /** Asks the query with this number. Cancelling the result leaves it. */
+        /** Sends the query with this number. Cancelling the result abandons the query. */
         CompletableFuture<?> query(int number, Reading reading, long timeoutNs);
 
         /** Opens a stream, unless the time runs out. */
@@ -45,7 +45,7 @@ final class Crowd<R> {
             return runs;
         }
 
-        /** Returns how long after its caller had gone the last run began, or 0. */
+        /** Returns how long after the caller stopped waiting the query last began to run, or 0. */
         long lateNs() {
             return lateNs;
         }
@@ -57,7 +57,7 @@ final class Crowd<R> {
                 && outcome.resultNow() instanceof SubmitOutcome.Applied;
         }
 
-        /** Whether this entry carries the command, behind the one at which it was applied. */
+        /** Returns whether the entry is a duplicate of this command, after the index at which it was applied. */
         boolean isRepeatedIn(LogEntry entry) {
             return isApplied() && outcome.resultNow() instanceof SubmitOutcome.Applied<R> applied
                 && applied.index() < entry.index() && isIn(entry);
@@ -78,7 +78,7 @@ final class Crowd<R> {
     private final List<Query> queries = new ArrayList<>();
     private Optional<Outside<R>> outside = Optional.empty();
     private long commandNs;
-    /** The queries before this one take no time any more. */
+    /** Queries with a lower number take no virtual time. */
     private int firstSlowQuery;
 
     Crowd(SimWorld<R> world, SimClients<R> commands, SimSessions<R> sessions) {
@@ -104,13 +104,13 @@ final class Crowd<R> {
         commandNs = ns;
     }
 
-    /** Makes all commands quick, and the queries that wait. */
+    /** Makes all commands, and the queries submitted so far, take no virtual time. */
     void endSlowCalls() {
         commandNs = 0;
         firstSlowQuery = queries.size();
     }
 
-    /** Looks at a member's state. The member must not begin that once the caller has cancelled it. */
+    /** Submits a slow look at a member, and checks that it never begins after its caller has cancelled it. */
     Query look(SimProcess<R> process, long lastsNs, Runnable onBegun) {
         final int number = queries.size();
         final Query query = new Query(lastsNs);
@@ -128,7 +128,7 @@ final class Crowd<R> {
         return query;
     }
 
-    /** Asks a query from outside. */
+    /** Sends a slow query from the remote client. */
     Query query(Reading reading, long lastsNs, long timeoutNs) {
         final Query query = new Query(lastsNs);
         queries.add(query);
@@ -155,7 +155,7 @@ final class Crowd<R> {
         return new Command<>(command, sessions.submit(node, command, Duration.ofNanos(timeoutNs)));
     }
 
-    /** Submits so many commands in a stream, less those that equal an earlier one or that it has no room for. */
+    /** Submits up to {@code count} commands, and returns those that the stream has accepted. */
     List<Command<R>> submit(SimStreams<R>.Client stream, int count, long timeoutNs) {
         final List<Command<R>> submitted = new ArrayList<>();
         for (int left = count; left > 0; left--) {
@@ -176,7 +176,7 @@ final class Crowd<R> {
         return command;
     }
 
-    /** Returns the committed entries behind an index that carry one of these commands. */
+    /** Returns the committed entries after {@code afterIndex} that carry one of these commands. */
     List<LogEntry> entriesOf(List<Command<R>> sought, long afterIndex) {
         final List<LogEntry> entries = new ArrayList<>();
         for (long index = afterIndex + 1; index <= world.committed().lastIndex(); index++) {

@@ -66,9 +66,9 @@ public final class DirectoryArchive {
     }
 
     /**
-     * Makes the files again below {@code directory}.
+     * Recreates the archived files below {@code directory}.
      *
-     * @throws IOException also where the archive is cut short
+     * @throws IOException if a file cannot be written, or the archive is truncated or invalid
      */
     public static void unpack(InputStream archive, Path directory) throws IOException {
         final DataInputStream in = new DataInputStream(new GZIPInputStream(archive, 1 << 16));

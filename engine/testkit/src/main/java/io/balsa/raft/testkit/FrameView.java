@@ -23,9 +23,9 @@ import io.balsa.raft.wire.TimeoutNowDecoder;
 import io.balsa.raft.wire.VoteDecoder;
 import org.agrona.DirectBuffer;
 
-/** Reads what a frame says, as an onlooker. One view is used over and over; it holds the frame last wrapped. */
+/** Decodes frames for the checks and transcripts. A view is reusable, and describes the frame that it wrapped last. */
 public final class FrameView {
-    /** What a frame is, by Figure 2's names. */
+    /** Names the type of a message, as the paper's Figure 2 does where it has that message. */
     public enum Kind {
         HELLO, REQUEST_VOTE, VOTE, APPEND_ENTRIES, APPEND_PART, APPEND_RESULT, INSTALL_SNAPSHOT, SNAPSHOT_RESULT,
         READMISSION, TIMEOUT_NOW, READ_QUESTION, READ_ANSWER, CLOCK, FORWARD
@@ -60,7 +60,7 @@ public final class FrameView {
     private long snapshotPosition;
     private int snapshotBytes;
 
-    /** Reads the frame's head. Malformed frames of our own nodes are an error. */
+    /** Decodes the frame's header fields. Throws for an unknown type of message, which no correct node sends. */
     public void wrap(DirectBuffer buffer, int offset) {
         preVote = false;
         success = false;
@@ -172,42 +172,42 @@ public final class FrameView {
         return to;
     }
 
-    /** The sender's term; 0 where it tells none, the term asked about in a pre-vote. */
+    /** Returns the sender's term, the proposed term in a pre-vote, or 0 if the message has no term. */
     public long term() {
         return term;
     }
 
-    /** Whether it belongs to a pre-vote (thesis §9.6). */
+    /** Returns whether the frame belongs to a pre-vote (thesis §9.6). */
     public boolean isPreVote() {
         return preVote;
     }
 
-    /** A vote granted, or entries accepted. */
+    /** Returns whether the frame grants a vote or accepts entries. */
     public boolean isSuccess() {
         return success;
     }
 
-    /** In an {@link Kind#APPEND_RESULT}: up to where the sender's log is durable and equal to the leader's. */
+    /** Returns the index up to which an {@link Kind#APPEND_RESULT} acknowledges the leader's log. */
     public long matchIndex() {
         return matchIndex;
     }
 
-    /** In an {@link Kind#INSTALL_SNAPSHOT}: which snapshot it is of. */
+    /** Returns the hash that identifies the snapshot of an {@link Kind#INSTALL_SNAPSHOT}. */
     public long contentHash() {
         return contentHash;
     }
 
-    /** In an {@link Kind#INSTALL_SNAPSHOT}: the place of its bytes in the snapshot. */
+    /** Returns the offset of an {@link Kind#INSTALL_SNAPSHOT}'s chunk in its snapshot. */
     public long snapshotPosition() {
         return snapshotPosition;
     }
 
-    /** In an {@link Kind#INSTALL_SNAPSHOT}: how many bytes it brings; none when it asks how far the receiver is. */
+    /** Returns the length of an {@link Kind#INSTALL_SNAPSHOT}'s chunk; 0 if it asks for the receiver's position. */
     public int snapshotBytes() {
         return snapshotBytes;
     }
 
-    /** The frame in words, for a transcript. */
+    /** Returns the frame as a line of a transcript. */
     public String describe() {
         return switch (kind) {
             case HELLO -> "Hello";

@@ -15,7 +15,7 @@ import java.util.concurrent.ThreadLocalRandom;
  *
  * <p>A port is free from the call until its node opens it, and again while that node restarts. So each JVM claims
  * blocks of ports, by binding one guard port for each, and hands out every port of a block once. The ports lie below
- * those that the system gives to any socket by itself.
+ * the system's ephemeral range.
  */
 public final class FreePorts {
     private static final int LOWEST = 20_000;

@@ -3,8 +3,8 @@ package io.balsa.raft.testkit;
 import java.util.function.BooleanSupplier;
 
 /**
- * Ends a simulated process in the middle of its work. The ports ask at every call; once it has fired they go on
- * refusing, so that nothing the dying code still does can be seen from outside.
+ * Kills a simulated process in the middle of its work. The simulated disk and network report their calls to
+ * {@link #onCall}. Once the switch has fired, every such call throws, so the dying code has no further visible effect.
  */
 final class KillSwitch {
     /** Thrown through the node's code when its process dies. */
@@ -23,7 +23,7 @@ final class KillSwitch {
     private long calls;
     private boolean fired;
 
-    /** One that fires whenever it is told to. */
+    /** Creates a switch that may fire at any time. */
     KillSwitch() {
         this(() -> true);
     }
@@ -33,7 +33,7 @@ final class KillSwitch {
         this.mayFire = mayFire;
     }
 
-    /** The process dies at the {@code calls}-th call from now. */
+    /** Kills the process at the {@code calls}-th call from now, if it may die then. */
     void arm(int calls) {
         callsLeft = calls;
     }
@@ -55,7 +55,7 @@ final class KillSwitch {
         return fired;
     }
 
-    /** How many calls the ports have seen; it tells a busy cycle from an idle one. */
+    /** Returns the number of calls so far, which distinguishes a busy cycle from an idle one. */
     long calls() {
         return calls;
     }

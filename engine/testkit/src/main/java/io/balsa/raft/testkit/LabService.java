@@ -6,26 +6,26 @@ import java.util.concurrent.CompletableFuture;
 import io.balsa.raft.spi.StateMachine;
 
 /**
- * What runs on the servers of a lab.
+ * Creates the state machines that run on the servers of a lab.
  *
- * @param <R> its result
+ * @param <R> the state machine's result
  */
 @FunctionalInterface
 public interface LabService<R> {
     /** Makes the state machine of a process that starts on this server. */
     StateMachine<R> start(int server, Snapshots snapshots);
 
-    /** The snapshots of one server, as its service deals with them. */
+    /** Gives a service access to its server's snapshots. */
     interface Snapshots {
-        /** The state that the newest snapshot on its disk holds; empty when there is none. */
+        /** Returns the state in the server's newest snapshot, or empty without a snapshot. */
         Optional<byte[]> newest();
 
         /**
-         * Asks the server's Raft for a snapshot of what is applied by now, as the labs' {@code Snapshot(index)} does:
-         * from within the call that applies an entry, what is frozen is the state right after it, unless an earlier
-         * snapshot is still being written.
+         * Requests a snapshot of the applied state, as the labs' {@code Snapshot(index)} does. If it is called while an
+         * entry is applied, the snapshot holds the state right after that entry, unless an earlier snapshot is still
+         * being written.
          *
-         * @return completes when it is durable
+         * @return a future that completes when the snapshot is durable
          */
         CompletableFuture<Long> take();
     }

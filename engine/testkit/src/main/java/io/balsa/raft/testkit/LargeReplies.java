@@ -8,9 +8,9 @@ import io.balsa.raft.spi.SnapshotStore;
 import io.balsa.raft.testkit.checks.Violation;
 import org.agrona.concurrent.UnsafeBuffer;
 
-/** Pads half of all replies with bytes that can be told from others, and weighs the padding that a snapshot holds. */
+/** Pads half of all replies with a recognizable byte, and measures how much of that padding a snapshot holds. */
 final class LargeReplies {
-    /** What a member may keep of all replies. */
+    /** The most bytes of replies that a member may keep. */
     static final int BOUND_BYTES = 16 << 10;
 
     private static final int PADDING_BYTES = 1 << 10;

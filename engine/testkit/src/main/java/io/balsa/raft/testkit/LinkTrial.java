@@ -32,7 +32,7 @@ import org.agrona.DirectBuffer;
 public final class LinkTrial {
     private static final double MIN_RATE = 0.9;
     private static final double MAX_BYTES = 1.05;
-    /** What heartbeats, empty messages and the answers to them take for each follower. */
+    /** The allowance for heartbeats, empty messages and their answers, for each follower. */
     private static final long CHATTER_BYTES_PER_SECOND = 16_000;
     private static final long SECOND_NS = 1_000_000_000;
     private static final long TICK_NS = 1_000_000;
@@ -48,10 +48,10 @@ public final class LinkTrial {
     private final long term;
     private int submitted;
     private int applied;
-    /** How much longer the next load may take, for the stalls that fall into it. */
+    /** The extra time that the next load is allowed for injected stalls. */
     private long stalledNs;
 
-    /** Has no state but the length of its snapshots. */
+    /** A stateless machine whose snapshots have a given length. */
     private record Ballast(int bytes) implements StateMachine<Long> {
         @Override
         public Long apply(long index, long term, DirectBuffer command, int offset, int length) {
@@ -108,7 +108,7 @@ public final class LinkTrial {
         term = status(leader).term();
     }
 
-    /** Writes so many commands at the leader, {@code atOnce} of them at a time. */
+    /** Writes {@code commands} commands at the leader, {@code atOnce} of them at a time. */
     public void writeAtLeader(int commands, int commandBytes, int atOnce) {
         write(leader, commands, commandBytes, atOnce);
     }
@@ -118,13 +118,16 @@ public final class LinkTrial {
         write(follower, commands, commandBytes, atOnce);
     }
 
-    /** Lets nothing leave one follower from now on for this long, while its connections survive. */
+    /** Blocks one follower's outgoing frames for {@code ns}, without breaking its connections. */
     public void stallFollowersLink(long ns) {
         stalledNs += ns;
         world.network().stall(follower.id(), ns);
     }
 
-    /** Lets what one follower's disk begins in this span of time take as long as the span, or a few times that. */
+    /**
+     * Slows one follower's disk for a span of {@code ns} that begins after {@code afterNs}. A force that starts in that
+     * span takes {@code ns}, and a background task up to four times as long.
+     */
     public void stallFollowersDisk(long afterNs, long ns) {
         stalledNs += 5 * ns;
         world.schedule().after(afterNs,
@@ -151,7 +154,7 @@ public final class LinkTrial {
      * Keeps a follower down until it needs a snapshot, and starts it under load. It must catch up by one snapshot.
      * Needs three nodes or more, and a configuration that keeps little of the log.
      *
-     * @param missedCommands so many lie behind the snapshot when the follower starts
+     * @param missedCommands how many commands follow the snapshot when the follower starts
      * @param share          how much of the link the replication of new commands takes meanwhile, below 1
      */
     public void bringBack(int missedCommands, int commandBytes, double share) {
@@ -215,7 +218,7 @@ public final class LinkTrial {
         }
     }
 
-    /** Measures one load from its making on. */
+    /** Measures the time and the bytes sent since its creation. */
     private final class Meter {
         private final long startNs = world.schedule().now();
         private final long startBytes = world.network().bytesOverLinks();
@@ -239,7 +242,7 @@ public final class LinkTrial {
         return (long) (link.nanosFor(payload) / MIN_RATE);
     }
 
-    /** A round trip through a full queue, with the time of disks and loops. */
+    /** Returns the time of a round trip through a full queue, with an allowance for disks and duty cycles. */
     private long answerNs() {
         return link.roundTripNs() + link.nanosFor(link.queueBytes()) + 5 * TICK_NS;
     }

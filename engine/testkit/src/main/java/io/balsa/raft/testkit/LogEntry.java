@@ -17,7 +17,7 @@ public final class LogEntry {
     private final LogEntry configuration;
 
     /**
-     * An entry that follows {@code previous}.
+     * Creates the entry that follows {@code previous}.
      *
      * @param previous the entry before it, null for the first
      */
@@ -32,7 +32,7 @@ public final class LogEntry {
         this.chain = Mix.in(Mix.in(Mix.in(previous == null ? 0 : previous.chain, term), kind), content);
     }
 
-    /** An entry that a snapshot stands for, where nobody knows what it was. */
+    /** Creates a placeholder for an entry that a snapshot covers, and whose content is unknown. */
     LogEntry(long index, long term) {
         this.previous = null;
         this.configuration = null;
@@ -56,7 +56,7 @@ public final class LogEntry {
         return kind;
     }
 
-    /** Whether the state machine is shown it: a command, or the time. */
+    /** Returns whether this is a plain command or a time entry, which always reach the state machine. */
     public boolean isCommand() {
         return kind == RaftLog.COMMAND || kind == RaftLog.TIME;
     }
@@ -65,7 +65,7 @@ public final class LogEntry {
         return kind == RaftLog.CONFIGURATION;
     }
 
-    /** Returns the bytes behind index, term and kind; they are shared, and not to be changed. */
+    /** Returns the payload. The array is shared, so the caller must not change it. */
     public byte[] command() {
         return command;
     }
@@ -80,7 +80,7 @@ public final class LogEntry {
         return chain;
     }
 
-    /** The newest entry up to this one that says who belongs to the group; null where none does. */
+    /** Returns the newest configuration entry at or before this one, or null if there is none. */
     public LogEntry configuration() {
         return configuration;
     }

@@ -3,8 +3,8 @@ package io.balsa.raft.testkit;
 import java.util.Arrays;
 
 /**
- * One log, in memory or on a simulated disk: the entries {@code 1..lastIndex}, of which the log itself holds those from
- * {@link #firstIndex()} on; a snapshot covers the others, which are kept here for the checks alone.
+ * Holds the entries {@code 1..lastIndex} of one log, in memory or on a simulated disk. The node sees only those from
+ * {@link #firstIndex()} on. A snapshot covers the earlier ones, which stay here for the checks.
  */
 public final class LogImage {
     private LogEntry[] entries = new LogEntry[64];
@@ -51,25 +51,24 @@ public final class LogImage {
         }
     }
 
-    /** As on an empty disk. */
     void clear() {
         truncateFrom(1);
         firstIndex = 1;
     }
 
-    /** A snapshot covers what is before this index. */
+    /** Marks the entries before {@code first} as covered by a snapshot. */
     void compactTo(long first) {
         firstIndex = Math.max(firstIndex, first);
     }
 
-    /** A snapshot covers everything up to {@code base}, and nothing follows it. */
+    /** Replaces the log by {@code base} and its predecessors, all covered by a snapshot. */
     void resetTo(LogEntry base) {
         truncateFrom(base.index() + 1);
         size = (int) base.index();
         if (size > entries.length) {
             entries = Arrays.copyOf(entries, 2 * size);
         }
-        // An entry that is in its place has all before it in theirs, so a snapshot costs only what is new in it.
+        // If an entry is already in place, so are its predecessors. Stopping there copies only the new entries.
         LogEntry entry = base;
         for (int at = size - 1; at >= 0 && (entry == null || entries[at] != entry); at--) {
             entries[at] = entry;

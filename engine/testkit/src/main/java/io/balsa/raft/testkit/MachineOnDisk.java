@@ -16,11 +16,11 @@ import io.balsa.raft.testkit.checks.Violation;
 import org.agrona.DirectBuffer;
 
 /**
- * Keeps the state of an ordinary machine on a server's {@link SimState}, for one process: its memory is the open
- * transaction, and a checkpoint commits what its view writes. Checks that the node keeps to {@link OnDisk}.
+ * Runs an in-memory machine as an {@link OnDisk} one for one process, and checks that the node keeps that contract. The
+ * machine's memory acts as the open transaction, and a checkpoint commits its view to the server's {@link SimState}.
  */
 class MachineOnDisk<R> implements StateMachine<R>, OnDisk {
-    /** A force fails less often than other calls at snapshots do, since it stops the node. */
+    /** Makes failed forces rarer than failed snapshot calls, since a failed force stops the node. */
     private static final double FAILED_FORCES = 1 / 16.0;
 
     private final StateMachine<R> machine;

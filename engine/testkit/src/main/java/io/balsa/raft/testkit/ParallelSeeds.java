@@ -11,7 +11,7 @@ import java.util.function.LongFunction;
 
 import io.balsa.raft.testkit.checks.Violation;
 
-/** Plays something under many seeds, on all processors: every run is a world of its own. */
+/** Runs a function for many seeds, on all processors. The runs must be independent of each other. */
 public final class ParallelSeeds<T> {
     private static final Duration POLL_INTERVAL = Duration.ofSeconds(5);
     /** A run that lasts for this many polls hangs. Polls are counted, since the process may have been suspended. */
@@ -37,7 +37,7 @@ public final class ParallelSeeds<T> {
     }
 
     /**
-     * Plays {@code count} seeds from {@code first} on and stops at the first that breaks.
+     * Plays {@code count} seeds from {@code first} on, and stops at the first failure.
      *
      * @return what the runs returned, in the order of their seeds
      */
@@ -46,10 +46,10 @@ public final class ParallelSeeds<T> {
     }
 
     /**
-     * As above.
+     * Plays seeds as {@link #play(long, int, LongFunction)} does.
      *
-     * @param replay how to tell a person to play a seed again
-     * @param onPoll called now and then, on the calling thread
+     * @param replay gives the command that replays a seed, for the message about a run that hangs
+     * @param onPoll called at intervals, on the calling thread
      */
     static <T> List<T> play(long first, int count, LongFunction<T> run, LongFunction<String> replay, Runnable onPoll)
         throws InterruptedException {
@@ -79,7 +79,6 @@ public final class ParallelSeeds<T> {
         results.set((int) (seed - first), result);
     }
 
-    /** Takes one seed after another. */
     private final class Worker extends Thread {
         private volatile long seed;
         private final AtomicInteger polls = new AtomicInteger();

@@ -13,8 +13,8 @@ import org.agrona.DirectBuffer;
 import org.agrona.MutableDirectBuffer;
 
 /**
- * The snapshots of a server as one process of it gets at them: any call may fail, find the disk full, or be the last
- * thing that the process does, before or after it has taken effect.
+ * Injects faults into one process's calls to its server's {@link SimSnapshots}. A call may fail, find the disk full, or
+ * kill the process before or after it has taken effect.
  */
 final class ProcessSnapshots implements SnapshotStore {
     private final SimDisk disk;
@@ -48,7 +48,7 @@ final class ProcessSnapshots implements SnapshotStore {
         });
     }
 
-    /** Fails as the other calls do, but draws nothing where the snapshot has no members to be read. */
+    /** Draws a fault, and so uses random numbers, only if the snapshot holds a membership. */
     @Override
     public Optional<Membership.Entry> membersOf(Snapshot snapshot) {
         final Optional<Membership.Entry> members = disk.snapshots().membersOf(snapshot);

@@ -12,8 +12,8 @@ import org.agrona.DirectBuffer;
 import org.agrona.concurrent.UnsafeBuffer;
 
 /**
- * The simulator's own state machine: a few registers; a command appends its bytes to one of them, and the reply tells
- * all that was ever appended there. Lost, repeated and reordered commands each change state and replies.
+ * Serves as the simulator's built-in state machine. Each command is hashed into one of a few registers, and the reply
+ * is that register's new value. So a lost, repeated or reordered command changes both the state and the replies.
  */
 public final class Registers implements StateMachine<Long> {
     private static final int COUNT = 8;
@@ -71,13 +71,13 @@ public final class Registers implements StateMachine<Long> {
         }
     }
 
-    /** Bytes that say nothing new: so that some states take one message to send, and some take hundreds. */
+    /** Returns the length of a snapshot's padding, which makes some transfers take one message and others hundreds. */
     private static int ballast(long stateHash) {
         final int dice = (int) (stateHash >>> 32);
         return (dice & 3) == 0 ? dice >>> 2 & 0x7FFF : dice >>> 2 & 0x7F;
     }
 
-    /** Mostly tiny commands, some empty, a few as long as allowed. */
+    /** Draws a command. Most are tiny, some are empty, and a few approach {@code maxLength}. */
     public static byte[] command(RandomGenerator random, long number, int maxLength) {
         final int dice = random.nextInt(100);
         final int length;

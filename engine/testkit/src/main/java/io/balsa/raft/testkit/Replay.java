@@ -6,10 +6,10 @@ import io.balsa.raft.testkit.page.RunPage;
 import org.jspecify.annotations.NullMarked;
 
 /**
- * Holds a seed that was played with recording.
+ * Holds the result of a recorded run.
  *
- * @param report     empty when the run broke a promise
- * @param transcript its last events, and how it ended
+ * @param report     the run's figures; empty if a check failed
+ * @param transcript the run's last events, and how it ended
  */
 @NullMarked
 public record Replay(Optional<SimReport> report, String transcript, RunPage page) {

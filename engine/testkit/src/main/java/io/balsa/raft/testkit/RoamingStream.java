@@ -12,8 +12,8 @@ import io.balsa.raft.StreamAgent;
 import io.balsa.raft.SubmitOutcome;
 
 /**
- * Runs a stream outside the group. While the world has faults its requests overtake each other, arrive twice or never,
- * and lose their answers. After a failure it turns to any other server.
+ * Runs a stream outside the group. During the faults its requests are reordered, duplicated or dropped, and its answers
+ * may be lost. After a failed request it switches to a random server.
  */
 final class RoamingStream<R> implements StreamAgent.Route<R> {
     private static final int ONE_IN = 30;
@@ -80,7 +80,7 @@ final class RoamingStream<R> implements StreamAgent.Route<R> {
                     });
                 }));
         }
-        // As if another server had refused the next copy, while this one may still be under way.
+        // Models a retry that another server has refused, while the original request may still be in flight.
         world.schedule().after(3 * timeoutNs,
             () -> tell(answer, new SubmitOutcome.Rejected<>(SubmitOutcome.Reason.NO_LEADER)));
         return answer;

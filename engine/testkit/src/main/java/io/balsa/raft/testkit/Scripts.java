@@ -7,12 +7,12 @@ import java.util.concurrent.Semaphore;
 import io.balsa.raft.testkit.checks.Violation;
 
 /**
- * Scripts that run side by side in virtual time, written as if each had a thread and a clock of its own. Exactly one
- * runs at any moment: a script that sleeps or waits yields to the main script, whose thread plays the
- * {@link Schedule} meanwhile. So a run is as deterministic as the schedule, and scripts share state without locks.
+ * Runs blocking test scripts concurrently in virtual time. Exactly one runs at any moment: a script that sleeps or
+ * waits yields to the main script, whose thread plays the {@link Schedule} meanwhile. So a run is as deterministic as
+ * the schedule, and scripts share state without locks.
  */
 public final class Scripts implements AutoCloseable {
-    /** Plays what is due next, up to a time; see {@link Schedule#runNext}. */
+    /** Runs the next event that is due by a given time; see {@link Schedule#runNext}. */
     @FunctionalInterface
     interface Player {
         boolean runNext(long untilNs);
@@ -36,9 +36,9 @@ public final class Scripts implements AutoCloseable {
     private boolean closed;
 
     /**
-     * The calling thread's script is the main one.
+     * Makes the calling thread the main script.
      *
-     * @param limitNs by then main must have ended
+     * @param limitNs the virtual time by which the main script must have ended
      */
     Scripts(Schedule schedule, Player player, long limitNs) {
         this.schedule = schedule;
@@ -46,7 +46,7 @@ public final class Scripts implements AutoCloseable {
         this.limitNs = limitNs;
     }
 
-    /** Starts another script beside the present one. What it throws ends the test. */
+    /** Starts a concurrent script. An exception from it fails the test. */
     public Script fork(String name, Runnable body) {
         final Script script = new Script(name, body);
         scripts.add(script);
@@ -54,12 +54,12 @@ public final class Scripts implements AutoCloseable {
         return script;
     }
 
-    /** The calling script sleeps. */
+    /** Suspends the calling script for {@code ns} of virtual time. */
     public void sleepNs(long ns) {
         new Gate().await(ns);
     }
 
-    /** Something to wait for. */
+    /** Returns a new, closed gate. */
     public Gate gate() {
         return new Gate();
     }
@@ -71,7 +71,7 @@ public final class Scripts implements AutoCloseable {
         scripts.forEach(Script::end);
     }
 
-    /** Opens once and stays open. */
+    /** Lets scripts wait for an event. A gate opens once and stays open. */
     public final class Gate {
         private final List<Script> waiting = new ArrayList<>(1);
         private boolean open;
@@ -79,7 +79,7 @@ public final class Scripts implements AutoCloseable {
         private Gate() {
         }
 
-        /** Lets all go on that wait here; they run a little later, not inside this call. */
+        /** Releases the waiting scripts. They resume after this call has returned. */
         public void open() {
             open = true;
             waiting.forEach(script -> script.resumeAt(schedule.now()));
@@ -90,7 +90,7 @@ public final class Scripts implements AutoCloseable {
             return open;
         }
 
-        /** The calling script waits at most this long; returns whether the gate is open. */
+        /** Waits at most {@code ns} of virtual time for the gate to open, and returns whether it is open. */
         public boolean await(long ns) {
             final long deadline = schedule.now() + ns;
             if (running == null) {
@@ -125,7 +125,7 @@ public final class Scripts implements AutoCloseable {
             carrier = Thread.ofVirtual().name(name).unstarted(() -> carry(body));
         }
 
-        /** The calling script waits until this one has ended, at most this long; returns whether it has. */
+        /** Waits at most {@code ns} of virtual time for this script to end, and returns whether it has ended. */
         public boolean join(long ns) {
             return done.await(ns);
         }
@@ -134,7 +134,7 @@ public final class Scripts implements AutoCloseable {
             try {
                 body.run();
             } catch (Ended end) {
-                // as it was asked to
+                // close() has ended the script, which is no failure
             } catch (Throwable broken) {
                 failure = broken;
             }
@@ -146,14 +146,14 @@ public final class Scripts implements AutoCloseable {
         private void resumeAt(long time) {
             final long pause = pauses;
             schedule.at(time, () -> {
-                // a wait that has ended otherwise left its deadline behind
+                // Ignores the timeout of a wait that has already ended.
                 if (pause == pauses && !ended) {
                     run();
                 }
             });
         }
 
-        /** On the main thread: this script's turn, until it pauses or ends. */
+        /** Lets this script run until it pauses or ends. Must be called on the main thread. */
         private void run() {
             pauses++;
             running = this;
@@ -170,7 +170,7 @@ public final class Scripts implements AutoCloseable {
             }
         }
 
-        /** On this script's thread. */
+        /** Yields to the main thread. Must be called on this script's thread. */
         private void pause() {
             if (!closed) {
                 baton.release();

@@ -47,6 +47,6 @@ final class SimBackups<R> implements SimWorkload<R> {
 
     @Override
     public void requireService(Supplier<List<SimNode<R>>> members) {
-        // the group has recovered, so no view holds a restore up
+        // The recovery has already shown that no view blocks a restore.
     }
 }

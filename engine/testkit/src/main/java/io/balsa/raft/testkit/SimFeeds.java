@@ -13,8 +13,9 @@ import io.balsa.raft.testkit.checks.FeedSafety;
 import io.balsa.raft.testkit.checks.Violation;
 
 /**
- * Consumers of the feed that change servers, stall, and fall back to their stored positions as after a crash. Each
- * batch equals the calls of the state machines, and {@code Gone} has a cause.
+ * Drives consumers of the feed that change servers, stall, and fall back to their stored positions as after a crash.
+ * Each batch must equal the calls of the state machines, and {@code Gone} is allowed only where entries are
+ * unavailable.
  */
 final class SimFeeds<R> implements SimWorkload<R> {
     private static final int CONSUMERS = 3;
@@ -26,7 +27,7 @@ final class SimFeeds<R> implements SimWorkload<R> {
     private final RandomGenerator random;
     private final FeedSafety safety;
     private final List<Consumer> consumers = Stream.generate(() -> new Consumer()).limit(CONSUMERS).toList();
-    /** The feed is known to reach back to here. */
+    /** The index from which the feed is known to be enabled; {@code Long.MAX_VALUE} while that is unknown. */
     private long knownFrom;
     private boolean stopped;
 
@@ -70,7 +71,7 @@ final class SimFeeds<R> implements SimWorkload<R> {
         consumer.ask(node, 1 << random.nextInt(21), timeout);
     }
 
-    /** Whether this process has all entries after a position, and the feed is known to reach back there. */
+    /** Returns whether {@code Gone} would be a wrong answer from this process for this position. */
     boolean mustServe(SimProcess<R> process, Feed.Position from) {
         return from.index() >= process.log().firstIndex() - 1 && from.index() >= knownFrom;
     }

@@ -20,7 +20,7 @@ interface SimHosting {
     /** Returns the group's cluster id, given the one that its world has drawn. */
     long clusterId(long drawn);
 
-    /** Returns whether faults may take this member's disk now, as far as the hosts' program is concerned. */
+    /** Returns whether the program that manages the hosts allows this member to lose its disk now. */
     boolean mayLoseDisk(int node);
 
     /** Returns whether the members of a host want more memory than it has. */
@@ -35,7 +35,7 @@ interface SimHosting {
     /** Asks the host for a {@link SimProcess#visit}. */
     void wake(int node);
 
-    /** Returns how long the command that this member applies now takes, or throws as its state machine. */
+    /** Returns the duration of the command that this member is applying, or throws to model a failing machine. */
     long commandNs(int node);
 
     /** Whether {@link #commandNs} has thrown in this member's process. */

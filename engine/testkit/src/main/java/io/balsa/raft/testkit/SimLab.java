@@ -50,18 +50,18 @@ public final class SimLab<R> implements LabGroup, SimWorld.Story<R>, AutoCloseab
     private static final long MAX_START_NS = 1_000_000_000;
 
     /**
-     * What the group is like.
+     * Describes the group of a lab.
      *
-     * @param plainRaft    without PreVote and CheckQuorum, which the product ships with
-     * @param noOpPerTerm  off where a test counts indexes
-     * @param snapshotEveryBytes see {@link RaftConfig#snapshotEveryBytes}; of the log before a snapshot nothing is kept
-     * @param limitMs      a test that takes longer, in virtual time, fails
-     * @param durability   when an entry counts
+     * @param plainRaft          whether to turn off PreVote and CheckQuorum, which are on by default
+     * @param noOpPerTerm        whether a new leader appends a no-op; off where a test counts indexes
+     * @param snapshotEveryBytes see {@link RaftConfig#snapshotEveryBytes}; the log keeps no entries before a snapshot
+     * @param limitMs            the virtual time after which a test fails
+     * @param durability         when an entry counts towards a majority
      */
     public record Options(int servers, Duration electionTimeout, Duration heartbeat, boolean plainRaft,
                           boolean noOpPerTerm, int maxCommandBytes, long snapshotEveryBytes, int limitMs,
                           Durability durability) {
-        /** The labs' own: their tester takes for granted that an index is a command, and allows two minutes a test. */
+        /** Returns the labs' defaults: two minutes a test, and no no-ops, since they expect a command at each index. */
         public static Options of(int servers) {
             return new Builder(servers).build();
         }
@@ -189,7 +189,7 @@ public final class SimLab<R> implements LabGroup, SimWorld.Story<R>, AutoCloseab
      * Makes the group; its servers start within a millisecond of the first sleep.
      *
      * @param machineOf   makes the state machine of a server's process as it starts
-     * @param transcribed whether to keep what happens in words, for {@link #transcript}
+     * @param transcribed whether to record the events as text, for {@link #transcript}
      */
     public SimLab(Options options, long seed, IntFunction<? extends StateMachine<R>> machineOf, boolean transcribed) {
         this(options, seed, (server, snapshots) -> machineOf.apply(server), transcribed);
@@ -198,7 +198,7 @@ public final class SimLab<R> implements LabGroup, SimWorld.Story<R>, AutoCloseab
     /**
      * Makes a group whose servers run a service that takes snapshots.
      *
-     * @param service what runs on the servers, where it has to do with snapshots
+     * @param service makes each state machine, with access to its server's snapshots
      */
     public SimLab(Options options, long seed, LabService<R> service, boolean transcribed) {
         JvmAccess.require();
@@ -249,7 +249,7 @@ public final class SimLab<R> implements LabGroup, SimWorld.Story<R>, AutoCloseab
         final Scripts.Script forked = scripts.fork(name, script);
         return () -> {
             while (!forked.join(1_000_000_000)) {
-                // main gives up at the test's limit
+                // the test's time limit ends this loop
             }
         };
     }
@@ -269,9 +269,9 @@ public final class SimLab<R> implements LabGroup, SimWorld.Story<R>, AutoCloseab
     }
 
     /**
-     * The labs fix that {@code Start} names the index at once, while the engine names it with the commit. So the script
-     * waits the few microseconds until the server's loop has looked at its offers, and watches what it does to its log:
-     * it takes or refuses them in the order they came, and what a leader appends is what it was offered.
+     * Offers a command and returns its index, as the labs' {@code Start} does. The engine reports an index only at the
+     * commit, so the script waits a few microseconds for the server's next cycle and watches its log. That works
+     * because a server appends or refuses offers in their order of arrival.
      */
     @Override
     public Started start(int server, byte[] command) {
@@ -313,9 +313,9 @@ public final class SimLab<R> implements LabGroup, SimWorld.Story<R>, AutoCloseab
     }
 
     /**
-     * Turns the clock of this server, as state machines are told it by {@link io.balsa.raft.spi.Timed}.
+     * Sets the error of this server's wall clock, from which {@link io.balsa.raft.spi.Timed} machines get their time.
      *
-     * @param ms how wrong it is from now on; 0: it is right
+     * @param ms the offset from true time; 0 corrects the clock
      */
     public void turnClock(int server, long ms) {
         nodes.get(server).turnClock(ms);
@@ -331,7 +331,7 @@ public final class SimLab<R> implements LabGroup, SimWorld.Story<R>, AutoCloseab
         return offerRead(server, Reading.LEADER, completion);
     }
 
-    /** Offers a read at this server, from a state as new as {@code reading} says. */
+    /** Offers a read at this server, with the consistency of {@code reading}. */
     public int offerRead(int server, Reading reading, ReadCompletion completion) {
         final SimProcess<R> process = nodes.get(server).process().orElse(null);
         if (process == null) {
@@ -405,12 +405,12 @@ public final class SimLab<R> implements LabGroup, SimWorld.Story<R>, AutoCloseab
         nodes.get(server).stop("stops in good order");
     }
 
-    /** From now on a force of this server's log takes this long. */
+    /** Sets the duration of later forces of this server's log. */
     public void slowDownLog(int server, long forceMs) {
         nodes.get(server).disk().slowDownLog(forceMs * 1_000_000);
     }
 
-    /** From now on a force of this server's term and vote takes this long, and the server waits for it. */
+    /** Sets the duration of later forces of this server's term and vote, during which the server blocks. */
     public void slowDownVotes(int server, long forceMs) {
         nodes.get(server).disk().slowDownVotes(forceMs * 1_000_000);
     }
@@ -461,13 +461,14 @@ public final class SimLab<R> implements LabGroup, SimWorld.Story<R>, AutoCloseab
         return status(server).orElseThrow().snapshots().installed();
     }
 
-    /** All that this server's disk holds durably now; without snapshots. */
+    /** Copies the durable contents of this server's disk, which must have no snapshots. */
     public SimDisk.Copy copyOfDisk(int server) {
         return nodes.get(server).disk().copy();
     }
 
     /**
-     * Replaces a server's disk by an older copy, and starts the server with its links cut. It may find out, and stop.
+     * Replaces a server's disk by an older copy, and starts the server with its links cut. The server is then allowed
+     * to stop if it detects the rollback.
      */
     public void putBack(int server, SimDisk.Copy copy) {
         crash(server);
@@ -477,7 +478,7 @@ public final class SimLab<R> implements LabGroup, SimWorld.Story<R>, AutoCloseab
         nodes.get(server).start();
     }
 
-    /** Whether this server is a voter as far as its disk remembers. */
+    /** Returns whether this server's disk records it as a voter. */
     public boolean isVoter(int server) {
         return nodes.get(server).disk().isVoter();
     }
@@ -493,7 +494,6 @@ public final class SimLab<R> implements LabGroup, SimWorld.Story<R>, AutoCloseab
         return nodes.get(server).disk().snapshots();
     }
 
-    /** The snapshots of one server, as its service deals with them. */
     private final class SnapshotsOf implements LabService.Snapshots {
         private final int server;
 

@@ -25,11 +25,14 @@ import io.balsa.raft.testkit.page.Recording.Note;
  * time that no later term has a leader while a lease is valid, and that the best voter leads a healthy group.
  */
 final class SimLeases<R> {
-    /** The slowest clock beside one that is right. */
+    /** The rate of the slowest clock, relative to true time. */
     private static final double SLOWEST = 0.9001;
-    /** Three failed hand-overs fit into a run, so a wait lasts 80 timeouts at most; each voter may take a turn. */
+    /**
+     * The election timeouts within which the best voter must lead. A run has time for three failed hand-overs, so one
+     * back-off lasts at most 80 timeouts, and each voter may lead in turn.
+     */
     private static final int MAX_TIMEOUTS = 400;
-    /** Longer than a leader waits for a ready voter. */
+    /** The election timeouts for which the leader must stay: longer than it waits before a hand-over by priority. */
     private static final int REST_TIMEOUTS = 13;
 
     private final SimWorld<R> world;
@@ -99,7 +102,7 @@ final class SimLeases<R> {
         return priorities;
     }
 
-    @SuppressWarnings("FutureReturnValueIgnored") // the answer is all there is to it
+    @SuppressWarnings("FutureReturnValueIgnored") // the callback handles the outcome
     private void ask(SimNode<R> node, Object what, Function<RaftAgent<R>, CompletableFuture<ChangeOutcome>> call) {
         final SimProcess<R> process = node.process().orElseThrow();
         world.note(node.id(), "is asked for the lease or priorities ", what);
@@ -124,12 +127,12 @@ final class SimLeases<R> {
         newestTerm = Math.max(newestTerm, termOf(node));
     }
 
-    /** Whether a lease may rest on a promise that a jump of a clock has cut short. */
+    /** Returns whether lease safety is waived, because a recent clock jump may have cut a voter's promise short. */
     boolean isWaived() {
         return wasWaivedWithin(0);
     }
 
-    /** Whether {@link #isWaived} has held at any moment of this last stretch of time. */
+    /** Returns whether {@link #isWaived} was true at any moment of the last {@code ns}. */
     boolean wasWaivedWithin(long ns) {
         return world.trueTime().hasJumpedWithin(ns + (long) (timeoutNs / SLOWEST));
     }
@@ -138,7 +141,7 @@ final class SimLeases<R> {
         return node.leads() && node.clock() < node.process().orElseThrow().agent().leaseEndNs();
     }
 
-    /** Checks the invariant; to be called after every event. */
+    /** Checks that no leader holds a lease once a later term has a leader. Must be called after every event. */
     void check() {
         for (int id = 0; id < world.nodes().size(); id++) {
             final SimNode<R> node = world.nodes().get(id);
@@ -149,7 +152,7 @@ final class SimLeases<R> {
         }
     }
 
-    /** In one run of eight: the healthy group must come to be led by a voter of the highest priority, and then rest. */
+    /** Checks, in one run of eight, that a voter of the highest priority takes and keeps the healthy group's lead. */
     void requireBestToLead(Supplier<List<SimNode<R>>> members) {
         if (random.nextInt(8) != 0) {
             return;

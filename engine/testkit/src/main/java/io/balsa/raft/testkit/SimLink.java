@@ -6,7 +6,7 @@ import java.util.random.RandomGenerator;
  * Describes the link by which each simulated node sends. All its peers and streams share it.
  *
  * @param bytesPerSecond the rate
- * @param queueBytes     how much bulk may wait at the bottleneck; heartbeats wait behind it
+ * @param queueBytes     how much bulk data may wait at the bottleneck; heartbeats wait behind it
  * @param roundTripNs    between any two nodes, with empty queues
  */
 public record SimLink(long bytesPerSecond, int queueBytes, long roundTripNs) {
@@ -19,7 +19,7 @@ public record SimLink(long bytesPerSecond, int queueBytes, long roundTripNs) {
         }
     }
 
-    /** Returns the link of these figures. */
+    /** Returns a link with this rate, queue and round trip. */
     public static SimLink of(int megabitsPerSecond, int queueKibibytes, int roundTripMs) {
         return new SimLink(megabitsPerSecond * 125_000L, queueKibibytes << 10, roundTripMs * 1_000_000L);
     }

@@ -13,14 +13,15 @@ import io.balsa.raft.spi.Levels;
 import io.balsa.raft.testkit.checks.Violation;
 
 /**
- * Overloads the group. Under faults, spells of slow calls come with more callers than the group can serve, and the work
- * for them is checked with a margin. The recovered group then goes through a few trials, whose checks are exact.
+ * Overloads the group. During the faults, periods of slow calls bring more callers than the group can serve, and the
+ * work for them is checked with a margin. The recovered group then runs a few <i>trials</i>: scripted overloads with
+ * exact checks.
  */
 final class SimOverload<R> {
     private static final int TRIALS = 3;
-    /** Under faults a request may cause so much work on average, since lost answers and new leaders repeat it. */
+    /** The average runs or entries allowed for a request during faults, since lost answers and elections repeat it. */
     private static final int MARGIN = 4;
-    /** A few requests say little about the average: one of them may be repeated all through a long partition. */
+    /** The work allowed beyond {@link #MARGIN}, since one request may be repeated throughout a long partition. */
     private static final int SLACK = 200;
 
     private final SimWorld<R> world;
@@ -49,7 +50,7 @@ final class SimOverload<R> {
         return crowd;
     }
 
-    /** Schedules the next spell. */
+    /** Schedules the next period of overload. */
     void start() {
         world.schedule().after(random.nextLong(8 * timeoutNs), () -> {
             if (!stopped) {
@@ -106,7 +107,6 @@ final class SimOverload<R> {
         }
     }
 
-    /** The faults have ended, and so has the overload. */
     void stop() {
         stopped = true;
         crowd.endSlowCalls();
@@ -133,9 +133,9 @@ final class SimOverload<R> {
     }
 
     /**
-     * Submits so many commands, and waits for their outcomes. A stream takes only a few at once, so they go in waves.
+     * Submits {@code count} commands and waits for their outcomes, in waves because a stream's window is small.
      *
-     * @return fewer once the stream has ended, and none once the members have changed
+     * @return the submitted commands: fewer if the stream has ended, and none if the members have changed
      */
     List<Crowd.Command<R>> submitAll(Calm<R> calm, SimStreams<R>.Client stream, int count) {
         final List<Crowd.Command<R>> all = new ArrayList<>();

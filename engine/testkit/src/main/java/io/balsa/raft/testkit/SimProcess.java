@@ -228,7 +228,7 @@ final class SimProcess<R> implements StateMachine<R> {
         if (work > 0 || killSwitch.calls() != callsBefore) {
             observe();
         }
-        // A hand-over is exempt: a leader considers one only at each heartbeat, and asks for no earlier wake-up.
+        // Stepping down is exempt: a leader checks only at each heartbeat whether another member should lead.
         final boolean stepsDown = led && status.role() != Role.LEADER;
         if (work > 0 && nowNs < restsUntilNs && !stepsDown) {
             throw new Violation("n" + node.id() + " had something to do " + (restsUntilNs + LATE_NS - nowNs)

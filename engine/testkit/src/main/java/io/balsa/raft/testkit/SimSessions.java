@@ -22,8 +22,9 @@ import io.balsa.raft.testkit.checks.Violation;
 import org.agrona.concurrent.UnsafeBuffer;
 
 /**
- * Clients that submit at any node: some leave the repeating to the node, others hold a session and repeat a command
- * at several nodes at once. A command is applied once at most, never after a rejection, and answered with its reply.
+ * Drives clients that submit at any node. Some leave retries to the node; others hold a session and repeat a command at
+ * several nodes at once. Each command must be applied at most once, never after a rejection, and be answered with its
+ * own reply.
  */
 final class SimSessions<R> implements SimWorkload<R> {
     private static final int CLIENTS = 3;
@@ -36,7 +37,7 @@ final class SimSessions<R> implements SimWorkload<R> {
     private final Codec<R> codec;
     private final RandomGenerator random;
     private final boolean tightLimits;
-    /** Whether streams go on after the faults, and may take all the room that a member has for its callers. */
+    /** Whether streams continue after the faults, and may fill a member's capacity for pending calls. */
     private final boolean sharesRoom;
     private final List<Client> clients = Stream.generate(() -> new Client()).limit(CLIENTS).toList();
     private boolean stopped;
@@ -51,7 +52,7 @@ final class SimSessions<R> implements SimWorkload<R> {
         tightLimits = random.nextBoolean();
     }
 
-    /** In every other run sessions expire all the time, and each process is given other limits. */
+    /** Adds sessions. In half of the runs each process draws its own tight limits, so that sessions often expire. */
     StateMachine<R> wrap(StateMachine<R> machine) {
         final SessionLimits limits =
             tightLimits ? new SessionLimits(2 + random.nextInt(8), 2 + random.nextInt(30)) : SessionLimits.DEFAULT;
@@ -85,7 +86,7 @@ final class SimSessions<R> implements SimWorkload<R> {
         stopped = true;
     }
 
-    /** In a healthy group of level 2, each member must have a command applied. */
+    /** Checks that a command succeeds at each member whose {@linkplain io.balsa.raft.spi.Levels level} is 2 or more. */
     @Override
     public void requireService(Supplier<List<SimNode<R>>> members) {
         final long patienceNs = PATIENCE * plan.timeoutNs();
@@ -110,7 +111,7 @@ final class SimSessions<R> implements SimWorkload<R> {
         }
     }
 
-    /** Whether other clients have taken the member's room, or its session's place in the table. */
+    /** Returns whether other clients have filled the member's capacity, or evicted its session. */
     private boolean isCrowdedOut(SubmitOutcome<R> outcome) {
         return outcome.equals(new SubmitOutcome.Rejected<R>(SubmitOutcome.Reason.OVERLOADED))
             || isUnknown(outcome, SubmitOutcome.Cause.SESSION_EXPIRED); // check() allows it only under tight limits

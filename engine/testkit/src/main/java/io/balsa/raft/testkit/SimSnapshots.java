@@ -22,8 +22,8 @@ import org.agrona.MutableDirectBuffer;
 import org.agrona.concurrent.UnsafeBuffer;
 
 /**
- * Snapshots in memory, which outlive the processes of their server: the newest two, and what has arrived of one on its
- * way in, which does not. Each call takes effect whole or not at all.
+ * Stores a simulated server's snapshots in memory. The newest two outlive its processes, while a partly received one is
+ * lost with its process. Each call is atomic.
  */
 public final class SimSnapshots implements SnapshotStore {
     private static final int KEPT = 2;
@@ -33,8 +33,8 @@ public final class SimSnapshots implements SnapshotStore {
 
         private final Snapshot snapshot;
         /**
-         * Index, term, state hash, and the state behind them. Between them the number of members and their ids; or the
-         * length of the configuration, negated, its index and itself.
+         * Index, term, state hash, members and state, in that order. The members are either a count and the ids, or a
+         * configuration's negated length, its index and its bytes.
          */
         private final byte[] bytes;
 
@@ -89,7 +89,7 @@ public final class SimSnapshots implements SnapshotStore {
     private long installed;
     private long cutShort;
 
-    /** Whether saving and receiving fail from now on. */
+    /** Sets whether saving and receiving fail. */
     public synchronized void setBroken(boolean broken) {
         this.broken = broken;
     }
@@ -142,7 +142,7 @@ public final class SimSnapshots implements SnapshotStore {
         stored.removeIf(one -> one.snapshot.index() <= index);
     }
 
-    /** From now on this snapshot's place on the disk cannot be read. */
+    /** Makes all later reads of this snapshot fail with an I/O error. */
     public synchronized void failReads(Snapshot lost) {
         failReads(lost, new IOException("Input/output error"));
     }
@@ -153,35 +153,34 @@ public final class SimSnapshots implements SnapshotStore {
         unreadable = stored.stream().filter(one -> one.snapshot.equals(lost)).findFirst().orElseThrow();
     }
 
-    /** How often that was tried. */
+    /** Returns how many reads have failed because of {@link #failReads}. */
     public synchronized int readsFailed() {
         return readsFailed;
     }
 
-    /** A bit of the newest snapshot flips. */
+    /** Flips a bit of the newest snapshot. */
     public synchronized void damageNewest() {
         final byte[] bytes = stored.getLast().bytes;
         bytes[bytes.length - 1] ^= 1;
     }
 
-    /** What its state machine wrote, to be looked at by a check. */
+    /** Returns the state machine's bytes in the newest snapshot, or empty without a snapshot. */
     public synchronized Optional<byte[]> newestState() {
         return stored.isEmpty() ? Optional.empty() : Optional.of(
             Arrays.copyOfRange(stored.getLast().bytes, stored.getLast().stateOffset(), stored.getLast().bytes.length));
     }
 
-    /** Takes over the whole snapshots of another disk. */
+    /** Copies the complete snapshots of another disk. */
     synchronized void copyFrom(SimSnapshots other) {
         other.stored.forEach(one -> stored.add(new Stored(one.snapshot, one.bytes.clone())));
     }
 
-    /** As on a disk that was replaced. */
     synchronized void clear() {
         stored.clear();
         incoming = null;
     }
 
-    /** What was on its way in does not outlive the process. */
+    /** Discards a partly received snapshot, as the end of the process does. */
     public synchronized void endsProcess() {
         if (incoming != null && incoming.position > 0) {
             cutShort++;
@@ -189,22 +188,22 @@ public final class SimSnapshots implements SnapshotStore {
         incoming = null;
     }
 
-    /** Whether all bytes are there of what is on its way in. */
+    /** Returns whether a snapshot is being received, and all its bytes have arrived. */
     public synchronized boolean isAllThere() {
         return incoming != null && incoming.position == incoming.snapshot.length();
     }
 
-    /** How many came in whole. */
+    /** Returns how many snapshots were received in full. */
     synchronized long installed() {
         return installed;
     }
 
-    /** How many were on their way in when their process ended. */
+    /** Returns how many snapshots were partly received when their process ended. */
     synchronized long cutShort() {
         return cutShort;
     }
 
-    /** The snapshot that was last asked for to be restored. */
+    /** Returns the snapshot that was last opened for a restore. */
     synchronized Snapshot lastOpened() {
         return lastOpened;
     }

@@ -8,9 +8,9 @@ import java.util.random.RandomGenerator;
 import io.balsa.raft.spi.SnapshotStore.Snapshot;
 import io.balsa.raft.spi.StateMark;
 
-/** The disk of a simulated state machine. It outlives the processes, and a power failure costs unforced commits. */
+/** Models the storage of a state on disk. It outlives the processes, and a power failure loses unforced commits. */
 final class SimState {
-    /** One transaction's result; half a restore has no mark. */
+    /** Holds the state after one transaction. The mark is empty between a restore and its checkpoint. */
     record Commit(Optional<StateMark> mark, Optional<byte[]> state) {
         static final Commit EMPTY = new Commit(Optional.empty(), Optional.empty());
     }
@@ -20,7 +20,7 @@ final class SimState {
     private Optional<Snapshot> forced = Optional.empty();
     private boolean hasFailed;
 
-    /** Returns what a process reads. */
+    /** Returns the commit that a process reads, which may be unforced. */
     Commit newest() {
         return commits.getLast();
     }
@@ -57,7 +57,7 @@ final class SimState {
         replaceBy(Commit.EMPTY);
     }
 
-    /** Takes over what another disk has forced. */
+    /** Replaces this state by the forced commit of {@code other}. */
     void copyFrom(SimState other) {
         replaceBy(other.commits.getFirst());
     }

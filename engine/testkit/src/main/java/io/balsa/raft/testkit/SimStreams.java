@@ -138,8 +138,8 @@ final class SimStreams<R> implements SimWorkload<R> {
             long endNs = 0;
             while (client.home.map(serving::contains).orElse(!serving.isEmpty()) && client.isOpen()
                 && !client.taken.isComplete()) {
-                // Progress renews the deadline: at full members, a roaming stream tries random servers for each
-                // command.
+                // The deadline is per command: where members have little room for calls, a roaming stream may try
+                // several random servers for each one.
                 if (applied < client.taken.applied()) {
                     applied = client.taken.applied();
                     endNs = world.schedule().now() + RECOVERY * plan.timeoutNs();

@@ -8,8 +8,8 @@ import io.balsa.raft.spi.Transport;
 
 /**
  * Sends one node's frames over a {@link SimLink}, as a transport with congestion control does. Each stream to each peer
- * arrives in order, and refuses more once it holds what fills the path. Bulk streams take turns in slices; control
- * frames pass all that is not yet in the link's queue.
+ * delivers in order, and refuses frames once its undelivered bytes fill the path and the send buffer. Bulk streams take
+ * turns in slices; control frames overtake all data that has yet to enter the link's queue.
  */
 final class SimUplink {
     private static final int DATAGRAM = 1_200;
@@ -33,7 +33,7 @@ final class SimUplink {
 
     private static final class Flow {
         private final Queue<Frame> unsent = new ArrayDeque<>();
-        /** Of the first of them. */
+        /** The bytes already sent of the first frame in {@link #unsent}. */
         private int sentBytes;
         private long undeliveredBytes;
         private long lastArrivalNs;
@@ -53,7 +53,7 @@ final class SimUplink {
         wakeSender.run(); // the window may have opened
     }
 
-    /** Nothing leaves for this long, and the connections survive it. */
+    /** Blocks the link for {@code ns}, without breaking its connections. */
     void stall(long ns) {
         freeNs = Math.max(freeNs, schedule.now()) + ns;
     }
@@ -70,7 +70,7 @@ final class SimUplink {
         return undeliveredBytes(to, stream) >= link.bytesIn(link.roundTripNs()) + link.queueBytes() + SEND_BUFFER;
     }
 
-    /** @param lateNs how much later than usual the frame arrives, and with it those behind it */
+    /** @param lateNs an extra delay of this frame, which also holds up the later frames of its stream */
     void send(int to, int stream, int length, long lateNs, Runnable arrive) {
         final Flow flow = flow(to, stream);
         final Frame frame = new Frame(length, lateNs, arrive);

@@ -6,8 +6,9 @@ import io.balsa.raft.spi.VirtualStandby;
 import io.balsa.raft.testkit.checks.Violation;
 
 /**
- * Lets calls of one process's state machine take virtual time. Such a call runs at once and loses the loop, as it would
- * to the standby thread. The node's cycles go on without it, and get its result when its time is over.
+ * Lets calls of one process's state machine take virtual time. Such a call executes at once, but the loop is taken from
+ * it, as a real node's standby thread would take it. The duty cycles continue, and receive the call's result when its
+ * time has passed.
  */
 final class SlowCalls implements VirtualStandby {
     private final SimWorld<?> world;
@@ -15,7 +16,7 @@ final class SlowCalls implements VirtualStandby {
     private final Executor offLoop;
     private final Runnable wake;
     private Loop loop;
-    /** The length of the call that has lost the loop in this cycle, or 0. */
+    /** The duration of the slow call that began in this cycle, or 0. */
     private long takenNs;
 
     SlowCalls(SimWorld<?> world, SimNode<?> node, Executor offLoop, Runnable wake) {
@@ -35,13 +36,13 @@ final class SlowCalls implements VirtualStandby {
         loop = agents;
     }
 
-    /** The caller of a slow call reads the time of its return, which even a slow clock has reached by then. */
+    /** Returns the node's clock, plus the share of a slow call's duration that even a slow clock will have counted. */
     @Override
     public long nowNs() {
         return node.clock() + takenNs - takenNs / 8;
     }
 
-    /** Makes the call that runs now last this long. */
+    /** Makes the state machine's current call take {@code ns} of virtual time. */
     void spend(long ns) {
         if (!loop.take()) {
             throw new Violation("n" + node.id() + " calls its state machine where the loop cannot be taken");
@@ -51,7 +52,7 @@ final class SlowCalls implements VirtualStandby {
         world.count(Milestone.SLOW_CALL, 1);
     }
 
-    /** Ends a cycle. If a call has lost the loop in it, holds that call's result back and returns true. */
+    /** Returns whether a slow call began in this cycle, and if so withholds its result for its duration. */
     boolean afterCycle() {
         if (takenNs == 0) {
             return false;

@@ -35,8 +35,8 @@ public final class ThrowingCommands {
     }
 
     /**
-     * Applies 100 commands to each of 200 new machines, and asks for the state hash after each. A seed repeats its
-     * search.
+     * Applies 100 commands to each of 200 new machines, and asks for the state hash after each. The same seed gives the
+     * same search.
      *
      * @throws Violation with the exception as its cause, and a list of commands that lead to it, cut to those needed
      */

@@ -9,7 +9,7 @@ import io.balsa.raft.spi.StateMachine;
 import io.balsa.raft.spi.Timed;
 import org.agrona.DirectBuffer;
 
-/** What a node is given for its state machine where that one is told the time: the clock is the server's. */
+/** Presents a {@link SimProcess} to its node as a {@link Timed} machine that reads the simulated wall clock. */
 final class TimedProcess<R> implements StateMachine<R>, Timed {
     private final SimProcess<R> process;
     private final Timed machine;

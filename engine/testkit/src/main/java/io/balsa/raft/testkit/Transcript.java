@@ -4,7 +4,7 @@ import java.util.ArrayDeque;
 import java.util.Locale;
 import java.util.Queue;
 
-/** The last events of a run, one line each. Kept only when a run is replayed: the words cost more than the run. */
+/** Keeps a run's last events, one line each. It is on only in replays, since formatting costs more than the run. */
 final class Transcript {
     /** {@code -Dtranscript=N} keeps more. */
     private static final int LINES = Integer.getInteger("transcript", 400);
@@ -17,7 +17,7 @@ final class Transcript {
         this.on = on;
     }
 
-    /** Ask before making words. */
+    /** Returns whether lines are kept. Callers check this before they build costly text. */
     boolean isOn() {
         return on;
     }

@@ -14,10 +14,10 @@ import org.agrona.concurrent.UnsafeBuffer;
  * lifetime of any length, so the time that a machine is told must not outrun true time for as long as a timer runs.
  */
 final class TrueTime {
-    /** A monotonic clock of the simulator is fast by this part at most. */
+    /** The largest fraction by which a simulated monotonic clock runs fast. */
     static final double DRIFT = 0.01;
     private static final double NS_PER_MS = 1e6;
-    /** Times are told in whole milliseconds. */
+    /** The tolerance for rounding, since machines get the time in whole milliseconds. */
     private static final double ROUNDING_MS = 1.001;
 
     private final Schedule schedule;
@@ -28,7 +28,7 @@ final class TrueTime {
     /** The pause within the cycle that runs now. */
     private long cyclePauseNs;
     private long checkedIndex;
-    /** The running lifetime that has least to spare; null while no timer runs. */
+    /** The start of the running lifetime that is closest to expiring early; null while no timer runs. */
     private Start tightest;
 
     /** When an entry was first appended, by {@link #passedMs}, and for how long that cycle had paused before. */
@@ -45,15 +45,15 @@ final class TrueTime {
         this.schedule = schedule;
     }
 
-    /** A monotonic clock has jumped, which no lifetime is promised to survive. */
+    /** Records a jump of a monotonic clock. Lifetimes are allowed to end early by that much. */
     void onJump(long ns) {
         jumpedNs += ns;
         jumpedAtNs = schedule.now();
     }
 
     /**
-     * A cycle goes on after a pause of this length, mostly 0. An agent stamps commands with its cycle's time, so the
-     * lifetimes that begin before {@link #afterCycle} may be short by that much.
+     * Records how long the coming cycle has paused since it read the clock, mostly 0. An agent stamps commands with its
+     * cycle's time, so the lifetimes that begin before {@link #afterCycle} may be short by that much.
      */
     void beforeCycle(long pauseNs) {
         pausedNs += pauseNs;
@@ -82,10 +82,10 @@ final class TrueTime {
     }
 
     /**
-     * A machine has applied a command or a time.
+     * Checks a command or a time entry that a machine has applied.
      *
-     * @param nowMs    its time after that
-     * @param hasTimer whether a timer runs after that
+     * @param nowMs    the machine's time after the entry
+     * @param hasTimer whether a timer runs after the entry
      */
     void onApplied(LogEntry entry, long nowMs, boolean hasTimer) {
         if (entry.index() <= checkedIndex) {
@@ -95,7 +95,7 @@ final class TrueTime {
         final Appended when = appended.get(entry.chain());
         final Start here = new Start(entry.index(), nowMs, when.trueMs() - when.pauseMs());
         if (!isMonotonic(entry)) {
-            tightest = here; // the upgrade must leave what remains of a lifetime
+            tightest = here; // the upgrade to monotonic time must preserve the rest of each lifetime
         } else if (entry.kind() == RaftLog.TIME) {
             requireNotEarly(new Start(entry.index(), nowMs, when.trueMs()));
         } else if (tightest == null || here.gainMs() < tightest.gainMs()) {

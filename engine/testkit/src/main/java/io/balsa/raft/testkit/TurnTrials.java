@@ -12,9 +12,9 @@ import io.balsa.raft.Feed;
 import io.balsa.raft.RaftStatus;
 import io.balsa.raft.spi.Timed;
 
-/** Checks that each part of a member gets its turn while slow calls of the machine follow each other without a gap. */
+/** Checks that no part of a member starves while slow calls of the state machine run back to back. */
 final class TurnTrials<R> {
-    /** So many callers at a member leave no gap. */
+    /** Enough concurrent callers to keep a member's state machine busy all the time. */
     private static final int CALLERS = 3;
     private static final int BURST = 32;
 

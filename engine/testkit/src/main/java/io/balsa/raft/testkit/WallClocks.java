@@ -11,7 +11,7 @@ import io.balsa.raft.testkit.checks.Violation;
 
 /** Sets the wall clocks of a run wrong, steps them, corrects them, and checks that timers run on afterwards. */
 final class WallClocks<R> {
-    /** In election timeouts: how long a timer is waited for, and how late it may be. */
+    /** The furthest timer that is awaited, in election timeouts. It may fire {@link #LATEST} timeouts late. */
     private static final int MAX_TIMER = 20;
     private static final int LATEST = 20;
     private static final int STEPS = 6;
@@ -46,7 +46,7 @@ final class WallClocks<R> {
         }
     }
 
-    /** Leaves the transcript alone where no machine reads a clock. */
+    /** Skips runs without a {@link Timed} machine, so that their transcripts show no clock steps. */
     private void turn(List<SimNode<R>> nodes, long wrongMs) {
         if (world.nodes().stream().anyMatch(node -> node.process().flatMap(SimProcess::timed).isPresent())) {
             nodes.forEach(node -> node.turnClock(wrongMs));
@@ -87,7 +87,7 @@ final class WallClocks<R> {
         }
     }
 
-    /** Goes by what is committed: a server that wrongly takes itself for removed has no excuse. */
+    /** Uses the committed configuration, so that a server that wrongly reports its removal still fails the check. */
     private boolean isMember(SimNode<R> node) {
         final LogEntry last = world.committed().get(world.committed().lastIndex());
         return Deciders.members(last.configuration()).members().stream().anyMatch(member -> member.id() == node.id());

@@ -8,13 +8,13 @@ import java.util.stream.Stream;
 
 import io.balsa.raft.Reading;
 
-/** Checks that a group with more callers than it can serve works once for each, and for none that has left. */
+/** Checks that an overloaded group executes each request once, and sheds the requests of callers that have given up. */
 final class WorkTrials<R> {
     private static final int QUERIES = 12;
     private static final int STREAMED = 40;
-    /** For so many election timeouts impatient callers arrive, four times as fast as they are served. */
+    /** The election timeouts during which impatient callers arrive, four times as fast as they are served. */
     private static final int RUSH = 6;
-    /** So many election timeouts after the last of them has left, the members have no work left. */
+    /** The election timeouts after the last caller has given up, within which the members must have no work left. */
     private static final int AFTERMATH = 5;
 
     private final SimWorld<R> world;
@@ -65,7 +65,7 @@ final class WorkTrials<R> {
         }
     }
 
-    /** Asks for four election timeouts of work at once, where there are clients outside. */
+    /** Sends remote queries worth four election timeouts of work, or none in a run without a remote client. */
     private List<Crowd.Query> ask(Calm<R> calm, long timeoutNs) {
         final Reading reading = random.nextBoolean() ? Reading.LEADER : Reading.ANYWHERE;
         return Stream.generate(() -> crowd.query(reading, calm.timeoutNs() / 3, timeoutNs))
@@ -78,7 +78,7 @@ final class WorkTrials<R> {
             final List<Crowd.Command<R>> commands = overload.submitAll(calm, stream, STREAMED);
             if (stream.isOpen()) {
                 final List<LogEntry> entries = crowd.entriesOf(commands, calm.firstIndex());
-                // An entry before the applied one came behind a gap, which a full queue at the leader may leave.
+                // Earlier copies are allowed: they followed a gap in the stream, as a leader's full queue may cause.
                 final long copies = entries.stream()
                     .filter(entry -> commands.stream().anyMatch(command -> command.isRepeatedIn(entry))).count();
                 calm.require(copies == 0, "Work: " + commands.size() + " commands of " + stream + " took "

@@ -38,7 +38,7 @@ final class WorldRecorder {
     private final Transcript transcript;
     private final Recording recording;
     private final FrameView frame = new FrameView();
-    /** By identity, for as long as the network holds a frame. */
+    /** The message number of each frame, keyed by identity and kept while the network holds the frame. */
     @SuppressWarnings("UndefinedEquals")
     private final Map<byte[], Integer> messages = new WeakHashMap<>();
     private final Map<LogEntry, Integer> entries = new IdentityHashMap<>();

@@ -21,7 +21,7 @@
  * <li>No joint entry needs a member that was down before its change was asked for.
  * <li>A replaced directory never becomes a member again, and a second founding takes no part in the first, whether it
  * runs at a member's address or beside it. Once it has learnt that it is out, it stays out across a restart.
- * <li>A node takes itself for out only after a committed removal or replacement of its directory.
+ * <li>A node concludes that it is out only after a committed removal or replacement of its directory.
  * <li>A node has no work due before the time until which it asked to sleep.
  * </ul>
  *
@@ -30,15 +30,15 @@
  *
  * <p>The simulator takes a machine that lives in memory. With {@code Simulation.Feature.STATE_ON_DISK} it keeps that
  * state on a simulated disk, which loses unforced checkpoints, fails and may be wiped alone.
- * {@code Simulation.Feature.SLOW_VIEWS} has followers write snapshots for so long that a restore meets a view.
+ * {@code Simulation.Feature.SLOW_VIEWS} has followers write snapshots for so long that a restore finds a view open.
  *
- * <p>{@code Simulation.Feature.OVERLOAD} adds spells of slow commands and looks, which lose the loop as they do to a
- * node's standby thread, large replies beside a small bound, and more callers than the group can serve, some of whom
+ * <p>{@code Simulation.Feature.OVERLOAD} adds periods of slow commands and looks, while the loop goes on as on a
+ * node's standby thread, large replies under a small bound, and more callers than the group can serve, some of whom
  * leave. Every snapshot keeps to the bound, and the work for a request stays within a margin. The recovered group then
  * goes through three of these trials:
  * <ul>
  * <li>While slow calls follow each other, a new leader takes commands, timers fire, the feed delivers, looks run, and
- * a burst of commands passes a queue of looks.
+ * a burst of commands overtakes a queue of looks.
  * <li>A remote query runs once, a command of a stream takes one entry, and the work of callers that have left is shed.
  * <li>A stream gets all its large replies, a closed one leaves no session, and an idle one outlives its session.
  * </ul>
