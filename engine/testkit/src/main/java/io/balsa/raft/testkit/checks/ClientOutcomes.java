@@ -8,8 +8,8 @@ import io.balsa.raft.testkit.LogImage;
 import org.agrona.collections.Long2ObjectHashMap;
 
 /**
- * What clients were told, against what happened: a command is applied at most as often as it was offered and not
- * rejected, and what was acknowledged stays where it was acknowledged. Commands are told apart by their bytes.
+ * Checks the answers to clients against the log. A command is applied at most as often as it was offered and not
+ * rejected, and an acknowledged command stays at its index. Commands are identified by the digests of their bytes.
  */
 public final class ClientOutcomes {
     /** How often these bytes were offered, rejected and applied. */
@@ -37,14 +37,14 @@ public final class ClientOutcomes {
         require(tally, node, content, reason);
     }
 
-    /** A command is applied at an index where none was applied before. */
+    /** Checks a command when the first node of the group applies its index. */
     public void onFirstApplied(int node, long content) {
         final Tally tally = tally(content);
         tally.applied++;
         require(tally, node, content, "applied");
     }
 
-    /** A command is acknowledged at {@code index}, which is known to be committed. */
+    /** Checks the acknowledgement of a command. {@link CommittedLog} must already know that its index is committed. */
     public void onAcknowledged(int node, long content, long index) {
         final LogEntry entry = committed.get(index);
         if (!entry.isCommand() || entry.content() != content) {
@@ -55,7 +55,7 @@ public final class ClientOutcomes {
         acknowledged.add(entry);
     }
 
-    /** At the end: every acknowledged command is in this log where it was acknowledged. */
+    /** Checks, at the end of a run, that this log holds every acknowledged command at the acknowledged index. */
     public void requireAllKept(int node, LogImage log) {
         for (final LogEntry entry : acknowledged) {
             if (!log.holds(entry)) {

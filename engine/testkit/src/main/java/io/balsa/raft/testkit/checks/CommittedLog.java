@@ -9,21 +9,22 @@ import io.balsa.raft.testkit.LogEntry;
 import io.balsa.raft.testkit.LogImage;
 
 /**
- * What the group has committed, as far as any node has shown. It only grows, every node agrees with it, and each entry
- * is on a majority at the moment it is first shown, durable unless the group is one whose entries count in memory.
+ * Tracks the entries that any node has reported as committed. Checks that this log only grows, that every node agrees
+ * with it, and that a majority holds each entry when it is first reported: on disk, or in memory under
+ * {@code MEMORY_QUORUM}.
  */
 public final class CommittedLog {
-    /** A disk, asked what it holds for good. */
+    /** Tells the checks which entries a server holds. */
     public interface Disk {
         /** Whether the entry and all before it would survive a crash now, whatever became of pending writes. */
         boolean durablyHolds(LogEntry entry);
 
-        /** Whether its server may say that it has the entry and all before it. */
+        /** Whether the server may acknowledge the entry and all before it. */
         boolean counts(LogEntry entry);
 
         /**
-         * Whether it counts for the entry: it is a voter's and holds it, or held it when it was lost. Its
-         * acknowledgement was true, and may be counted after the loss.
+         * Whether this disk counts towards the entry's majority: it belongs to a voter and holds the entry, or held the
+         * entry when it was lost. An acknowledgement that was true when sent may be counted after the loss.
          */
         boolean votesFor(LogEntry entry);
     }
@@ -34,12 +35,16 @@ public final class CommittedLog {
     private final List<LogEntry> entries = new ArrayList<>();
     private final List<Long> terms = new ArrayList<>();
 
-    /** Of a group whose members are those that have these disks. */
+    /** Creates the log of a group that the servers of all these disks have founded. */
     public CommittedLog(List<? extends Disk> disks) {
         this(disks, new Deciders(IntStream.range(0, disks.size()).boxed().collect(Collectors.toSet())));
     }
 
-    /** @param disks by the ids of their servers, those among them that do not belong to the group yet */
+    /**
+     * Creates the log of a group whose members may change.
+     *
+     * @param disks the disks by server id, including those of servers that have yet to join
+     */
     public CommittedLog(List<? extends Disk> disks, Deciders deciders) {
         this.disks = disks;
         this.deciders = deciders;
@@ -58,23 +63,23 @@ public final class CommittedLog {
     }
 
     /**
-     * A term no later than which every one of them was committed cannot be seen from outside; this is the term of the
-     * node that showed it first, which is the same or later, so a check based on it never accuses wrongly.
+     * Returns the term of the node that first reported this index as committed. The term of the commit itself cannot be
+     * observed. This one is equal or later, so a check that uses it raises no false alarm.
      */
     public long termWhenShown(long index) {
         return terms.get((int) index - 1);
     }
 
-    /** As below, of a node that need not have counted the majority itself. */
+    /** Checks a commit index that the node may have learnt from another node. */
     public void onCommitted(int node, LogImage log, long index, long term) {
         onCommitted(node, log, index, term, false, null);
     }
 
     /**
-     * Node {@code node}, now in {@code term}, shows that it takes its log up to {@code index} as committed.
+     * Checks that a node in {@code term} is right to treat its log up to {@code index} as committed.
      *
-     * @param counted       whether it leads, and has counted the majority itself
-     * @param configuration the newest one in its log when it did; null for the founding members
+     * @param counted       whether the node leads, and has counted the majority itself
+     * @param configuration the newest configuration in its log when it counted; null for the founding members
      */
     public void onCommitted(int node, LogImage log, long index, long term, boolean counted, LogEntry configuration) {
         shownBy = log;
@@ -103,7 +108,7 @@ public final class CommittedLog {
         }
     }
 
-    /** Node {@code node} does something now that only an entry on a majority of disks allows. */
+    /** Checks that a majority holds the entry. {@code what} names the node's action, for the violation's message. */
     public void requireDurableOnMajority(int node, LogEntry entry, String what) {
         if (!deciders.mayDecide(entry, shownBy.last(), id -> disks.get(id).votesFor(entry))) {
             throw notOnMajority(node, entry, what, entry.configuration());

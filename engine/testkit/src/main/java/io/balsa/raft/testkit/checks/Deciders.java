@@ -14,7 +14,7 @@ import io.balsa.raft.spi.Membership.Member;
 import io.balsa.raft.testkit.LogEntry;
 import org.agrona.concurrent.UnsafeBuffer;
 
-/** Who decides for a group, as the entries of its log say it, or as it was founded where none does. */
+/** Computes a group's quorums from its configuration entries, or from its founders before the first such entry. */
 public final class Deciders {
     private final Set<Integer> founders;
     private final Map<LogEntry, List<Set<Integer>>> decoded = new IdentityHashMap<>();
@@ -24,9 +24,9 @@ public final class Deciders {
     }
 
     /**
-     * The sets of which each must have a majority: two in the joint phase of a change, one otherwise.
+     * Returns the sets of voters that each need a majority: two in the joint phase of a change, one otherwise.
      *
-     * @param configuration the entry that says so; null for the founding members
+     * @param configuration a configuration entry; null for the founding members
      */
     public List<Set<Integer>> by(LogEntry configuration) {
         if (configuration == null) {
@@ -50,19 +50,22 @@ public final class Deciders {
         return before.isEmpty() ? List.of(now) : List.of(now, before);
     }
 
-    /** What such an entry says. */
+    /** Decodes a configuration entry. */
     public static Membership members(LogEntry configuration) {
         return Membership.decode(new UnsafeBuffer(configuration.command()), 0, configuration.command().length);
     }
 
-    /** Each member with what it does: votes, and voted before, and will vote. */
+    /**
+     * Lists the members with their flags: {@code v} votes, {@code o} is an old voter of a joint phase, {@code w} will
+     * vote, and {@code ?} has no storage id yet.
+     */
     public static String describe(LogEntry configuration) {
         return members(configuration).members().stream().map(member -> "n" + member.id() + (member.votes() ? "v" : "")
             + (member.voted() ? "o" : "") + (member.willVote() ? "w" : "") + (member.store() == 0 ? "?" : ""))
             .collect(Collectors.joining(" ", "[", "]"));
     }
 
-    /** Whether those that {@code agree} are a majority of each set. */
+    /** Returns whether the servers that {@code agree} are a majority in each of the configuration's sets of voters. */
     public boolean decide(LogEntry configuration, IntPredicate agree) {
         for (final Set<Integer> voters : by(configuration)) {
             int agreeing = 0;
@@ -76,7 +79,10 @@ public final class Deciders {
         return true;
     }
 
-    /** Whether they are by some configuration that can have counted when this entry was committed. */
+    /**
+     * Returns whether the servers that {@code agree} are a quorum of any configuration that may have committed
+     * {@code entry}: the one in force at that entry, or a later one up to {@code last}.
+     */
     boolean mayDecide(LogEntry entry, LogEntry last, IntPredicate agree) {
         LogEntry configuration = last.configuration();
         while (configuration != null && configuration.index() > entry.index()) {
@@ -89,8 +95,8 @@ public final class Deciders {
     }
 
     /**
-     * All sets that some server may count by whose log ends so, or soon will, back to the last configuration that
-     * cannot go.
+     * Returns every set of voters in which a server whose log ends with {@code last} may count a majority, now or after
+     * a pending change. These reach back to its newest committed configuration, since later ones may be truncated.
      */
     public List<Set<Integer>> counted(LogEntry last, long committedIndex) {
         final List<Set<Integer>> sets = new ArrayList<>();

@@ -2,7 +2,7 @@ package io.balsa.raft.testkit.checks;
 
 import org.agrona.collections.Long2ObjectHashMap;
 
-/** At most one leader can be elected in a given term (Figure 3, §5.2): one node, and one life of its process. */
+/** Checks that a term has at most one leader (Figure 3, §5.2): one node, in one incarnation ({@code life}). */
 public final class ElectionSafety {
     private record Leader(int node, int life) {
     }
@@ -10,9 +10,9 @@ public final class ElectionSafety {
     private final Long2ObjectHashMap<Leader> leaders = new Long2ObjectHashMap<>();
 
     /**
-     * A node shows itself as leader: in its status, or by sending entries.
+     * Checks a node that acts as leader, by its status or by sending entries.
      *
-     * @return true when that is news
+     * @return whether this is the first time that the term's leader is seen
      */
     public boolean onLeader(int node, int life, long term) {
         final Leader known = leaders.get(term);
@@ -25,7 +25,7 @@ public final class ElectionSafety {
         return known == null;
     }
 
-    /** How many leaders there were. */
+    /** Returns how many terms have had a leader. */
     public int elections() {
         return leaders.size();
     }

@@ -21,7 +21,7 @@ public final class FeedSafety {
         this.applied = applied;
     }
 
-    /** A node whose state is that of {@code appliedIndex} has answered a consumer at {@code from}. */
+    /** Checks the batch that a node at {@code appliedIndex} has returned to a consumer at {@code from}. */
     public void onBatch(int node, long appliedIndex, Feed.Position from, Feed.Batch<byte[]> batch) {
         final Feed.Position next = batch.next();
         final String feed = "Feed: n" + node + ", from " + from.index() + " to " + next.index() + ", ";
@@ -43,7 +43,7 @@ public final class FeedSafety {
         }
     }
 
-    /** The record of what is committed may end before entries that no machine sees. */
+    /** Accepts a position beyond {@link #committed}, which may lag by entries that reach no state machine. */
     private boolean hasTerm(Feed.Position position) {
         return position.index() > committed.lastIndex() || committed.get(position.index()).term() == position.term();
     }

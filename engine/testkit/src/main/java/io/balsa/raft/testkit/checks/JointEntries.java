@@ -32,7 +32,7 @@ public final class JointEntries {
         askedNs.computeIfAbsent(node, id -> new ArrayList<>()).add(nowNs);
     }
 
-    /** Notes that it has answered the request of that time. */
+    /** Notes that this server has answered the request made at {@code itsAskedNs}. */
     public void onAnswered(int node, long itsAskedNs) {
         askedNs.computeIfAbsent(node, id -> new ArrayList<>()).remove(Long.valueOf(itsAskedNs));
     }
@@ -52,7 +52,10 @@ public final class JointEntries {
         return true;
     }
 
-    /** A change with newcomers began with the entry before; any other comes straight from a waiting request. */
+    /**
+     * Returns when the joint entry's change began. A change with newcomers began with the previous configuration, and
+     * any other no earlier than the server's oldest unanswered request.
+     */
     private long askedFor(int node, LogEntry joint) {
         final LogEntry before = joint.previous() == null ? null : joint.previous().configuration();
         if (before != null && Deciders.members(before).members().stream().anyMatch(Member::willVote)) {

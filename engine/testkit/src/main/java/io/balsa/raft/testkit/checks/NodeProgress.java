@@ -9,8 +9,8 @@ import io.balsa.raft.testkit.LogEntry;
 import io.balsa.raft.testkit.LogImage;
 
 /**
- * What one node says about itself, in one life of its process: term and commit index never fall, applied never
- * overtakes committed, and nothing is called durable that a crash could still take away.
+ * Checks what one incarnation of a node reports. Its term, commit index and applied index never fall, it applies only
+ * committed entries, and every entry that it reports as durable would survive a crash.
  */
 public final class NodeProgress {
     private final int node;
@@ -40,7 +40,7 @@ public final class NodeProgress {
         appliedIndex = status.appliedIndex();
     }
 
-    /** A follower's acknowledgement is a promise that its log already keeps (§5.3, thesis §3.8). */
+    /** Checks that a follower acknowledges only entries that it has already stored (§5.3, thesis §3.8). */
     public void onSend(FrameView frame, LogImage log) {
         if (frame.kind() == FrameView.Kind.APPEND_RESULT && frame.isSuccess()) {
             require(disk::counts, frame.matchIndex(), log, frame::describe);

@@ -6,13 +6,13 @@ import java.util.TreeMap;
 import io.balsa.raft.testkit.LogImage;
 
 /**
- * A read shows everything that was committed, and everything another read has shown, before it was asked
- * (linearizability, thesis §6.4), or as long before as its caller allows.
+ * Checks that a read reflects every entry that was committed, or seen by another read, before it began
+ * (linearizability, thesis §6.4). A read with bounded staleness is checked against the earlier time that it allows.
  */
 public final class ReadSafety {
     private final CommittedLog committed;
     private long lastReadIndex;
-    /** What a read asked at some time had to show. */
+    /** The lowest index that a linearizable read may return, by the time at which it began. */
     private final TreeMap<Long, Long> floors = new TreeMap<>();
 
     public ReadSafety(CommittedLog committed) {
@@ -20,30 +20,30 @@ public final class ReadSafety {
     }
 
     /**
-     * A read is asked now.
+     * Returns the floor of a linearizable read that begins now.
      *
-     * @return the least index it may be answered with
+     * @return the lowest index with which the read may be answered
      */
     public long onAsked() {
         return Math.max(committed.lastIndex(), lastReadIndex);
     }
 
-    /** To be called now and then, for {@link #onAsked(long)}. */
+    /** Samples the current floor for {@link #onAsked(long)}. More frequent samples make that check stricter. */
     public void onTime(long nowNs) {
         floors.put(nowNs, onAsked());
     }
 
     /**
-     * A read is asked now that need not be newer than the state was at {@code sinceNs}.
+     * Returns the floor of a read that accepts a state as old as that at {@code sinceNs}.
      *
-     * @return the least index it may be answered with
+     * @return the lowest index with which the read may be answered
      */
     public long onAsked(long sinceNs) {
         final Map.Entry<Long, Long> floor = floors.floorEntry(sinceNs);
         return floor == null ? 0 : floor.getValue();
     }
 
-    /** The answer, after {@code committed} has learned of {@code readIndex}. */
+    /** Checks the answer to a read. {@link CommittedLog} must have been told of {@code readIndex} first. */
     public void onReadable(int node, long readIndex, long floor, long appliedCommand, LogImage log) {
         if (readIndex < floor) {
             throw new Violation("stale read: n" + node + " answers with index " + readIndex + ", when it was asked "

@@ -6,7 +6,7 @@ import io.balsa.raft.spi.Membership;
 import io.balsa.raft.spi.Membership.Member;
 import io.balsa.raft.testkit.LogEntry;
 
-/** Checks that a directory takes itself for out only on proof. */
+/** Checks that a node concludes that it is out only after a committed removal or replacement of its directory. */
 public final class Removals {
     private Removals() {
     }
@@ -47,7 +47,7 @@ public final class Removals {
         }
     }
 
-    /** Returns the index of a log's newest membership if that names this directory, else the greatest index. */
+    /** Returns the index of a log's newest membership if that lists this directory, else {@code Long.MAX_VALUE}. */
     private static long namingIndex(int server, long store, LogEntry last) {
         final LogEntry newest = last == null ? null : last.configuration();
         return newest != null && Deciders.members(newest).find(server).filter(seat -> seat.store() == store).isPresent()

@@ -9,8 +9,8 @@ import io.balsa.raft.testkit.LogEntry;
 import io.balsa.raft.testkit.LogImage;
 
 /**
- * No two servers apply different commands at one index (Figure 3, §5.4.3); each applies all of them, in order, once in
- * the life of its process; and equal commands leave equal states and replies.
+ * Checks that no two servers apply different commands at one index (Figure 3, §5.4.3). Each incarnation must also apply
+ * commands in order, once and without gaps, and equal commands must give equal states and replies.
  */
 public final class StateMachineSafety {
     private record Applied(long content, long term, long stateHash, Object reply) {
@@ -19,10 +19,10 @@ public final class StateMachineSafety {
     private final List<Applied> applied = new ArrayList<>();
 
     /**
-     * A state machine is about to apply a command.
+     * Checks a command that a state machine is about to apply.
      *
-     * @param lastApplied the index this life of the process applied last, 0 if none
-     * @param content     the digest of the bytes it was shown
+     * @param lastApplied the index that this incarnation applied last, 0 if none
+     * @param content     the digest of the bytes that the machine is given
      */
     public void beforeApply(int node, LogImage log, long lastApplied, long index, long term, long content) {
         if (index <= lastApplied) {
@@ -36,7 +36,7 @@ public final class StateMachineSafety {
         }
         final LogEntry entry = log.get(index);
         if (entry != null && entry.kind() == RaftLog.SESSION && entry.term() == term) {
-            return; // the machine sees a part of it, which must be a command that a client has offered
+            return; // the machine sees it without the session header; ClientOutcomes checks those bytes
         }
         if (entry == null || !entry.isCommand() || entry.content() != content || entry.term() != term) {
             throw new Violation("n" + node + " applies " + index + "/" + term + ":" + Long.toHexString(content)
@@ -45,7 +45,7 @@ public final class StateMachineSafety {
     }
 
     /**
-     * The state machine has applied it.
+     * Compares an applied command, its state and its reply with those of the first node that applied the index.
      *
      * @param stateHash digest of the whole state, 0 if the machine has none
      * @return true when this index was applied for the first time in the group
@@ -71,7 +71,7 @@ public final class StateMachineSafety {
         return false;
     }
 
-    /** A snapshot that was taken or restored has this state after everything up to {@code index}. */
+    /** Checks that a saved or restored snapshot has the hash of the state after {@code index}. */
     public void holdsState(int node, long index, long stateHash) {
         long last = Math.min(index, applied.size() - 1);
         while (last > 0 && applied.get((int) last) == null) {
@@ -95,7 +95,7 @@ public final class StateMachineSafety {
             && applied.get((int) index).content == content;
     }
 
-    /** What the machine replied at {@code index}, null if nothing was applied there. */
+    /** Returns the machine's reply at {@code index}, or null if nothing was applied there. */
     public Object replyAt(long index) {
         return index < applied.size() && applied.get((int) index) != null ? applied.get((int) index).reply : null;
     }

@@ -14,7 +14,7 @@ public final class StreamOrder {
     private record Place(Stream stream, long number) {
     }
 
-    /** What one stream has taken. */
+    /** Counts the accepted and the applied commands of one stream. */
     public final class Stream {
         private final int id = ++streams;
         private long taken;
@@ -23,7 +23,7 @@ public final class StreamOrder {
         private Stream() {
         }
 
-        /** The stream has taken the command with this digest, which {@link #knows} denied. */
+        /** Records that the stream has accepted a command. Its digest must be new; see {@link #knows}. */
         public void onTaken(long content) {
             places.put(content, new Place(this, ++taken));
         }
@@ -44,7 +44,7 @@ public final class StreamOrder {
         }
     }
 
-    /** Begins to follow another stream. */
+    /** Starts tracking another stream. */
     public Stream open() {
         return new Stream();
     }
@@ -54,7 +54,7 @@ public final class StreamOrder {
         return places.containsKey(content);
     }
 
-    /** An ordered command is applied for the first time in the group. Those of unknown streams are passed over. */
+    /** Checks that a newly applied command is the next of its stream. Commands of untracked streams are ignored. */
     public void onFirstApplied(long index, long content) {
         final Place place = places.get(content);
         if (place != null) {
@@ -66,7 +66,7 @@ public final class StreamOrder {
         }
     }
 
-    /** A caller is told that this command is applied. */
+    /** Checks that an acknowledged command was applied in its stream's order. */
     public void onAcknowledged(long content) {
         final Place place = places.get(content);
         if (place == null || place.number > place.stream.applied) {

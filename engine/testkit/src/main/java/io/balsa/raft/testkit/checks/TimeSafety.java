@@ -4,17 +4,17 @@ import java.util.Map;
 import java.util.TreeMap;
 
 /**
- * The time that state machines are told rises from entry to entry, is the same on all servers, and is never later than
- * what the clocks of most servers have shown.
+ * Checks that the time given to state machines rises from entry to entry, is the same on all servers, and never exceeds
+ * what the clocks of a majority have shown.
  */
 public final class TimeSafety {
     private final TreeMap<Long, Long> told = new TreeMap<>();
 
     /**
-     * A state machine is told the time.
+     * Checks a time entry that a state machine applies.
      *
-     * @param index    of the entry that says it
-     * @param latestMs what the right clocks show at most
+     * @param index    the index of the time entry
+     * @param latestMs the latest time that the clocks of a majority can justify
      */
     public void onTime(int node, long index, long millis, long latestMs) {
         final Long elsewhere = told.putIfAbsent(index, millis);
@@ -34,7 +34,7 @@ public final class TimeSafety {
         }
     }
 
-    /** How often there was news. */
+    /** Returns how many distinct time entries were applied. */
     public int count() {
         return told.size();
     }

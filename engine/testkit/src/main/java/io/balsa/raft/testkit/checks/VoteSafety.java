@@ -7,12 +7,12 @@ import io.balsa.raft.spi.VoteStore;
 import io.balsa.raft.testkit.FrameView;
 
 /**
- * Term and vote, over restarts: the term never falls, each server votes at most once in a term (§5.2), and both are
- * durable before any message that depends on them leaves (Figure 2: updated on stable storage before responding).
+ * Checks term and vote across restarts. The term never falls, each server votes at most once in a term (§5.2), and both
+ * are durable before any message that depends on them leaves (Figure 2: updated on stable storage before responding).
  *
- * <p>A server that was removed, and comes again with an empty directory, is another one under the same id. It may vote
- * in a term in which the former one did: whoever counts the former one's votes cannot win, since a majority of those
- * that decide for it has the entry that removed that one.
+ * <p>A removed server that rejoins with an empty directory counts as a new server under the same id, and may vote in a
+ * term in which the old one voted. A candidate that still counts the old server cannot win, since a majority of its
+ * voters holds the entry that removed that server.
  */
 public final class VoteSafety {
     private record Ballot(int voter, int directory, long term) {
@@ -21,12 +21,12 @@ public final class VoteSafety {
     private final Map<Ballot, Integer> votes = new HashMap<>();
     private final Map<Integer, Integer> directories = new HashMap<>();
 
-    /** This server, which no longer belongs to the group, begins anew with an empty directory. */
+    /** Records that a server outside the group starts again with an empty directory. */
     public void onNewcomer(int node) {
         directories.merge(node, 1, Integer::sum);
     }
 
-    /** A server asks its disk to replace the first pair by the second. */
+    /** Checks a server's write of {@code newTerm} and {@code newVotedFor} against the values that it replaces. */
     public void onPersist(int node, long term, int votedFor, long newTerm, int newVotedFor) {
         if (newTerm < term) {
             throw new Violation("n" + node + " persists term " + newTerm + " after " + term);
@@ -37,10 +37,10 @@ public final class VoteSafety {
         }
     }
 
-    /** A frame leaves while the sender's disk holds {@code durableTerm} and {@code durableVote}. */
+    /** Checks an outgoing frame against the term and vote on its sender's disk. */
     public void onSend(FrameView frame, long durableTerm, int durableVote) {
         if (frame.isPreVote()) {
-            // A pre-vote speaks about a term that nobody has entered yet (thesis §9.6).
+            // A pre-vote carries a proposed term, which its sender need not have entered (thesis §9.6).
             return;
         }
         if (frame.term() > durableTerm) {

@@ -3,20 +3,24 @@ package io.balsa.raft.testkit.lab;
 import io.balsa.raft.testkit.SimLab;
 import io.balsa.raft.testkit.checks.Violation;
 
-/** One scenario on simulated servers, under one seed. */
+/** Runs one lab scenario on simulated servers, under one seed. */
 public final class SimLabRun {
     private final LabScenario scenario;
     private final long seed;
     private final boolean plainRaft;
 
-    /** @param plainRaft without PreVote and CheckQuorum */
+    /**
+     * Prepares a run.
+     *
+     * @param plainRaft whether to turn off PreVote and CheckQuorum
+     */
     public SimLabRun(LabScenario scenario, long seed, boolean plainRaft) {
         this.scenario = scenario;
         this.seed = seed;
         this.plainRaft = plainRaft;
     }
 
-    /** Plays it; throws {@link Violation} when a bound is missed. */
+    /** Plays the scenario, and throws a {@link Violation} if it fails a check or exceeds a bound. */
     public LabFigures play() {
         final AppliedLog applied = new AppliedLog();
         try (SimLab<Long> lab = group(applied, false)) {
@@ -24,7 +28,7 @@ public final class SimLabRun {
         }
     }
 
-    /** Plays it again and tells its last events and where its page is, whether it holds or not. */
+    /** Replays the scenario, and returns its last events and the URL of its page, whether it passes or fails. */
     public String transcript() {
         final AppliedLog applied = new AppliedLog();
         try (SimLab<Long> lab = group(applied, true)) {

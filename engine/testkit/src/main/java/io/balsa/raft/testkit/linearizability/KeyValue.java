@@ -3,17 +3,17 @@ package io.balsa.raft.testkit.linearizability;
 import java.util.Optional;
 
 /**
- * A store of strings under keys that are read, replaced and appended to. A key that was never written holds the empty
- * string. The answer to a get is the value; the answers to put and append say nothing, so any string will do.
+ * Models a store of strings with get, put and append. A key that was never written holds the empty string. A get
+ * returns the value; the outputs of put and append are ignored, so any string will do.
  */
 public final class KeyValue implements Model<String, KeyValue.Request, String> {
-    /** What a client asks. */
+    /** Describes an operation on one key. */
     public sealed interface Request {
-        /** Keys are independent of each other. */
+        /** Returns the key. The history of each key is checked separately. */
         String key();
     }
 
-    /** Answered with the value. */
+    /** Reads the value. */
     public record Get(String key) implements Request {}
 
     /** Replaces the value. */
@@ -53,7 +53,7 @@ public final class KeyValue implements Model<String, KeyValue.Request, String> {
         };
     }
 
-    /** A value that was put or appended is seen by the gets that contain it, until the next put. */
+    /** Only a get can observe a write: its output starts with the value put, or contains the value appended. */
     @Override
     public boolean mayNotice(Request open, Request other, Optional<String> output) {
         final boolean shown = other instanceof Get && output.isPresent();

@@ -3,62 +3,62 @@ package io.balsa.raft.testkit.linearizability;
 import java.util.Optional;
 
 /**
- * What a service promises, as an object that does one operation at a time. It must be deterministic: state and input
- * decide the next state and the output.
+ * Specifies a service as a sequential object. It must be deterministic: state and input decide the next state and the
+ * output.
  *
- * @param <S> a state: immutable, with {@code equals} and {@code hashCode} by value; all that are met are kept in memory
- *     for as long as a check takes
- * @param <I> what a client asks, with {@code equals} by value
- * @param <O> what it is answered
+ * @param <S> a state: immutable, with {@code equals} and {@code hashCode} by value; a check keeps every state that it
+ *            visits in memory
+ * @param <I> an operation's input, with {@code equals} by value
+ * @param <O> an operation's output
  */
 public interface Model<S, I, O> {
-    /** The state before the first operation; of each partition, where there are several. */
+    /** Returns the state of each partition before its first operation. */
     S initialState();
 
     /**
-     * Does one operation whose answer is known.
+     * Applies an operation whose output is known.
      *
      * @return the state after it, or empty if in {@code state} the answer cannot have been {@code output}
      */
     Optional<S> step(S state, I input, O output);
 
-    /** Does one operation whose answer is unknown; the state itself if the operation has no effect in it. */
+    /** Applies an operation whose output is unknown, and returns the next state: {@code state} if it has no effect. */
     S stepUnseen(S state, I input);
 
     /**
-     * The part of the service an operation concerns, such as its key. Operations on different parts must not depend on
-     * each other: each part is checked alone, which is what makes long histories feasible.
+     * Returns the partition that an operation concerns, such as its key. Operations on different partitions must be
+     * independent: each partition is checked alone, which makes long histories feasible.
      *
-     * @return equal objects for the same part; its {@code toString} names it to people
+     * @return equal objects for the same partition; reports show its {@code toString}
      */
     default Object partition(I input) {
         return "the whole history";
     }
 
     /**
-     * Whether an operation could notice that an open one took effect before it. Open operations that nothing still to
-     * come could notice are left aside, and it is they that make a check expensive: a model that knows better than
-     * "perhaps" decides far longer histories.
+     * Returns whether {@code other} could observe that an {@linkplain Operation#isOpen open} operation took effect
+     * before it. Open operations make a check expensive, and the search skips those that no remaining operation could
+     * observe. So a model that overrides this method can decide far longer histories.
      *
-     * @param output empty if {@code other} is open itself
-     * @return false only if this holds: an order in which all that follow {@code open} could not notice it stays
-     *     possible without it
+     * @param output the output of {@code other}; empty if it is open too
+     * @return true if in doubt. If the result is false for all operations after {@code open} in a valid order, that
+     *     order must stay valid without {@code open}
      */
     default boolean mayNotice(I open, I other, Optional<O> output) {
         return true;
     }
 
-    /** An operation in words. */
+    /** Returns an operation's input as text, for reports. */
     default String describe(I input) {
         return String.valueOf(input);
     }
 
-    /** The answer to an operation in words. */
+    /** Returns an operation's output as text, for reports. */
     default String describeOutput(I input, O output) {
         return String.valueOf(output);
     }
 
-    /** A state in words. */
+    /** Returns a state as text, for reports. */
     default String describeState(S state) {
         return String.valueOf(state);
     }

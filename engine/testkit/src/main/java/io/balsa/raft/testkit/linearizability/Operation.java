@@ -1,18 +1,18 @@
 package io.balsa.raft.testkit.linearizability;
 
 /**
- * One operation of one client.
+ * Describes one operation of one client. An operation without a known output is <i>open</i>: it may take effect at any
+ * time after its call, or never.
  *
- * @param output what it was answered; null if it is open, and only then
- * @param called when it was called, as its place in the order of all calls and returns of the history
- * @param returned when it returned, as a place in the same order; {@link #NEVER} if it is open: then it may have taken
- *     effect at any time after its call, may yet do so, or never will
- * @param calledNs when it was called, for people only: {@code called} decides
- * @param returnedNs when it returned, for people only; {@link #NEVER} if it is open
+ * @param output     the answer; null if and only if the operation is open
+ * @param called     the position of its call in the order of all calls and returns of the history
+ * @param returned   the position of its return in the same order; {@link #NEVER} if it is open
+ * @param calledNs   the time of its call, for reports only; the check uses {@code called}
+ * @param returnedNs the time of its return, for reports only; {@link #NEVER} if it is open
  */
 public record Operation<I, O>(int client, I input, O output, long called, long returned, long calledNs,
                               long returnedNs) {
-    /** Later than every return. */
+    /** The return position and time of an open operation, later than every real return. */
     public static final long NEVER = Long.MAX_VALUE;
 
     public Operation {
@@ -26,7 +26,7 @@ public record Operation<I, O>(int client, I input, O output, long called, long r
         }
     }
 
-    /** Its answer is unknown. */
+    /** Returns whether the operation's output is unknown. */
     public boolean isOpen() {
         return returned == NEVER;
     }

@@ -6,25 +6,29 @@ import java.util.Objects;
 import java.util.function.LongSupplier;
 
 /**
- * Records what clients do, as it happens. Any thread may call it, and the order of the calls is the order of the
- * events. Call {@link #invoked} before a request leaves and {@link #returned} after its reply has come: what is
- * recorded is then never shorter than what happened, so that a correct service is never accused.
+ * Records the operations of clients as they happen. Any thread may call it, and the order of the calls is the order of
+ * the events. Call {@link #invoked} before a request leaves and {@link #returned} after its reply has come. The
+ * recorded interval then contains the real one, so a correct service never fails the check.
  */
 public final class Recorder<I, O> {
     private final LongSupplier clockNs;
     private final List<Entry<I, O>> entries = new ArrayList<>();
     private long events;
 
-    /** @param clockNs says when something happened, for people only: virtual time, or {@code System::nanoTime} */
+    /**
+     * Creates an empty recorder.
+     *
+     * @param clockNs gives the times that reports show: virtual time, or {@code System::nanoTime}
+     */
     public Recorder(LongSupplier clockNs) {
         this.clockNs = clockNs;
     }
 
     /**
-     * A client is about to ask.
+     * Records that a client is about to send a request.
      *
-     * @param client whose row it is drawn in; a client may have several operations under way
-     * @return the operation's number, for one of the other methods
+     * @param client the client under which reports show the operation; it may have several operations under way
+     * @return the operation's number, for {@link #returned}, {@link #failed} or {@link #unknown}
      */
     public synchronized int invoked(int client, I input) {
         entries.add(new Entry<>(client, input, events++, clockNs.getAsLong()));
@@ -32,9 +36,9 @@ public final class Recorder<I, O> {
     }
 
     /**
-     * The client has its answer.
+     * Records an operation's answer.
      *
-     * @param output not null: an answer without content is some value as well
+     * @param output never null; use a placeholder for an answer without content
      */
     public synchronized void returned(int operation, O output) {
         Objects.requireNonNull(output, "output");
@@ -44,17 +48,17 @@ public final class Recorder<I, O> {
         entry.returnedNs = clockNs.getAsLong();
     }
 
-    /** It is certain that the operation did not happen and never will: a refusal, not a timeout. */
+    /** Records that an operation had no effect and never will, as after a refusal. A timeout is {@link #unknown}. */
     public synchronized void failed(int operation) {
         end(operation, End.FAILED);
     }
 
-    /** The client has given up, and does not know whether the operation happened or yet will. */
+    /** Records that the client has given up on an operation, which may have taken effect or may still do so. */
     public synchronized void unknown(int operation) {
         end(operation, End.UNKNOWN);
     }
 
-    /** All until now; what has not ended stays open. */
+    /** Returns the history so far. Failed operations are left out, and unanswered ones are open. */
     public synchronized History<I, O> history() {
         return new History<>(entries.stream().filter(entry -> entry.end != End.FAILED).map(Entry::operation).toList());
     }

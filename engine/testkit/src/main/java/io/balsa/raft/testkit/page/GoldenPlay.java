@@ -15,8 +15,8 @@ import io.balsa.raft.testkit.page.Recording.Note;
 import org.jspecify.annotations.NullMarked;
 
 /**
- * Reads a golden play: commands to a group, and below each what the real core did in answer. Each command is one step
- * of the page, and the comments are its narration.
+ * Turns a golden play into a page. A golden play is a test transcript of commands to a group, each followed by the
+ * effects that the real core produced. Each command is one step of the page, and the comments are its narration.
  */
 @NullMarked
 public final class GoldenPlay {

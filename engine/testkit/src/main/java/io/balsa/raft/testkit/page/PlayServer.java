@@ -33,7 +33,7 @@ final class PlayServer {
         return NUMBER.matcher(text).results().map(number -> Integer.valueOf(number.group())).toList();
     }
 
-    /** Applies the effects of a command that the play leaves unsaid. */
+    /** Applies those effects of a command that the play does not list. */
     void obey(String verb, List<Integer> numbers) {
         switch (verb) {
             case "log" -> {
@@ -55,7 +55,7 @@ final class PlayServer {
                 role = "follower";
             }
             case "waits", "wait", "changes", "greets", "retires", "reads", "shows", "show" -> {
-                // the lines below the command say all
+                // the play lists all effects of these commands
             }
             default -> throw new IllegalArgumentException("there is no command '" + verb + "'");
         }
@@ -98,7 +98,7 @@ final class PlayServer {
         durable = log.size();
     }
 
-    /** Compares the state that the page will show with what the core said of itself. */
+    /** Checks the reconstructed state against the state that the core has printed. */
     private void require(String shown) {
         final String followed = role.replace('-', '_') + " in term " + term + ", log ["
             + IntStream.range(0, log.size()).mapToObj(i -> i < base ? "." : log.get(i).toString())

@@ -18,20 +18,20 @@ import org.jspecify.annotations.NullMarked;
  */
 @NullMarked
 public final class Recording {
-    /** In place of a node or an entry. As the node of a note: the whole group. */
+    /** Stands for no node or no entry. A note with this node concerns the whole group. */
     public static final int NONE = -1;
 
-    /** What the times of a recording count. */
+    /** Names the unit of a recording's times. */
     public enum Unit {
         NANOSECONDS, STEPS
     }
 
-    /** What a message is for; {@code ROUTINE} are heartbeats, handshakes and answers without news. */
+    /** Classifies messages. {@code ROUTINE} covers heartbeats, handshakes and repeated acknowledgements. */
     public enum Message {
         ASK_VOTE, GRANT, DENY, APPEND, ACCEPT, REJECT, SNAPSHOT, OTHER, ROUTINE
     }
 
-    /** What a line of text is about; {@code ROUTINE} is hidden at first, {@code STORY} narrates a play. */
+    /** Classifies notes. The page hides {@code ROUTINE} at first, and {@code STORY} narrates a play. */
     public enum Note {
         ROUTINE, DETAIL, ACTION, FAULT, STORY, VIOLATION
     }
@@ -59,7 +59,7 @@ public final class Recording {
     private final Map<Entry, Integer> entries = new LinkedHashMap<>();
     /** The newest state of each node, and under {@link #NONE} the cuts. */
     private final Map<Integer, Object> newest = new HashMap<>(Map.of(NONE, List.of()));
-    /** The same among the dropped events. */
+    /** The newest state and cuts among the dropped events, with which the page begins. */
     private final Map<Integer, Event> inherited = new TreeMap<>();
     private long dropped;
     private int messages;
@@ -79,7 +79,7 @@ public final class Recording {
         this.capacity = capacity;
     }
 
-    /** Returns the number of a log entry. Entries that are equal, with all before them, share their number. */
+    /** Returns the number of a log entry. Equal entries with equal predecessors share their number. */
     public int entry(int previous, long index, long term, String label) {
         return entries.computeIfAbsent(new Entry(previous, index, term, label), entry -> entries.size());
     }
