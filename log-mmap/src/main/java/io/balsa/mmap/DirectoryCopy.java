@@ -51,10 +51,7 @@ public final class DirectoryCopy {
         }
     }
 
-    /**
-     * Copies the vote file, the segments, the finished snapshots and any marker of a second founding. It leaves out all
-     * else, such as the other markers and what a rebuild has set aside.
-     */
+    /** Leaves out what a rebuild has set aside, and all markers but that of a second founding. */
     private static void copyParts(Path dir, Path target) throws IOException {
         DataFolder.requireVolumes(dir);
         DamagedFiles.requireNoneHalfMoved(dir);

@@ -28,9 +28,8 @@ import io.balsa.raft.spi.Storage;
 import io.balsa.raft.spi.StorageException;
 
 /**
- * Lists and deletes the directories of a host's groups, and keeps deleted generations from starting. A generation is a
- * number that tells apart the groups which have had one name. This class is the log's part of {@code BalsaHost}, and no
- * API. Calls for one name must not overlap.
+ * Lists and deletes the directories of a host's groups, and keeps deleted generations (see {@code GroupId}) from
+ * starting. This class is the log's part of {@code BalsaHost}, and no API. Calls for one name must not overlap.
  *
  * <p>A deletion forces the tombstone {@code .deleted/NAME+removing}, removes the files, and replaces the tombstone by
  * {@code .deleted/NAME+removed}. The group is whole until the first step is durable, and gone from then on: every call
@@ -145,10 +144,7 @@ public final class GroupDirectories {
         }
     }
 
-    /**
-     * Writes {@code id} to the generation file in {@code dir}, which it creates if needed, unless the file says so
-     * already. A missing file stands for generation 0 with its derived cluster id.
-     */
+    /** A missing file stands for generation 0 with its derived cluster id. */
     private void noteGeneration(Path dir, GroupId id) throws IOException {
         final Path file = GenerationFile.in(dir);
         if (!GenerationFile.read(file, id.name(), disk).orElse(GroupId.of(id.name(), 0)).equals(id)) {
@@ -191,7 +187,6 @@ public final class GroupDirectories {
         }
     }
 
-    /** Throws unless the directory's {@code identity} is this host's and {@code stored}, its generation, is known. */
     private void requireKnown(Path dir, Storage.Identity identity, Optional<GroupId> stored) {
         if (identity.nodeId() != hostId) {
             throw new RaftException("directory " + dir + " is not deleted: it belongs to host " + identity.nodeId()
@@ -204,10 +199,7 @@ public final class GroupDirectories {
         }
     }
 
-    /**
-     * Returns the group in the directory {@code name}; empty if there is none, or its generation is unknown. It takes
-     * the first that fits the directory's cluster id: the generation file, generation 0, or {@code likelyGeneration}.
-     */
+    /** Returns the group in the directory {@code name}; empty if there is none, or its generation is unknown. */
     private Optional<GroupId> stored(String name, long likelyGeneration) throws IOException {
         final Path dir = root.resolve(name);
         if (MmapStorage.isEmpty(dir)) {
@@ -241,11 +233,7 @@ public final class GroupDirectories {
         return tombstones.finished(name);
     }
 
-    /**
-     * Forces the {@code removing} tombstone, tells {@code onDeleted}, deletes the group's files, and replaces the
-     * tombstone by {@code removed}. A directory of another cluster id keeps its files. Throws if the directory is
-     * locked.
-     */
+    /** Keeps the files of a directory with another cluster id. Throws if the directory is locked. */
     @SuppressWarnings("try") // The lock is only held.
     private void remove(GroupId id) throws IOException {
         final Path dir = root.resolve(id.name());

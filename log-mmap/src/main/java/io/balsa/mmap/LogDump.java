@@ -121,10 +121,7 @@ public final class LogDump {
         }
     }
 
-    /**
-     * Sets {@code firstNeeded} to the log's first index. If the log is damaged or unreadable, it sets {@code needed}
-     * instead, so that all invalid bytes are shown as damage.
-     */
+    /** In a log that is damaged or unreadable, all invalid bytes are shown as damage. */
     private void findFirstNeeded(Path dir, VoteFile.Slot slot) {
         try {
             firstNeeded = Recovery.scan(dir, slot, disk).recovered().firstIndex();
@@ -147,10 +144,7 @@ public final class LogDump {
         };
     }
 
-    /**
-     * Lists a segment's name and records, whose store tag should be {@code tag}. After a read error it reports the
-     * offset, and resumes at the next record beyond a gap that doubles each time.
-     */
+    /** Lists a segment's name and records, whose store tag should be {@code tag}. */
     private void dump(SegmentView view, int tag) throws IOException {
         list("segment " + view.segment() + " " + view.file() + " " + view.length() + " bytes");
         int from = 0;
@@ -168,10 +162,7 @@ public final class LogDump {
         }
     }
 
-    /**
-     * Lists the records from the file offset {@code first} on. At invalid bytes, or where a record without {@code tag}
-     * follows one with it, it reports the offset and resumes at the next valid record with {@code tag}.
-     */
+    /** Lists the records from the file offset {@code first} on. */
     private void dump(SegmentView view, int tag, int first) throws IOException {
         int payload = first;
         boolean isOwnSegment = false;
@@ -198,10 +189,7 @@ public final class LogDump {
         }
     }
 
-    /**
-     * Lists a record in one line, or in one for each of its entries, and updates {@code needed} and {@code found}.
-     * {@code record} is its offset in {@code buffer}, and {@code place} its offset in the file.
-     */
+    /** The record lies at the offset {@code record} in {@code buffer}, and at {@code place} in the file. */
     private void dumpRecord(DirectBuffer buffer, int record, int place, int tag) {
         header.wrap(buffer, record);
         final boolean isOwn = (int) header.storeTag() == tag;
@@ -245,16 +233,11 @@ public final class LogDump {
         };
     }
 
-    /** Describes the current entry of {@code entries}: index, term, kind, length, and any membership or command. */
     private String entry(SessionText sessions) {
         return "entry index " + entries.index() + " term " + entries.term() + " " + kind(entries.kind()) + " "
             + entries.length() + " bytes" + members() + command(sessions);
     }
 
-    /**
-     * Returns the current entry's command as text, or an empty string. A full dump shows only the commands of sessions,
-     * cut at {@code EXCERPT}. A dump of one entry also shows a plain command, and cuts nothing.
-     */
     private String command(SessionText sessions) {
         final boolean whole = only.isPresent();
         if (entries.kind() == RaftLog.SESSION) {
@@ -265,9 +248,6 @@ public final class LogDump {
             ? ": " + CommandText.of(entries.buffer(), entries.offset(), entries.length(), Integer.MAX_VALUE) : "";
     }
 
-    /**
-     * Returns the current entry's membership as text, or why it cannot be decoded; for other kinds, an empty string.
-     */
     private String members() {
         if (entries.kind() != RaftLog.CONFIGURATION) {
             return "";
@@ -287,12 +267,10 @@ public final class LogDump {
             + begin.nextIndex();
     }
 
-    /** Passes {@code what} to {@code list}, after the file offset {@code place}. */
     private void tell(int place, String what) {
         list(String.format(Locale.ROOT, "  %10d %s", place, what));
     }
 
-    /** Emits {@code line}, unless only one entry is to be listed. */
     private void list(String line) {
         if (only.isEmpty()) {
             lines.accept(line);

@@ -101,7 +101,6 @@ public record LogStats(long firstIndex, long lastIndex, SortedMap<Long, Long> te
         }
     }
 
-    /** Builds the summary from a recovery's {@code findings}, and reads all segment {@code files} to count records. */
     private static LogStats of(Recovery.Findings findings, long storeId, SortedMap<Integer, Path> files)
         throws IOException {
         final List<Segment> segments = new ArrayList<>();
@@ -119,7 +118,6 @@ public record LogStats(long firstIndex, long lastIndex, SortedMap<Long, Long> te
             bytes - used, segments);
     }
 
-    /** Adds the segment's valid records with the store tag {@code tag} to the counts in {@code kinds}. */
     private static void countKinds(int segment, Path file, int tag, SortedMap<String, Long> kinds)
         throws IOException {
         try (SegmentView view = SegmentView.open(file, segment)) {

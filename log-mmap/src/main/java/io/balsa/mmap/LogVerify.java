@@ -69,7 +69,6 @@ public final class LogVerify {
         }
     }
 
-    /** Returns one problem if no whole snapshot reaches the entry before {@code firstIndex}, and otherwise none. */
     private static List<String> missingBefore(Path dir, long firstIndex) {
         final long newest = SnapshotList.list(dir).stream()
             .mapToLong(item -> item instanceof SnapshotList.Whole whole ? whole.index() : 0).max().orElse(0);

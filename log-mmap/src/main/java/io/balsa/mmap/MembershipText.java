@@ -31,7 +31,6 @@ public final class MembershipText {
             + "store " + (member.store() == Membership.ANY_STORE ? "any" : Long.toHexString(member.store()));
     }
 
-    /** Returns the member's voting roles, joined by "and", or "learner" if it has none. */
     private static String roles(Member member) {
         final List<String> roles = new ArrayList<>();
         if (member.votes()) {

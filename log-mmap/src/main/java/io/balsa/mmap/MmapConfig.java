@@ -92,7 +92,6 @@ public record MmapConfig(int segmentBytes, int tailBytes, SnapshotPace snapshotP
         return Math.min(RaftLog.MAX_COMMAND_BYTES, Math.min(segmentBytes, tailBytes) / 8);
     }
 
-    /** Throws unless {@code bytes} is a power of two from {@code SMALLEST} to {@code LARGEST}. */
     private static void requireSize(String name, int bytes) {
         if (bytes < SMALLEST || bytes > LARGEST || Integer.bitCount(bytes) != 1) {
             throw new IllegalArgumentException(

@@ -454,7 +454,6 @@ public final class MmapStorage implements Storage {
         return identityOf(dir).filter(identity -> has(StoreMarker.FOUNDER, dir, identity, RealDisk.REAL)).isPresent();
     }
 
-    /** Tells whether the file of {@code marker} in {@code dir} names the storage id of {@code identity}. */
     private static boolean has(StoreMarker marker, Path dir, Identity identity, Disk disk) {
         try {
             return marker.names(dir, identity.storeId(), disk);
@@ -553,7 +552,7 @@ public final class MmapStorage implements Storage {
         }
     }
 
-    /** Closes each argument that is not null, in order, even if an earlier one fails. */
+    /** Closes the lock last, also if an earlier close fails. */
     private static void release(@Nullable SnapshotFiles snapshots, @Nullable VoteFile votes,
                                 @Nullable DirectoryLock lock) {
         try (lock; votes) {

@@ -51,7 +51,7 @@ public record SnapshotCopy(Path file, long clusterId, SortedSet<Integer> members
         members = new TreeSet<>(members);
     }
 
-    /** Describes a snapshot of level 1, which has no membership. */
+    /** Describes a snapshot of {@linkplain io.balsa.raft.spi.Levels level} 1, which has no membership. */
     public SnapshotCopy(Path file, long clusterId, SortedSet<Integer> members, Snapshot snapshot) {
         this(file, clusterId, members, snapshot, Optional.empty());
     }
@@ -163,10 +163,7 @@ public record SnapshotCopy(Path file, long clusterId, SortedSet<Integer> members
         }
     }
 
-    /**
-     * Deletes {@code target} after {@code why}, a failure to force its name. If that fails too, it throws an exception
-     * which says that the file remains.
-     */
+    /** Deletes {@code target} after {@code why}, a failure to force its name. */
     private static void withdraw(Path target, Disk disk, Throwable why) throws IOException {
         try {
             disk.delete(target);

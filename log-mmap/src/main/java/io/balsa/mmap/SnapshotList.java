@@ -47,7 +47,7 @@ public final class SnapshotList {
     public record Whole(Path file, long bytes, long index, long term, SortedSet<Integer> members, long chunks,
                         Optional<Membership.Entry> membership)
         implements Item {
-        /** Describes a snapshot of level 1, which has no membership. */
+        /** Describes a snapshot of {@linkplain io.balsa.raft.spi.Levels level} 1, which has no membership. */
         public Whole(Path file, long bytes, long index, long term, SortedSet<Integer> members, long chunks) {
             this(file, bytes, index, term, members, chunks, Optional.empty());
         }
@@ -95,7 +95,6 @@ public final class SnapshotList {
         }
     }
 
-    /** Returns the line that describes {@code file}, a snapshot which an earlier start has set aside as damaged. */
     static String saidOfSetAside(Path file) {
         return file + " was found damaged at an earlier start; delete it after inspection";
     }
@@ -115,10 +114,6 @@ public final class SnapshotList {
         }
     }
 
-    /**
-     * Describes {@code file} from its header and footer. It is {@code Damaged} if they are invalid, or do not match
-     * {@code clusterId} or the file's name.
-     */
     private static Item look(Path file, long clusterId) throws IOException {
         try (SnapshotReader reader = SnapshotReader.open(file, RealDisk.REAL)) {
             final Summary summary = SnapshotDirectory.check(file, reader, clusterId);

@@ -59,7 +59,6 @@ public final class SnapshotVerify {
         }
     }
 
-    /** Reads all of {@code file}, and adds its first damage, or a wrong cluster id or name, to {@code problems}. */
     private static void verify(Path file, long clusterId, List<String> problems) throws IOException {
         try (SnapshotReader reader = SnapshotReader.open(file, RealDisk.REAL)) {
             SnapshotDirectory.check(file, reader, clusterId);

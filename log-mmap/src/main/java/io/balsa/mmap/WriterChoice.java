@@ -24,11 +24,6 @@ public record WriterChoice(Writer writer, String reason) {
         return of(wanted, directory, disk, ChronicleLibrary::canMapPages);
     }
 
-    /**
-     * Chooses {@code MAPPED} if it is {@code wanted} and safe in {@code directory}, and otherwise {@code CALLS}. It is
-     * safe if the file system writes in place and reserves space, native allocation works, and {@code canMapPages} is
-     * true.
-     */
     static WriterChoice of(Writer wanted, Path directory, Disk disk, BooleanSupplier canMapPages) throws IOException {
         if (wanted == Writer.CALLS) {
             return new WriterChoice(Writer.CALLS, "it is configured");

@@ -80,7 +80,7 @@ public final class FileWatch {
     private final NavigableMap<Integer, Found> complete = new TreeMap<>();
     private volatile int firstNeeded;
     private volatile boolean isLost;
-    /** Of the preparer. */
+    /** Only the preparer uses it. */
     private long dueNanos;
 
     public FileWatch(Path dir, SegmentTable segments, SnapshotFiles snapshots, Progress progress, long nowNanos)

@@ -22,12 +22,12 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Stores in the vote file how many records of the log are durable, so that recovery notices a log that has lost its
- * end. Each stored count is called a note, and a run lasts from opening the log to closing it. The preparer is the
- * background worker that allocates segments.
+ * end. Each stored count is called a note.
  *
  * <p>The notes lie behind the two slots of the {@link VoteFile}. A program that does not know them passes over them,
- * and a rebuild, which empties the log, makes the file anew. They speak of one run: once a later one has been counted,
- * the vote file itself says how many records that one found.
+ * and a rebuild, which empties the log, makes the file anew. They speak of one
+ * {@linkplain io.balsa.mmap.internal.segment.SegmentFiles run}: once a later one has been counted, the vote file itself
+ * says how many records that one found.
  *
  * <pre>
  *   page 2     two notes, written in turn by the log thread after each force, before the records count; outlive the
@@ -116,11 +116,7 @@ public final class LogLength implements AutoCloseable {
         this.clock = clock;
     }
 
-    /**
-     * Opens the vote file for the current run's notes, and writes and forces the first ones with
-     * {@code durableRecords}. It clears the flag of a failed force, and maps the file unless its file system copies on
-     * write.
-     */
+    /** Forces the current run's first notes, with {@code durableRecords}, and clears the flag of a failed force. */
     public static LogLength begin(Path dir, VoteFile votes, long durableRecords, Disk disk, Progress progress,
                                   LongSupplier clock)
         throws IOException {
@@ -207,8 +203,7 @@ public final class LogLength implements AutoCloseable {
 
     /**
      * Notes {@code durableRecords} without a force. The log thread calls it before it reports those records to the loop
-     * thread. It wakes the preparer at the first growth since the last forced note. A failed write is logged the first
-     * time, and otherwise ignored.
+     * thread. A failed write is logged the first time, and otherwise ignored.
      */
     public void reached(long durableRecords) {
         records = durableRecords;
@@ -254,10 +249,7 @@ public final class LogLength implements AutoCloseable {
         return NOTHING_DUE;
     }
 
-    /**
-     * Writes {@code records} over the older forced note, and forces it. A failed write is ignored, but a failed force
-     * fails the log.
-     */
+    /** A failed write is ignored, but a failed force fails the log. */
     private void force() {
         final long place = place(FIRST_FORCED_PAGE + (forces++ & 1));
         try {
@@ -273,7 +265,6 @@ public final class LogLength implements AutoCloseable {
         }
     }
 
-    /** Overwrites the older of the two unforced notes, through the mapping if there is one. */
     private void writeUnforced(long durableRecords) throws IOException {
         final int offset = (turn++ & 1) * DISTANCE;
         if (mapped == null) {
@@ -284,16 +275,12 @@ public final class LogLength implements AutoCloseable {
         }
     }
 
-    /**
-     * Encodes a note in the scratch buffer {@code bytes}, and writes it at the file offset {@code place} without a
-     * force.
-     */
     private void write(long place, ByteBuffer bytes, CRC32C sum, long durableRecords) throws IOException {
         fill(bytes, sum, durableRecords);
         VoteFile.write(channel, bytes, place, disk);
     }
 
-    /** Encodes a note with its checksum into {@code bytes}, and leaves that buffer ready to be written. */
+    /** Leaves {@code bytes} ready to be written. */
     private void fill(ByteBuffer bytes, CRC32C sum, long durableRecords) {
         bytes.clear();
         bytes.putInt(4, VERSION).putLong(8, MAGIC).putLong(16, run).putLong(24, durableRecords);
@@ -301,7 +288,7 @@ public final class LogLength implements AutoCloseable {
         bytes.clear();
     }
 
-    /** Returns the checksum of a note without its first four bytes, and moves the buffer's position to its end. */
+    /** Moves the buffer's position to the note's end. */
     private static int crc(CRC32C sum, ByteBuffer bytes) {
         sum.reset();
         bytes.limit(NOTE_BYTES).position(Integer.BYTES);

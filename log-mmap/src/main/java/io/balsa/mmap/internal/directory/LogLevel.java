@@ -4,8 +4,8 @@ import io.balsa.raft.spi.Levels;
 
 /**
  * Decides whether the log may use the forms of {@link Levels#BATCHES}: records of several entries, and files that were
- * used before. It may once that level is committed and the {@link VoteFile} says so durably. A level is the version of
- * the features that the group uses. If the vote file allows the forms at the start, they may be used at once.
+ * used before. It may once that {@linkplain Levels level} is committed and the {@link VoteFile} says so durably. If the
+ * vote file allows the forms at the start, they may be used at once.
  */
 public final class LogLevel {
     private final VoteFile votes;
@@ -17,10 +17,7 @@ public final class LogLevel {
         isReached = votes.slot().allowsBatches();
     }
 
-    /**
-     * Records whether the committed {@code level} is at least {@code Levels.BATCHES}, and returns {@code isDue()}. A
-     * lower level changes nothing. The loop thread calls it.
-     */
+    /** Notes the group's committed level, and returns {@link #isDue}. The loop thread calls it. */
     public boolean commit(int level) {
         if (level >= Levels.BATCHES) {
             isCommitted = true;

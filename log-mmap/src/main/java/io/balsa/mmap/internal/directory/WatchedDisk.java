@@ -44,7 +44,7 @@ public final class WatchedDisk extends ForwardingDisk {
         }
     }
 
-    /** Forwards the call. Any failure sets the flag, since the write and its force cannot be told apart. */
+    /** Any failure sets the flag, since the write and its force cannot be told apart. */
     @Override
     public int writeForced(FileChannel channel, ByteBuffer source, long position) throws IOException {
         try {
@@ -65,7 +65,6 @@ public final class WatchedDisk extends ForwardingDisk {
         }
     }
 
-    /** Sets the flag of a failed force; see {@code LogLength.distrust}. An I/O error in doing so is only logged. */
     private void flagFailedForce() {
         Threads.uninterrupted(() -> LogLength.distrust(dir, disk));
     }

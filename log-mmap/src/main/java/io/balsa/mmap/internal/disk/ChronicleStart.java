@@ -60,7 +60,6 @@ public final class ChronicleStart {
         isStarted = true;
     }
 
-    /** Makes a thread that inherits nothing from the caller. */
     @SuppressWarnings("removal") // up to JDK 23, only this call keeps the callers' class loaders out of a new thread
     private static Thread detached(Runnable task) {
         final PrivilegedAction<Thread> making = () -> new Thread(topGroup(), task, "balsa-chronicle-start", 0, false);
@@ -77,10 +76,7 @@ public final class ChronicleStart {
         return group;
     }
 
-    /**
-     * Initialises the {@code SHARED_CLASSES} under the {@code SETTINGS}, and then clears the properties that it has
-     * set. It leaves {@code SLF4J_VERBOSITY} alone if there is a provider, so that its warnings still appear.
-     */
+    /** Leaves {@code SLF4J_VERBOSITY} alone if there is a provider, so that its warnings still appear. */
     private static void initialise() {
         final List<String> ours = SETTINGS.keySet().stream().filter(name -> System.getProperty(name) == null)
             .filter(name -> !name.equals(SLF4J_VERBOSITY) || !hasSlf4jProvider()).toList();
@@ -92,14 +88,12 @@ public final class ChronicleStart {
         }
     }
 
-    /** Tells whether a system property names an SLF4J provider, or this class loader finds one. */
     private static boolean hasSlf4jProvider() {
         return System.getProperty("slf4j.provider") != null
             || SLF4J_PROVIDERS.stream().map(ChronicleStart.class.getClassLoader()::getResource)
                 .anyMatch(Objects::nonNull);
     }
 
-    /** Initialises the class {@code className}, or does nothing if it is missing. */
     private static void initialise(String className) {
         try {
             Class.forName(className);

@@ -158,8 +158,8 @@ public interface Disk {
 
     /**
      * Writes all remaining bytes of {@code zeros} where a record is to come later. The caller chooses how many pages
-     * one call covers. The page cache may put the pages of one call into one large folio, and each force of a record in
-     * that folio would then write all of it.
+     * one call covers. The page cache may put the pages of one call into one large folio (see {@code PagesAhead}), and
+     * each force of a record in that folio would then write all of it.
      *
      * @param position the file offset that corresponds to index 0 of the buffer
      */

@@ -68,8 +68,8 @@ public final class FileSpace {
     }
 
     /**
-     * Tells whether {@code file} is a regular file with one hard link that this process does not map. It first has
-     * Chronicle unmap the segments that it no longer uses. Returns false if {@code MAPPINGS} is unreadable.
+     * Tells whether {@code file} is a regular file with one hard link that this process does not map. Returns false if
+     * {@code MAPPINGS} is unreadable.
      */
     static boolean isUnshared(Path file) throws IOException {
         if (!Files.isRegularFile(file, LinkOption.NOFOLLOW_LINKS) || !Files.isReadable(MAPPINGS) || !hasOneLink(file)) {

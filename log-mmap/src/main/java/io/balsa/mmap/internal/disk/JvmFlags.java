@@ -30,7 +30,7 @@ public final class JvmFlags {
 
     /**
      * Throws a {@link RaftException} on Windows, if a required flag is missing, or if the JVM refuses
-     * {@code sun.misc.Unsafe}. For missing flags, the message lists all of them, and the recommended ones too.
+     * {@code sun.misc.Unsafe}.
      */
     public static void check() {
         Platform.CURRENT.requireSupported();
@@ -73,7 +73,6 @@ public final class JvmFlags {
         requireUnsafe();
     }
 
-    /** Returns {@code module} if the boot layer has it, and otherwise {@code ALL-UNNAMED}. */
     private static String nameIfPresent(String module) {
         return ModuleLayer.boot().findModule(module).isPresent() ? module : UNNAMED;
     }
@@ -87,16 +86,12 @@ public final class JvmFlags {
         }
     }
 
-    /** Returns the modules' distinct names, joined by commas, with {@code ALL-UNNAMED} for an unnamed module. */
     private static String namesOf(Set<Module> modules) {
         return modules.stream().map(module -> module.isNamed() ? module.getName() : UNNAMED).distinct()
             .collect(Collectors.joining(","));
     }
 
-    /**
-     * Throws if the JVM lacks or refuses {@code sun.misc.Unsafe}, with which Chronicle Queue accesses its mappings. Up
-     * to {@code LAST_TO_ALLOW_UNSAFE}, it tests that only if a flag denies the access.
-     */
+    /** Throws if the JVM lacks or refuses {@code sun.misc.Unsafe}, with which Chronicle Queue accesses its mappings. */
     private static void requireUnsafe() {
         if (Runtime.version().feature() <= LAST_TO_ALLOW_UNSAFE
             && !"deny".equals(System.getProperty("sun.misc.unsafe.memory.access"))) {

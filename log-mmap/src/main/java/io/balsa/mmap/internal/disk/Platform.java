@@ -18,13 +18,12 @@ public enum Platform {
 
     public static final Platform CURRENT = of(System.getProperty("os.name"));
 
-    /** Returns the platform for a value of {@code os.name}. Every system but Linux and Windows gives {@code MACOS}. */
+    /** Every system but Linux and Windows gives {@code MACOS}. */
     static Platform of(String osName) {
         final String name = osName.toLowerCase(Locale.ROOT);
         return name.startsWith("linux") ? LINUX : name.startsWith("windows") ? WINDOWS : MACOS;
     }
 
-    /** Throws a {@link RaftException} if this is {@code WINDOWS}. */
     public void requireSupported() {
         if (this == WINDOWS) {
             throw new RaftException("Balsa does not run on Windows itself; use WSL 2, with the directory on its Linux "

@@ -11,7 +11,7 @@ import io.balsa.mmap.shared.OwnerOnly;
 
 /**
  * Uses the disk of this host, with the calls that its {@link Platform} needs. Native allocation is Linux's
- * {@code fallocate}. A {@code mapping} parameter is the memory address of the file's first byte.
+ * {@code fallocate}.
  */
 public class RealDisk implements Disk {
     public static final Disk REAL = new RealDisk(Platform.CURRENT);
@@ -27,16 +27,12 @@ public class RealDisk implements Disk {
         channel.force(metaData);
     }
 
-    /** Forces a range of the mapping. On systems other than Linux, it then forces the whole file too. */
     @Override
     public void forcePart(FileChannel channel, MappedByteBuffer mapped, int from, int to) throws IOException {
         Disk.super.forcePart(channel, mapped, from, to);
         emptyDriveCache(channel);
     }
 
-    /**
-     * Writes to a channel opened with {@code DSYNC}. On systems other than Linux, it then forces the whole file too.
-     */
     @Override
     public int writeForced(FileChannel channel, ByteBuffer source, long position) throws IOException {
         final int written = Disk.super.writeForced(channel, source, position);
@@ -44,10 +40,7 @@ public class RealDisk implements Disk {
         return written;
     }
 
-    /**
-     * Forces the file on systems other than Linux, where {@code msync} and {@code DSYNC} may leave data in the drive's
-     * cache.
-     */
+    /** On systems other than Linux, {@code msync} and {@code DSYNC} may leave data in the drive's cache. */
     private void emptyDriveCache(FileChannel channel) throws IOException {
         if (!linux) {
             force(channel, false);
@@ -69,7 +62,6 @@ public class RealDisk implements Disk {
         }
     }
 
-    /** Faults the pages in for writing, and returns false if the system has no call for that. */
     @Override
     public boolean mapPages(FileChannel channel, long mapping, int from, int to) throws IOException {
         return linux && ChronicleLibrary.mapPages(mapping, from, to);
@@ -81,43 +73,33 @@ public class RealDisk implements Disk {
         return linux && !CallFilter.IS_ABSENT;
     }
 
-    /** Returns whether the page cache holds the offset {@code at}. It is always false on systems other than Linux. */
     @Override
     public boolean isCached(MappedByteBuffer mapped, int at) {
         return linux && ChronicleLibrary.isCached(mapped, at);
     }
 
-    /** Drops the clean pages of a range from the mapping and the page cache, as a best effort and only on Linux. */
     @Override
     public void dropPages(Path file, long mapping, int from, int to) {
         ChronicleLibrary.dropPages(file, mapping, from, to);
     }
 
-    /** Asks the kernel to read a range into the page cache, as a best effort and only on Linux. */
     @Override
     public void loadPages(long mapping, int from, int to) {
         ChronicleLibrary.loadPages(mapping, from, to);
     }
 
-    /** Returns whether the file has one hard link and this process does not map it; false without native allocation. */
+    /** Returns false without native allocation. */
     @Override
     public boolean isUnshared(Path file) throws IOException {
         return linux && FileSpace.canAllocate() && FileSpace.isUnshared(file);
     }
 
-    /**
-     * Allocates the first {@code bytes} bytes of an existing file, keeps their contents, and drops their clean pages
-     * from the page cache. On XFS it also unshares the blocks that a reflink copy holds.
-     */
+    /** On XFS it also unshares the blocks that a reflink copy holds. */
     @Override
     public void reallocate(Path file, long bytes) throws IOException {
         FileSpace.reallocate(file, bytes, "xfs".equals(fileSystem(file.getParent())));
     }
 
-    /**
-     * Punches a hole over the whole pages of a range, as a best effort. It does nothing without Linux's native
-     * allocation, or if the file has another hard link.
-     */
     @Override
     public void giveBack(Path file, long from, long to) throws IOException {
         if (linux && FileSpace.canAllocate()) {

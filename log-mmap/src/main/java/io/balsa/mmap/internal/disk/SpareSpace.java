@@ -21,7 +21,7 @@ import io.balsa.raft.spi.GuardedLogger;
  */
 public final class SpareSpace extends ForwardingDisk {
     private static final System.Logger LOGGER = GuardedLogger.of(SpareSpace.class);
-    /** The name of the spare file, in the directory of a run. A run lasts from opening the log to closing it. */
+    /** The name of the spare file, in the directory of a run (see {@code SegmentFiles}). */
     public static final String NAME = "spare";
     private static final int MAX_FILE_BYTES = 8 << 20;
     private static final int WRITE_BYTES = 256 << 10;
@@ -68,10 +68,7 @@ public final class SpareSpace extends ForwardingDisk {
         return spent;
     }
 
-    /**
-     * Creates or overwrites the spare file with random bytes, which a file system cannot compress. The file is not
-     * forced. After an I/O error it deletes the file and rethrows.
-     */
+    /** Fills the file with random bytes, which a file system cannot compress. The file is not forced. */
     private void createSpareFile() throws IOException {
         final byte[] bytes = new byte[WRITE_BYTES];
         new SplittableRandom(file.hashCode()).nextBytes(bytes);
@@ -90,10 +87,7 @@ public final class SpareSpace extends ForwardingDisk {
         }
     }
 
-    /**
-     * Writes as {@link Disk#write} does. If that fails while a reserve is {@code needed} and fewer than {@code MARGIN}
-     * bytes are free, it calls {@code spend} and retries once.
-     */
+    /** Spends the reserve and retries once, if the write seems to have failed for lack of space. */
     @Override
     public int write(FileChannel channel, ByteBuffer source, long position) throws IOException {
         try {
@@ -107,10 +101,6 @@ public final class SpareSpace extends ForwardingDisk {
         }
     }
 
-    /**
-     * Marks the reserve as spent, deletes the spare file, runs {@code wakeRenewer}, and logs a warning. It does nothing
-     * if the reserve is spent already.
-     */
     private synchronized void spend() throws IOException {
         if (!spent) {
             spent = true;
@@ -153,11 +143,7 @@ public final class SpareSpace extends ForwardingDisk {
         return !spent;
     }
 
-    /**
-     * Creates the spare file again, with a warning, if it was removed or truncated from outside. With fewer than
-     * {@code MARGIN} bytes free, it calls {@code spend} instead. It does nothing unless the reserve is needed and
-     * unspent.
-     */
+    /** Replaces a spare file that was removed or truncated from outside, or counts it as spent if space is short. */
     public synchronized void replaceIfLost() throws IOException {
         if (!needed || spent || !FileSpace.isLost(file, fileBytes)) {
             return;

@@ -23,8 +23,7 @@ import io.balsa.raft.spi.StorageException;
 /**
  * Reads entries that are no longer in memory from the segments, and verifies each record. Keeps a few windows into the
  * files open and remembers where the last few reads ended, so that followers which catch up side by side read on in
- * sequence. Such an end is called a cursor. An anchor is an entry whose location the index map holds. A location packs
- * a segment's number and the file offset of a record, which holds one or more entries.
+ * sequence. Such an end is called a <i>cursor</i>; a read without one begins at an {@linkplain IndexMap anchor}.
  *
  * <p>Belongs to the loop thread.
  */
@@ -84,7 +83,6 @@ public final class ColdReader implements AutoCloseable {
         }
     }
 
-    /** Does the work of {@code read}: scans from a cursor or the nearest anchor, and leaves a cursor where it ends. */
     private long walk(long firstIndex, long lastIndex, EntryConsumer consumer) {
         anchor = indexMap.anchorBefore(firstIndex);
         final int cursor = cursorBefore(firstIndex);
@@ -116,7 +114,7 @@ public final class ColdReader implements AutoCloseable {
 
     /**
      * Closes the windows into the segments before {@code segment}, because a deleted file keeps its space while it is
-     * open. It also forgets all cursors.
+     * open.
      */
     void dropBefore(int segment) {
         forgetCursors();
@@ -130,8 +128,8 @@ public final class ColdReader implements AutoCloseable {
     }
 
     /**
-     * Closes all windows and forgets all cursors after a second without a read. The caller must poll it: the second
-     * begins at the first call after the last read.
+     * Closes all windows after a second without a read. The caller must poll it: the second begins at the first call
+     * after the last read.
      */
     void dropUnused(long nowNanos) {
         if (uses != usesSeen) {
@@ -151,9 +149,7 @@ public final class ColdReader implements AutoCloseable {
         return bytes;
     }
 
-    /**
-     * Closes all windows and forgets all cursors, if a window is enlarged and there was no read since the last call.
-     */
+    /** Closes all windows if a window is enlarged and there was no read since the last call. */
     void shrink() {
         if (uses == usesAtShrink && grownBytes() > 0) {
             dropAll();
@@ -161,16 +157,11 @@ public final class ColdReader implements AutoCloseable {
         usesAtShrink = uses;
     }
 
-    /** Closes all windows, and forgets all cursors. */
     private void dropAll() {
         view = null;
         dropBefore(Integer.MAX_VALUE);
     }
 
-    /**
-     * Increments {@code index}, and moves to that entry. If the entry is an anchor, the index map locates it. Otherwise
-     * it is the next entry of the current record, or lies in the following record.
-     */
     private void step() {
         index++;
         if (anchor + 1 < indexMap.size() && indexMap.anchorIndex(anchor + 1) == index) {
@@ -189,10 +180,6 @@ public final class ColdReader implements AutoCloseable {
         enter();
     }
 
-    /**
-     * Moves to the entry {@code index} in the record at {@code location}. It takes another window only if the segment
-     * changes. If that record is the current one, it just takes its next entry.
-     */
     private void advanceTo(long location) {
         if (location == IndexMap.location(view.segment(), payload) && entries.next()) {
             return;
@@ -204,10 +191,7 @@ public final class ColdReader implements AutoCloseable {
         enter();
     }
 
-    /**
-     * Moves to the entry {@code index} in the record at {@code payload}. It rereads the window once before it reports
-     * corruption.
-     */
+    /** Moves to the entry {@code index} in the record at {@code payload}. */
     private void enter() {
         if (!findEntry()) {
             view.invalidateWindow(); // what the window holds may be older than the entry
@@ -217,10 +201,6 @@ public final class ColdReader implements AutoCloseable {
         }
     }
 
-    /**
-     * Moves to the entry {@code index} in the record that follows the current one. On a failure it rereads the window,
-     * and throws {@code LogCorruptException} if the entry is still missing or damaged.
-     */
     private void enterNext() {
         payload = view.payloadFrom(nextWord);
         if (payload == SegmentView.NONE || !findEntry()) {
@@ -234,10 +214,7 @@ public final class ColdReader implements AutoCloseable {
         }
     }
 
-    /**
-     * Verifies the record at {@code payload}, positions {@code entries} at the entry {@code index}, and sets
-     * {@code nextWord}. Returns false if the record is invalid or lacks that entry.
-     */
+    /** Moves to the entry {@code index}. Returns false if the record at {@code payload} is invalid or lacks it. */
     private boolean findEntry() {
         if (!view.isRecord(payload) || !isHeaderOfEntries()
             || !RecordBodies.isWellFormed(view.buffer(), view.at(payload))) {
@@ -264,7 +241,6 @@ public final class ColdReader implements AutoCloseable {
             && RecordEntries.areIn(view.buffer(), record);
     }
 
-    /** Describes why {@code findEntry} failed: a wrong checksum, or else a missing entry. */
     private String problem() {
         if (!view.fits(payload) || view.isRecord(payload) || !isHeaderOfEntries()) {
             return "no entry where it was written";
@@ -284,17 +260,14 @@ public final class ColdReader implements AutoCloseable {
         return -1;
     }
 
-    /** Stores where a read ended in the slot {@code cursor} or, if that is negative, in the next slot in turn. */
+    /** A negative {@code cursor} stands for the next slot in turn. */
     private void saveCursor(int cursor, long atIndex, long location) {
         final int slot = cursor >= 0 ? cursor : Math.floorMod(nextCursor++, CURSORS);
         cursorIndex[slot] = atIndex;
         cursorLocation[slot] = location;
     }
 
-    /**
-     * Returns a window into {@code segment} for {@code payload}. If no open window holds that offset, a new one
-     * replaces the least recently used.
-     */
+    /** Returns a window into {@code segment} for {@code payload}. */
     private SegmentView viewOf(int segment) {
         uses++;
         int victim = 0;
@@ -323,7 +296,6 @@ public final class ColdReader implements AutoCloseable {
         return opened;
     }
 
-    /** Returns an exception that names the current entry, its file and offset, and the problem {@code what}. */
     private LogCorruptException damaged(String what) {
         return new LogCorruptException("entry " + index + " in " + view.file() + " at " + payload + ": " + what
             + "; stop this node and start it with BalsaNode.rebuild(true)");

@@ -6,9 +6,8 @@ import org.agrona.BitUtil;
 
 /**
  * Finds entries by index. The newest, called hot, are in the {@link Tail}, at a position. Older ones, called cold, are
- * only on disk, at a location (or place) that the {@link IndexMap} leads to. A durable hot entry has both. Only the
- * loop thread uses this class. An item is one record in the tail, and may hold several entries. An anchor is an entry
- * whose location the index map holds.
+ * only on disk, at a {@linkplain IndexMap location}. A durable hot entry has both. Only the loop thread uses this
+ * class.
  */
 final class EntryPlaces {
     private final Tail tail;
@@ -62,15 +61,13 @@ final class EntryPlaces {
         return positions[(int) hotIndex & positionMask];
     }
 
-    /** Notes that the new entry {@code index} is in the item at the tail position {@code position}. */
     void add(long index, long position) {
         positions[(int) index & positionMask] = position;
     }
 
     /**
      * Moves the entries {@code first} to {@code last} to the index map, because their item at {@code position} leaves
-     * the tail. It skips entries that a truncation or a compaction has removed. It advances {@code firstHot} past the
-     * entries that it moves.
+     * the tail. It skips entries that a truncation or a compaction has removed.
      *
      * @param lastOfLog the log's current last index
      */
@@ -91,10 +88,7 @@ final class EntryPlaces {
         indexMap.breakRun();
     }
 
-    /**
-     * Forgets the cold entries from {@code index} on, and lowers {@code firstHot} to {@code index} if it is above. The
-     * positions of hot entries stay until {@code add} overwrites them.
-     */
+    /** The positions of hot entries stay until {@code add} overwrites them. */
     void truncateFrom(long index) {
         if (index < firstHot) {
             firstHot = index;
@@ -102,10 +96,7 @@ final class EntryPlaces {
         }
     }
 
-    /**
-     * Forgets the entries before {@code index}, but keeps the anchor that leads to that entry. It raises
-     * {@code firstHot} to {@code index} if it is below.
-     */
+    /** Forgets the entries before {@code index}, but keeps the anchor that leads to that entry. */
     void dropBefore(long index) {
         firstHot = Math.max(firstHot, index);
         indexMap.dropBefore(index);

@@ -43,10 +43,7 @@ final class LogFront {
         return announcedFirstIndex;
     }
 
-    /**
-     * Makes the log begin after the entry with {@code index} and {@code term}, at once. It overwrites the announced
-     * index and term too.
-     */
+    /** Makes the log begin after the entry with {@code index} and {@code term}, at once. */
     void moveTo(long index, long term) {
         firstIndex = index + 1;
         baseTerm = term;
@@ -71,8 +68,7 @@ final class LogFront {
 
     /**
      * Notes that the tail is durable up to the position {@code durable}. It must be called before the tail evicts the
-     * records up to there. Once {@code durable} covers the announcing record, {@code isDue} becomes true and
-     * {@code OWN_PLACE} is resolved.
+     * records up to there.
      */
     void durable(long durable, Tail tail) {
         if (durable >= recordEnd) {
@@ -89,10 +85,7 @@ final class LogFront {
         return due;
     }
 
-    /**
-     * Applies the announced first index and base term, and clears {@code isDue}. Returns the disk location from which
-     * the segments must be kept.
-     */
+    /** Applies the announcement, and returns the disk location from which the segments must be kept. */
     long move() {
         due = false;
         moveTo(announcedFirstIndex - 1, announcedBaseTerm);

@@ -44,8 +44,8 @@ public final class LogWiring {
 
     /**
      * Recovers the log in {@code dir}, raises the boot counter in {@code votes}, and returns the running log, which
-     * writes to a new run directory. With {@code pools} it starts with small buffers, and has no threads. Under
-     * {@code MEMORY_QUORUM}, a voter whose log lacks a clean stop becomes {@code REBUILDING}.
+     * writes to a new {@linkplain SegmentFiles run} directory. With {@code pools} it starts with small buffers, and has
+     * no threads. Under {@code MEMORY_QUORUM}, a voter whose log lacks a clean stop becomes {@code REBUILDING}.
      */
     public static MmapRaftLog open(Path dir, String group, MmapConfig config, ThreadOptions logThread,
                                    Optional<LogPools> pools, VoteFile votes, SnapshotFiles snapshots, SpareSpace disk,
@@ -81,10 +81,6 @@ public final class LogWiring {
         }
     }
 
-    /**
-     * Scans the log, rewrites the records that may be only in the page cache, and returns the scan's findings. It scans
-     * again if those records have changed meanwhile, and throws after {@code MAX_READS} scans.
-     */
     private static Recovery.Findings readAndWriteAnew(Path dir, VoteFile votes, Disk disk) throws IOException {
         for (int attempt = 0; attempt < MAX_READS; attempt++) {
             final Recovery.Findings findings = Recovery.scan(dir, votes.slot(), disk);
@@ -95,10 +91,6 @@ public final class LogWiring {
         throw new IOException(SegmentFiles.logDirectory(dir) + " holds something else each time it is read");
     }
 
-    /**
-     * Returns the allocator of larger tails. With {@code pools} it allocates on {@code forces}, and then wakes the
-     * loop.
-     */
     private static BufferGrowth tailMemory(String name, Optional<LogPools> pools, Progress progress) {
         final String buffer = "the log's tail";
         if (pools.isEmpty()) {
@@ -110,10 +102,6 @@ public final class LogWiring {
         }));
     }
 
-    /**
-     * Builds the log's parts, begins the first segment in {@code runDirectory}, and starts the preparer of segments and
-     * the writer. If a step after the preparer's start fails, it stops the preparer and closes the writer's files.
-     */
     private static MmapRaftLog start(MmapConfig config, Identity identity, String name, Path runDirectory,
                                      Recovered recovered, Progress progress, LogLength length, LogLevel level,
                                      FileWatch watch, ThreadOptions logThread, Optional<LogPools> pools,

@@ -166,11 +166,6 @@ public final class MmapRaftLog implements RaftLog, MemoryBudget.Borrower {
         return segmentRoom.roomFor(needed, appended, durable);
     }
 
-    /**
-     * Adds an entry to the tail, in the open run if possible, and returns its index. Outside a batch it hands the entry
-     * to the writer at once. With {@code countsInMemory}, a configuration entry also requests a force. Throws if the
-     * log has failed, the command exceeds {@code maxCommandLength}, or the tail is full and cannot grow.
-     */
     @Override
     public long append(long term, byte kind, DirectBuffer command, int offset, int length) {
         progress.checkHealthy();
@@ -198,10 +193,7 @@ public final class MmapRaftLog implements RaftLog, MemoryBudget.Borrower {
         return index;
     }
 
-    /**
-     * Puts an entry into a new item of the tail, and returns the item's position. In a batch, a short entry begins a
-     * run if the writer packs entries. This method advances {@code appended}.
-     */
+    /** Returns the tail position of the new item. */
     private long appendItem(long index, long term, byte kind, DirectBuffer command, int offset, int length) {
         final boolean beginsRun = inBatch && TailRun.takes(length) && writer.packs();
         final long start = makeRoom(beginsRun ? TailRun.recordLength(length) : Records.ENTRY_OVERHEAD + length);
@@ -215,10 +207,7 @@ public final class MmapRaftLog implements RaftLog, MemoryBudget.Borrower {
         return start;
     }
 
-    /**
-     * Drops the entries from {@code index} on by appending a truncation record, or does nothing if there are none.
-     * Throws for an index that a compaction covers, even a pending one.
-     */
+    /** Throws for an index that a compaction covers, even a pending one. */
     @Override
     public void truncateFrom(long index) {
         progress.checkHealthy();
@@ -243,7 +232,7 @@ public final class MmapRaftLog implements RaftLog, MemoryBudget.Borrower {
     /**
      * Announces that the entries up to {@code index} may be deleted, except for about the last {@code keepBytes} bytes
      * of them. The first index moves only in a later {@code pollPersisted}. Returns false if the tail has no room for
-     * the record, and true even if nothing can go. Throws if the entry is not durable.
+     * the record, and true even if nothing can go.
      */
     @Override
     public boolean compact(long index, long keepBytes) {
@@ -266,8 +255,7 @@ public final class MmapRaftLog implements RaftLog, MemoryBudget.Borrower {
     }
 
     /**
-     * Appends a compaction record for the entries up to {@code baseIndex}, and requests a force. The entries are
-     * dropped once that record is durable.
+     * Announces that the entries up to {@code baseIndex} are dropped once the new record is durable.
      *
      * @param neededFrom the disk location from which the segments must be kept
      * @return false if the tail has no room for the record now
@@ -286,18 +274,12 @@ public final class MmapRaftLog implements RaftLog, MemoryBudget.Borrower {
         return true;
     }
 
-    /**
-     * Returns whether the entry {@code index} was on disk at the last {@code refreshDurable}. It is false beyond
-     * {@code lastIndex}.
-     */
+    /** Returns whether the entry {@code index} was on disk at the last {@code refreshDurable}. */
     private boolean isDurable(long index) {
         return index <= lastIndex && places.isDurable(index, durable);
     }
 
-    /**
-     * Empties the log at once, so that it continues after the entry with {@code index} and {@code term}. It appends a
-     * reset record and requests a force. The disk space is freed once that record is durable.
-     */
+    /** Empties the log at once. The disk space is freed once the reset's record is durable. */
     @Override
     public void reset(long index, long term) {
         progress.checkHealthy();
@@ -315,7 +297,6 @@ public final class MmapRaftLog implements RaftLog, MemoryBudget.Borrower {
         forceSoon();
     }
 
-    /** Advances {@code appended} past the item at {@code start}, and hands it to the writer unless a batch is open. */
     private void publish(long start) {
         appended = tail.next(start);
         if (!inBatch) {
@@ -323,7 +304,7 @@ public final class MmapRaftLog implements RaftLog, MemoryBudget.Borrower {
         }
     }
 
-    /** Asks for a force of all that is appended, without the usual pause. In a batch, the request waits for its end. */
+    /** In a batch, the request waits for its end. */
     @Override
     public void forceSoon() {
         urgent = appended;
@@ -332,10 +313,6 @@ public final class MmapRaftLog implements RaftLog, MemoryBudget.Borrower {
         }
     }
 
-    /**
-     * Notes the group's committed feature level. If that level allows newer record formats and the vote file does not
-     * say so yet, it wakes the writer to record that.
-     */
     @Override
     public void onLevel(int committed) {
         if (level.commit(committed)) {
@@ -349,13 +326,11 @@ public final class MmapRaftLog implements RaftLog, MemoryBudget.Borrower {
         preparer.expectBytes(bytes);
     }
 
-    /** Holds appended items back from the writer until {@code endBatch} or {@code forceBatch}. */
     @Override
     public void beginBatch() {
         inBatch = true;
     }
 
-    /** Ends the batch and hands its items to the writer, without waiting for their force. */
     @Override
     public void endBatch() {
         inBatch = false;
@@ -386,10 +361,7 @@ public final class MmapRaftLog implements RaftLog, MemoryBudget.Borrower {
         }
     }
 
-    /**
-     * Closes the open run and gives the writer what was appended, with one fence and one wake-up for all of it. It also
-     * ends the pause between forces if items are urgent or the tail is filling.
-     */
+    /** Gives the writer what was appended, with one fence and one wake-up for all of it. */
     private void publishToWriter() {
         if (published != appended) {
             run.close();
@@ -406,8 +378,7 @@ public final class MmapRaftLog implements RaftLog, MemoryBudget.Borrower {
     }
 
     /**
-     * Evicts durable items, or grows the tail, until a record fits after {@code appended}. Returns the position for its
-     * item. It first closes the open run.
+     * Returns the tail position for the item of a new record.
      *
      * @throws IllegalStateException when the tail is full of unforced items and cannot grow
      */
@@ -430,18 +401,14 @@ public final class MmapRaftLog implements RaftLog, MemoryBudget.Borrower {
         return start;
     }
 
-    /** Charges the tail's later growth to {@code share}, this log's part of the host's memory budget. */
     @Override
     public void borrowFrom(MemoryBudget.Share share) {
         growth.borrowFrom(share);
     }
 
     /**
-     * Evicts all items, returns the tail's borrowed memory to the host, and tells whether it did. It declines while the
-     * entry for which the memory was granted is still to come. If items are unforced or an allocation is under way, it
-     * requests a force and returns false.
-     *
-     * @param drains whether, in that last case, commands get {@code BUSY} until the next call
+     * Declines while the entry for which the memory was granted is still to come. It also declines while items are
+     * unforced or an allocation is under way, and then {@code drains} makes commands {@code BUSY} until the next call.
      */
     @Override
     public boolean giveBack(boolean drains) {
@@ -461,16 +428,12 @@ public final class MmapRaftLog implements RaftLog, MemoryBudget.Borrower {
         return true;
     }
 
-    /** Returns the growth of the buffers of the writer and of {@code coldReader}. The tail is not counted. */
+    /** The tail is not counted. */
     @Override
     public long grownBytes() {
         return writer.grownBytes() + coldReader.grownBytes();
     }
 
-    /**
-     * Drops the idle, enlarged windows of {@code coldReader}, and asks the writer to shrink its buffers. The tail
-     * stays.
-     */
     @Override
     public void shrink() {
         coldReader.shrink();
@@ -480,11 +443,7 @@ public final class MmapRaftLog implements RaftLog, MemoryBudget.Borrower {
         }
     }
 
-    /**
-     * Reads evicted entries from disk, on this thread, and the rest from the tail. Reading evicted entries that were
-     * appended since the log was opened may make the tail grow. Returns the last index that {@code consumer} accepted,
-     * or {@code firstIndex - 1} if there is none. Throws if the range reaches outside the log.
-     */
+    /** Reads evicted entries from disk, on this thread, and the rest from the tail. */
     @Override
     public long read(long firstIndex, long lastIndex, EntryConsumer consumer) {
         if (firstIndex < firstIndex() || lastIndex > this.lastIndex) {
@@ -528,7 +487,7 @@ public final class MmapRaftLog implements RaftLog, MemoryBudget.Borrower {
         return forced.forcedIndex(durable, lastIndex);
     }
 
-    /** Completes a compaction or reset whose record is durable: forgets the old entries and has their space freed. */
+    /** Completes a compaction or reset whose record is durable. */
     private void dropFront() {
         final long announced = front.move();
         // If the first entry has been evicted since, reads start at an anchor before it, which must be kept too.
@@ -549,21 +508,13 @@ public final class MmapRaftLog implements RaftLog, MemoryBudget.Borrower {
         forced.onDurable(durable);
     }
 
-    /**
-     * Sets the callback that wakes the loop after a force or a failure and, in a pooled log, when a segment is ready.
-     * Always returns true.
-     */
     @Override
     public boolean onProgress(Runnable wake) {
         progress.setListener(wake);
         return true;
     }
 
-    /**
-     * Closes the log: checks that its files are in place, ends any batch, waits for the writer to force the rest and
-     * end, closes {@code coldReader} and stops the preparer. Throws a failure of the log that was not reported yet. A
-     * second call does nothing.
-     */
+    /** Waits until the writer has forced the rest, and throws a failure of the log that was not reported yet. */
     @Override
     public void close() {
         if (closed) {

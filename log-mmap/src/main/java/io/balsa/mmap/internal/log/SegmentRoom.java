@@ -18,7 +18,8 @@ final class SegmentRoom {
 
     /**
      * Returns whether {@code needed} bytes fit after the tail position {@code appended}. {@code DISK_FULL} comes only
-     * once all items are durable. After it even shorter commands are refused, until the preparer gets space.
+     * once all items are durable. After it even shorter commands are refused, until the
+     * {@linkplain SegmentPreparer preparer} gets space.
      */
     Room roomFor(long needed, long appended, long durable) {
         if (preparer.isSpareSpent()) {

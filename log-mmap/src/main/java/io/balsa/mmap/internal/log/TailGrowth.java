@@ -12,8 +12,8 @@ import io.balsa.raft.spi.MemoryBudget;
 import org.agrona.BitUtil;
 
 /**
- * Enlarges the {@link Tail} step by step up to {@link MmapConfig#tailBytes}. On a host it borrows the memory, and gives
- * it back. Belongs to the loop thread. A host runs many groups within one memory budget. The parameters
+ * Enlarges the {@link Tail} step by step up to {@link MmapConfig#tailBytes}. On a host it
+ * {@linkplain MemoryBudget borrows} the memory, and gives it back. Belongs to the loop thread. The parameters
  * {@code appended} and {@code durable} are the tail positions up to which items exist and are forced.
  */
 final class TailGrowth {
@@ -61,9 +61,6 @@ final class TailGrowth {
         return Records.ENTRY_OVERHEAD + config.maxCommandBytes();
     }
 
-    /**
-     * Allocates the initial tail of a log with its own thread: {@code FIRST_BYTES}, or the configured maximum if less.
-     */
     static Tail firstTail(MmapConfig config) {
         return new Tail(Math.min(FIRST_BYTES, config.tailBytes()));
     }
@@ -72,7 +69,6 @@ final class TailGrowth {
         return new Tail(FIRST_POOLED_BYTES);
     }
 
-    /** Charges later growth to {@code hostShare}, and notes the current buffer as the one to shrink back to. */
     void borrowFrom(MemoryBudget.Share hostShare) {
         share = hostShare;
         first = tail.memory();
@@ -100,11 +96,7 @@ final class TailGrowth {
         return tail.capacity() < maxBytes || appended + needed + fullReserve - durable <= maxBytes;
     }
 
-    /**
-     * Borrows a tail of at least {@code 3 * (needed + SLACK_BYTES)} bytes, up to {@code maxBytes}, and says whether the
-     * tail is that long now. It updates {@code isAsked} and {@code servedAt} for {@code takeDemand}. It borrows nothing
-     * if the tail is long enough already.
-     */
+    /** Returns whether the tail is long enough for {@code needed} bytes now. */
     private boolean borrowFor(long needed, long appended) {
         final int minBytes = (int) Math.min(maxBytes, 3 * (needed + SLACK_BYTES));
         isAsked |= minBytes > first.capacity();
@@ -122,7 +114,7 @@ final class TailGrowth {
 
     /**
      * Returns whether the entries for which memory was demanded are still to be appended, and have asked for room since
-     * the last call. It clears {@code isAsked}.
+     * the last call.
      */
     boolean takeDemand(long appended) {
         final boolean isAwaited = isAsked && appended < servedAt;
@@ -152,18 +144,12 @@ final class TailGrowth {
         nextPositions = null;
     }
 
-    /**
-     * Switches to a larger tail if its buffer is ready, or else asks {@code memory} for one of {@code nextBytes}
-     * without waiting. Returns whether the tail grew. At the maximum size it does nothing.
-     */
+    /** Asks for a larger tail without waiting, and returns whether the tail grew. */
     boolean tryStep(long appended) {
         return tail.capacity() < maxBytes && take(memory.poll(nextBytes(), allocator), appended);
     }
 
-    /**
-     * Switches the tail to {@code larger} at {@code appended}, and {@code places} to {@code nextPositions}. Returns
-     * false if {@code larger} is null or no larger than the tail.
-     */
+    /** Returns whether the tail grew. {@code larger} is null while there is no new buffer. */
     private boolean take(ByteBuffer larger, long appended) {
         if (larger == null || larger.capacity() <= tail.capacity()) { // a forced step may have overtaken it
             return false;
@@ -188,12 +174,10 @@ final class TailGrowth {
         return true;
     }
 
-    /** Returns the tail's size after one more step: {@code FACTOR} times its capacity, and at most {@code maxBytes}. */
     private int nextBytes() {
         return (int) Math.min(maxBytes, (long) FACTOR * tail.capacity());
     }
 
-    /** Allocates the buffer of a larger tail, and stores its position table in {@code nextPositions}. */
     private ByteBuffer allocate(int bytes) {
         final ByteBuffer larger = SpareBuffers.allocate(bytes);
         nextPositions = EntryPlaces.positionsFor(bytes);

@@ -10,7 +10,10 @@ import io.balsa.mmap.internal.writer.SegmentPreparer;
 import io.balsa.raft.spi.Durability;
 import io.balsa.raft.spi.Threads;
 
-/** Runs the writer on the log thread. The preparer then has a thread too, which keeps its own time. */
+/**
+ * Runs the writer on the log thread. The {@linkplain SegmentPreparer preparer} then has a thread too, which keeps its
+ * own time.
+ */
 final class ThreadRunner implements WriterRunner {
     private final LogWriter writer;
     private final SegmentPreparer preparer;

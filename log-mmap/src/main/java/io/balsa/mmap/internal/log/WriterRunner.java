@@ -17,7 +17,7 @@ interface WriterRunner {
     /** Makes the writer check again what it waits for. It does not schedule a pooled writer. Any thread may call it. */
     void unpark();
 
-    /** Makes the writer notice a new level, whether it is idle or waits. */
+    /** Makes the writer notice a new {@linkplain io.balsa.raft.spi.Levels level}, whether it is idle or waits. */
     void onLevel();
 
     /** Notes that the log had no room for a command. */

@@ -17,7 +17,10 @@ final class NeedlessSnapshots {
     private NeedlessSnapshots() {
     }
 
-    /** @param markIndex of the mark that stands for the snapshots up to it, or 0; a later newest one is needed */
+    /**
+     * Keeps the newest snapshot if it lies beyond {@code markIndex}, since the start needs it. That is the last index
+     * that the state on disk covers, or 0 without such a state.
+     */
     static void setAsideUnreadable(Path dir, long markIndex, Disk disk) throws IOException {
         boolean isNewest = true;
         for (final Path file : SnapshotDirectory.list(SnapshotDirectory.of(dir)).reversed()) {

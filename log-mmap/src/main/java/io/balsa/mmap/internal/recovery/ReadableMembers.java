@@ -27,7 +27,7 @@ public final class ReadableMembers {
     private final Optional<Long> storeId;
     private final RecordEntries entries = new RecordEntries();
     private Optional<Membership> newest = Optional.empty();
-    /** The last entry that the snapshots say it of. */
+    /** The index of the newest membership that a snapshot or a mark has named. */
     private long snapshotsIndex;
 
     /** @param storeId of the directory, if its vote file says it */
@@ -40,7 +40,10 @@ public final class ReadableMembers {
         return newest;
     }
 
-    /** Takes the members of a snapshot or of a mark, unless newer ones are known. */
+    /**
+     * Takes the members of a snapshot or of a {@linkplain io.balsa.raft.spi.StateMark mark}, unless newer ones are
+     * known.
+     */
     void take(Membership.Entry entry) {
         if (entry.index() >= snapshotsIndex) {
             newest = Optional.of(entry.membership());

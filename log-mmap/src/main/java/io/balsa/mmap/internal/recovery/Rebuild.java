@@ -49,7 +49,7 @@ public final class Rebuild {
     private final long clusterId;
     private final int nodeId;
     private final Durability durability;
-    /** Of the node's state on disk. */
+    /** The {@linkplain StateMark mark} of the node's state on disk. */
     private final Optional<StateMark> mark;
     private final Disk disk;
     private final DamagedFiles damaged;

@@ -44,9 +44,10 @@ import org.agrona.DirectBuffer;
  * Finds out what a log holds, without changing anything.
  *
  * <p>The records form a chain: each has the next sequence number and the checksum of the one before, through all
- * segments and runs. Where the chain breaks, at sequence s, either a crash tore records that were never durable, or
- * durable data is damaged. Every record says what was durable when it was written, so any sound record further on that
- * knows s to be durable proves damage, and so does {@link LogLength}. Without such a proof the rest is dropped as torn.
+ * segments and {@linkplain SegmentFiles runs}. Where the chain breaks, at sequence s, either a crash tore records that
+ * were never durable, or durable data is damaged. Every record says what was durable when it was written, so any sound
+ * record further on that knows s to be durable proves damage, and so does {@link LogLength}. Without such a proof the
+ * rest is dropped as torn.
  *
  * <p>What is missing or damaged is passed over, and reading begins anew at the next sound record. That is good if a
  * sound record further on says that what was before may be missing; else it is the damage that it looks like.

@@ -9,8 +9,8 @@ import io.balsa.mmap.internal.segment.SegmentFiles;
 import io.balsa.mmap.shared.Presence;
 
 /**
- * Marks a run whose start failed before its log could take an entry. Such a run lacks a clean stop, but has lost
- * nothing from its memory, so a voter of {@code MEMORY_QUORUM} keeps its vote.
+ * Marks a {@linkplain SegmentFiles run} whose start failed before its log could take an entry. Such a run lacks a clean
+ * stop, but has lost nothing from its memory, so a voter of {@code MEMORY_QUORUM} keeps its vote.
  *
  * <p>The mark is an empty folder, which an interrupted thread can make, and without a descriptor. It needs no force,
  * since a run without it counts as crashed. Its suffix makes every version delete it at the next start.

@@ -63,7 +63,6 @@ public final class CommandText {
         }
     }
 
-    /** Reads one CBOR item, nested {@code depth} deep, and appends it to {@code text}. Throws if it is invalid. */
     private void item(int depth) {
         require(depth <= MAX_DEPTH);
         final int first = Byte.toUnsignedInt(in.get());
@@ -98,10 +97,6 @@ public final class CommandText {
         };
     }
 
-    /**
-     * Returns the text of the CBOR simple value that {@code small} selects: "false", "true", "null", or the float whose
-     * 32 or 64 bits are in {@code bits}. Throws for any other value.
-     */
     private static String simple(int small, long bits) {
         return switch (small) {
             case 20 -> "false";
@@ -113,10 +108,6 @@ public final class CommandText {
         };
     }
 
-    /**
-     * Reads a string of {@code length} bytes, and appends it quoted and escaped if {@code isText}, or else in
-     * hexadecimal. If {@code small} is {@code OPEN}, it appends the string's chunks in parentheses.
-     */
     private void string(boolean isText, int small, long length, int depth) {
         if (small == OPEN) { // a long one, in chunks
             items("()", small, length, depth);
@@ -140,10 +131,6 @@ public final class CommandText {
         text.append('"');
     }
 
-    /**
-     * Reads {@code count} items, or pairs for a map, and appends them between the two {@code brackets}. If
-     * {@code small} is {@code OPEN}, it reads up to {@code END} instead.
-     */
     private void items(String brackets, int small, long count, int depth) {
         text.append(brackets.charAt(0));
         for (long done = 0; small == OPEN ? !skipsEnd() : done < count; done++) {
@@ -157,7 +144,7 @@ public final class CommandText {
         text.append(brackets.charAt(1));
     }
 
-    /** Consumes the next byte if it is {@code END}, and tells whether it was. Throws if no byte is left. */
+    /** Consumes the next byte if it is {@code END}, and tells whether it was. */
     private boolean skipsEnd() {
         require(in.hasRemaining());
         final boolean ends = in.get(in.position()) == END;

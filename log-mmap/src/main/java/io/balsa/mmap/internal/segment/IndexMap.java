@@ -3,10 +3,11 @@ package io.balsa.mmap.internal.segment;
 import java.util.Arrays;
 
 /**
- * Keeps a sparse index of the entries on disk. An anchor pairs an entry's index with its location. There is one for
- * every {@link #SPACING} entries or {@link #SPACING_BYTES} bytes, and one wherever an entry does not directly follow
- * its predecessor in the same segment. A reader scans forward from the anchor at or before its index. An anchor takes
- * 16 bytes, which makes 256 KiB for a million entries.
+ * Keeps a sparse index of the entries on disk. A <i>location</i>, or place, packs a segment's number and the file
+ * offset of a record. An <i>anchor</i> pairs an entry's index with its location. There is one for every
+ * {@link #SPACING} entries or {@link #SPACING_BYTES} bytes, and one wherever an entry does not directly follow its
+ * predecessor in the same segment. A reader scans forward from the anchor at or before its index. An anchor takes 16
+ * bytes, which makes 256 KiB for a million entries.
  *
  * <p>Belongs to one thread at a time; {@link #provideChunk} alone may be called by another.
  */
@@ -44,10 +45,7 @@ public final class IndexMap {
         chunks[0] = chunks[0] == null ? newChunk() : Arrays.copyOf(chunks[0], CHUNK * 2);
     }
 
-    /**
-     * Packs a segment's number and a record's file offset, {@code payload}, into a location. Locations sort in log
-     * order.
-     */
+    /** Returns the location of the record at the file offset {@code payload}. Locations sort in log order. */
     public static long location(int segment, int payload) {
         return (long) segment << 32 | payload;
     }
@@ -61,10 +59,7 @@ public final class IndexMap {
         return (int) location;
     }
 
-    /**
-     * Notes that entry {@code index} lies at {@code location}, which is stored only if the entry becomes an anchor. An
-     * index that is not one above the last added always becomes one.
-     */
+    /** Notes that entry {@code index} lies at {@code location}, which is stored only if the entry becomes an anchor. */
     public void add(long index, long location) {
         if (needsAnchor || index % SPACING == 0 || index != lastIndex + 1 || segment(location) != lastSegment
             || location - anchorLocation(size - 1) >= SPACING_BYTES) {
@@ -81,7 +76,7 @@ public final class IndexMap {
         needsAnchor = true;
     }
 
-    /** Removes the anchors of the entries from {@code index} on. The next added entry becomes an anchor. */
+    /** Removes the anchors of the entries from {@code index} on. */
     public void truncateFrom(long index) {
         while (size > first && anchorIndex(size - 1) >= index) {
             size--;
@@ -177,7 +172,6 @@ public final class IndexMap {
         }
     }
 
-    /** Stores an anchor. If its chunk is missing or too short, it takes {@code spare} or allocates on this thread. */
     private void set(int anchor, long index, long location) {
         final int chunk = anchor >>> CHUNK_BITS;
         if (chunk == chunks.length) {

@@ -40,7 +40,6 @@ public final class RecordBodies {
         };
     }
 
-    /** Tells whether a single entry's command fills its record exactly, and its index, term and kind are in range. */
     private static boolean isEntry(DirectBuffer buffer, int record) {
         final long command = Records.recordLength(buffer, record) - Records.ENTRY_OVERHEAD;
         return command >= 0 && command == Records.commandLength(buffer, record)
@@ -48,7 +47,6 @@ public final class RecordBodies {
             && Records.entryKind(buffer, record) >= RaftLog.NO_OP;
     }
 
-    /** Tells whether neither number is negative, and {@code index} is below {@code Long.MAX_VALUE}. */
     private static boolean isPosition(long index, long term) {
         return index >= 0 && index < Long.MAX_VALUE && term >= 0;
     }

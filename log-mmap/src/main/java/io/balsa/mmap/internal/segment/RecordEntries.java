@@ -10,7 +10,7 @@ import org.agrona.DirectBuffer;
 import org.agrona.MutableDirectBuffer;
 
 /**
- * Walks the entries of one record, whether it holds a single entry or a run: consecutive entries of one term. An
+ * Walks the entries of one record, whether it holds a single entry or a <i>run</i>: consecutive entries of one term. An
  * instance is a flyweight. The parameters {@code record} and {@code entry} are offsets in the buffer.
  */
 public final class RecordEntries {
@@ -38,10 +38,7 @@ public final class RecordEntries {
         return template == EntryDecoder.TEMPLATE_ID || template == EntriesDecoder.TEMPLATE_ID;
     }
 
-    /**
-     * Returns whether the entries of a run, one at least, fill their record exactly. It is also false if the run states
-     * a wrong block length, an entry's kind is below {@code RaftLog.NO_OP}, or the indexes would overflow.
-     */
+    /** Returns whether the entries of a run, one at least, are in range and fill their record exactly. */
     static boolean isWellFormedRun(DirectBuffer buffer, int record) {
         final long end = record + Records.recordLength(buffer, record);
         if (end < record + RUN_OVERHEAD || unsignedShort(buffer, record + GROUP) != KIND_LENGTH) {
@@ -131,7 +128,7 @@ public final class RecordEntries {
         return true;
     }
 
-    /** Makes the entry at the buffer offset {@code entry} the current one. The caller sets {@code index}. */
+    /** The caller sets {@code index}. */
     private void readAt(int entry) {
         kind = kindAt(buffer, entry);
         length = lengthAt(buffer, entry);

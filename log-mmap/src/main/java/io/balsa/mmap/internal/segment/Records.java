@@ -17,8 +17,7 @@ import org.agrona.MutableDirectBuffer;
 /**
  * Reads single fields of a log record, and computes its checksum. The generated codecs handle whole records; these
  * methods serve code that needs one field of many records. The parameter {@code record} is the record's offset in
- * {@code buffer}. A packed run is one record of several entries. A method that reads a field does not check the
- * record's type.
+ * {@code buffer}. A method that reads a field does not check the record's type.
  */
 public final class Records {
     public static final int HEADER = RecordHeaderEncoder.ENCODED_LENGTH;
@@ -26,7 +25,8 @@ public final class Records {
     public static final int ENTRY_OVERHEAD = HEADER + EntryEncoder.BLOCK_LENGTH + EntryEncoder.commandHeaderLength();
     /**
      * The header version of an entry that is neither a command nor a no-op. A single command or no-op keeps the
-     * schema's version, so that older programs can read a log without configuration entries and packed runs.
+     * schema's version, so that older programs can read a log without configuration entries and packed
+     * {@linkplain RecordEntries runs}.
      */
     public static final int CONFIGURATION_VERSION = 3;
     /** The version in the header of a record of several entries, and the newest that is read. */

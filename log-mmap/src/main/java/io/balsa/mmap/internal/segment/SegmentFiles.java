@@ -29,8 +29,9 @@ import io.balsa.raft.shared.FileFailures;
 import io.balsa.raft.spi.StorageException;
 
 /**
- * Names and lists the log's files in {@code dir}, a node's directory. A segment is one numbered file of records. A run
- * lasts from opening the log to closing it, and has a directory for its segments that is named by the boot counter.
+ * Names and lists the log's files in {@code dir}, a node's directory. A <i>segment</i> is one numbered file of records.
+ * A <i>run</i> lasts from opening the log to closing it, and has a directory for its segments that is named by the boot
+ * counter.
  */
 public final class SegmentFiles {
     public static final String SUFFIX = ".cq4";
@@ -153,7 +154,6 @@ public final class SegmentFiles {
         }
     }
 
-    /** Returns the boot counter in the name of {@code directory}, or empty if that is no run's name. */
     private static OptionalLong runOf(Path directory) {
         final Matcher name = RUN.matcher(FileNames.of(directory));
         return name.matches() ? OptionalLong.of(Long.parseLong(name.group(1))) : OptionalLong.empty();

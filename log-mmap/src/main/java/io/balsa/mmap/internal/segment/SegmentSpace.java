@@ -66,8 +66,7 @@ public final class SegmentSpace {
     /**
      * Returns the soft end of the first segment after a start, staggered by {@code nodeId}. It lies at {@code softEnd}
      * or less than a quarter of a segment before it. Members write the same records, so they would otherwise all change
-     * segments at the same entry, and a commit would have to wait for that. Segments below {@code MIN_STAGGERED_BYTES}
-     * are not staggered.
+     * segments at the same entry, and a commit would have to wait for that.
      */
     public static int firstSoftEnd(int segmentBytes, int nodeId) {
         final int turn = segmentBytes < MIN_STAGGERED_BYTES ? 0 : Math.floorMod(nodeId, TURNS);

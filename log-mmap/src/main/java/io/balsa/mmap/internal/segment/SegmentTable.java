@@ -44,10 +44,10 @@ public final class SegmentTable {
     }
 
     /**
-     * Returns the earliest location from which the log up to {@code location} takes at most {@code bytes} of disk
-     * space, {@code OVERHEAD} included. That is {@code location} itself if {@code bytes} is at most {@code OVERHEAD},
-     * and the start of the oldest segment at the earliest. A location packs a segment's number and a file offset; the
-     * result need not be the start of a record.
+     * Returns the earliest {@linkplain IndexMap location} from which the log up to {@code location} takes at most
+     * {@code bytes} of disk space, {@code OVERHEAD} included. That is {@code location} itself if {@code bytes} is at
+     * most {@code OVERHEAD}, and the start of the oldest segment at the earliest. The result need not be the start of a
+     * record.
      */
     public long walkBack(long location, long bytes) {
         int segment = IndexMap.segment(location);

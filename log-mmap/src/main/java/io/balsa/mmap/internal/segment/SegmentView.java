@@ -93,10 +93,7 @@ public final class SegmentView implements AutoCloseable {
         }
     }
 
-    /**
-     * Replaces {@code window} with an empty one. The caller frees the former one and points {@code buffer} at the new
-     * one.
-     */
+    /** The caller frees the former window, and points {@code buffer} at the new one. */
     private void makeWindow(int bytes) {
         window = ByteBuffer.allocateDirect(bytes).order(ByteOrder.LITTLE_ENDIAN);
         summed = window.duplicate();
@@ -154,20 +151,13 @@ public final class SegmentView implements AutoCloseable {
         to = from;
     }
 
-    /**
-     * Loads {@code bytes} bytes at the file offset {@code position} into the window, unless they are there. Returns
-     * false if they do not lie within the file.
-     */
+    /** Returns false unless the {@code bytes} bytes at the file offset {@code position} lie within the file. */
     private boolean ensureLoaded(int position, int bytes) {
         return position >= from && position + bytes <= to
             || position >= 0 && bytes <= length - position && load(position, bytes);
     }
 
-    /**
-     * Refills the window from the word before the file offset {@code position}, and enlarges it if the {@code bytes}
-     * bytes at {@code position} need that. Returns false, and lowers {@code length}, if the file ends before those
-     * bytes do.
-     */
+    /** Returns false, and lowers {@code length}, if the file ends before the wanted bytes do. */
     private boolean load(int position, int bytes) {
         // The window includes the word before position, because callers read a payload together with its word.
         from = Math.max(0, position - WORD);
@@ -191,8 +181,8 @@ public final class SegmentView implements AutoCloseable {
     }
 
     /**
-     * Reads from the file offset {@code position} into the window, and returns the number of bytes, or -1 at the file's
-     * end. If an interrupt closes the channel, it reopens the file and retries. The interrupt flag is preserved.
+     * Returns the number of bytes read, or -1 at the file's end. An interrupt closes the channel, so the file is then
+     * opened again. The interrupt flag is preserved.
      */
     private int read(int position) {
         final int filled = window.position();
@@ -263,7 +253,6 @@ public final class SegmentView implements AutoCloseable {
         return after(payload, framedLength(payload));
     }
 
-    /** Returns the file offset at which a payload ends, rounded up to a multiple of 4. */
     private static int after(int payload, int payloadLength) {
         return payload + payloadLength + 3 & ~3;
     }
@@ -331,10 +320,7 @@ public final class SegmentView implements AutoCloseable {
         return NONE;
     }
 
-    /**
-     * Frees the window at once, which leaves {@code buffer()} empty, and closes the file. It ignores an error in
-     * closing.
-     */
+    /** Frees the window at once, which leaves {@code buffer()} empty. */
     @Override
     public void close() {
         buffer.wrap(0, 0);

@@ -21,8 +21,8 @@ public final class TermRuns {
     }
 
     /**
-     * Makes {@code index}, which must not be below any index held, the last one. If {@code term} differs from the last
-     * term, a run begins at {@code index}. Skipped indexes belong to the earlier run.
+     * Makes {@code index}, which must not be below any index held, the last one. Skipped indexes belong to the earlier
+     * run.
      */
     public void add(long index, long term) {
         if (size == 0 || terms[size - 1] != term) {

@@ -75,7 +75,7 @@ public final class SnapshotFiles implements SnapshotStore, AutoCloseable {
     private volatile Optional<Snapshot> newest = Optional.empty();
     private volatile boolean closed;
     private volatile long reserveBytes;
-    /** Of the thread that calls {@link #look()}. */
+    /** Only the thread that calls {@link #look()} uses it. */
     private boolean wasInPlace = true;
 
     private SnapshotFiles(Path directory, long clusterId, Pace pace, Disk disk) {

@@ -9,8 +9,8 @@ import io.balsa.mmap.record.RecordHeaderEncoder;
 import org.agrona.concurrent.UnsafeBuffer;
 
 /**
- * Packs consecutive short entries from the {@code Tail} into one record. An item is one slot of the tail, and holds a
- * record or padding. Only the thread that does the log's writing uses the packer.
+ * Packs consecutive short entries from the items of the {@link Tail} into one record. Only the
+ * {@linkplain Progress writer} uses it.
  */
 public final class EntryPacker {
     /** The maximum length of a packed record, which bounds the bytes verified to read one of its entries from disk. */
@@ -60,10 +60,7 @@ public final class EntryPacker {
         return position;
     }
 
-    /**
-     * Copies all entries of the item at {@code position} into the record. Returns false, and copies nothing, if the
-     * item holds no entries, has another term or does not fit.
-     */
+    /** Returns false, and copies nothing, if the item holds no entries, has another term or does not fit. */
     private boolean add(long position, long term) {
         final UnsafeBuffer buffer = tail.buffer(position);
         final int item = tail.record(position);

@@ -9,9 +9,7 @@ import org.agrona.concurrent.UnsafeBuffer;
  * Holds the state that the loop thread and the log thread share: positions in the {@link Tail}, which thread may write
  * to disk, and the first failure. Each position has one writer, and a pair of cache lines of its own.
  *
- * <p>The tail is the ring buffer of the newest records. An <i>item</i> in it holds one or more entries, or another
- * record. A <i>position</i> counts its bytes since the log was opened. Below, <i>the writer</i> is the log thread, or a
- * thread that has borrowed its work.
+ * <p>The <i>writer</i> is the log thread, or a thread that has borrowed its work.
  */
 public final class Progress {
     /** Stands for the position of an entry when there is none. Real positions begin at 0. */
@@ -61,7 +59,7 @@ public final class Progress {
     }
 
     /**
-     * Publishes that all items before {@code position} are durable, and runs the listener. The writer calls it.
+     * Publishes that all items before {@code position} are durable. The writer calls it.
      *
      * @param lastEntry the position of the last of those items that holds entries, or {@link #NO_ENTRY}
      */

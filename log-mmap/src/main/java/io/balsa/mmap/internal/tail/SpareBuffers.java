@@ -33,10 +33,7 @@ public final class SpareBuffers {
         return spare.clear().order(ByteOrder.BIG_ENDIAN);
     }
 
-    /**
-     * Removes and returns a spare of exactly {@code bytes} bytes, with its old content, or returns null if there is
-     * none.
-     */
+    /** Returns a spare with its old content, or null if there is none. */
     private static synchronized ByteBuffer take(int bytes) {
         for (final Iterator<WeakReference<ByteBuffer>> spares = SPARES.iterator(); spares.hasNext();) {
             final ByteBuffer spare = spares.next().get();
@@ -48,10 +45,7 @@ public final class SpareBuffers {
         return null;
     }
 
-    /**
-     * Offers {@code buffer} for reuse, if it is direct. No thread may touch it afterwards. Beyond {@code MAX_SPARES}
-     * spares, the oldest is forgotten.
-     */
+    /** Offers {@code buffer} for reuse, if it is direct. No thread may touch it afterwards. */
     public static synchronized void release(ByteBuffer buffer) {
         if (buffer.isDirect()) {
             SPARES.addFirst(new WeakReference<>(buffer));

@@ -27,11 +27,11 @@ import org.agrona.concurrent.UnsafeBuffer;
  *   loop         loop           log thread  loop; header completed by the log thread
  * </pre>
  *
- * <p>An item holds one entry, a {@link TailRun run} of short ones, or another record.
+ * <p>An <i>item</i> holds one entry, a {@link TailRun run} of short ones, another record, or padding.
  *
- * <p>A position counts bytes since the log was opened; its low bits are the offset in the ring. The loop thread alone
- * evicts items, and only durable ones, so what the log thread reads stays where it is. The ring
- * starts small; {@code TailGrowth} replaces it.
+ * <p>A <i>position</i> counts bytes since the log was opened; its low bits are the offset in the ring. The loop thread
+ * alone evicts items, and only durable ones, so what the log thread reads stays where it is. The ring starts small;
+ * {@code TailGrowth} replaces it.
  */
 public final class Tail {
     static final int ITEM_HEADER = 16;
@@ -213,10 +213,7 @@ public final class Tail {
         header.bodyLength(ResetEncoder.BLOCK_LENGTH);
     }
 
-    /**
-     * Writes an item's header at {@code start}, pads any gap from {@code position}, and returns the record's buffer
-     * offset.
-     */
+    /** Returns the buffer offset of the new item's record. */
     private int claim(long position, long start, int recordLength) {
         if (start != position) {
             resize(newest.buffer, record(position), (int) (start - position), 0);
@@ -243,15 +240,18 @@ public final class Tail {
         return ring.buffer.getInt(ring.offset(position) + RECORD_LENGTH);
     }
 
-    /** Stores the disk location of the item's record. The writer calls it before it reports the item as durable. */
+    /**
+     * Stores the disk {@linkplain io.balsa.mmap.internal.segment.IndexMap location} of the item's record. The writer
+     * calls it before it reports the item as durable.
+     */
     public void setLocation(long position, long location) {
         final Ring ring = ringOf(position);
         ring.buffer.putLong(ring.offset(position) + LOCATION, location);
     }
 
     /**
-     * Returns the disk location (segment and offset) of the item's record. The item must be durable. Items that were
-     * packed into one record share that record's location.
+     * Returns the disk location of the item's record. The item must be durable. Items that were packed into one record
+     * share that record's location.
      */
     public long location(long position) {
         final Ring ring = ringOf(position);

@@ -6,8 +6,8 @@ import org.agrona.DirectBuffer;
 import org.agrona.concurrent.UnsafeBuffer;
 
 /**
- * Gathers consecutive short entries of one term, a run, in the newest item of the {@link Tail}, in their disk format.
- * The log thread can then copy, and the loop evict, a whole run at a time. Only the loop thread uses it.
+ * Gathers a {@linkplain RecordEntries run} of short entries in the newest item of the {@link Tail}, in their disk
+ * format. The log thread can then copy, and the loop evict, a whole run at a time. Only the loop thread uses it.
  *
  * <p>The item takes at least {@link #MIN_BYTES_PER_ENTRY} for each entry, which keeps {@link Tail#maxEntries} true.
  */
@@ -34,10 +34,7 @@ public final class TailRun {
         this.tail = tail;
     }
 
-    /**
-     * Returns whether a command of {@code length} bytes is short enough to begin a run: at most half of
-     * {@code MAX_BYTES}.
-     */
+    /** Returns whether a command of {@code length} bytes is short enough to begin a run. */
     public static boolean takes(int length) {
         return length <= MAX_BYTES / 2;
     }
@@ -62,10 +59,7 @@ public final class TailRun {
         room = Math.min(MAX_BYTES, buffer.capacity() - (record - Tail.ITEM_HEADER));
     }
 
-    /**
-     * Completes the item's headers, before the log thread gets it or another item follows it. This ends the run.
-     * Without an open run it does nothing.
-     */
+    /** Ends the open run, if any. It must be called before the log thread gets the item, or another follows it. */
     public void close() {
         if (count > 0) {
             RecordEntries.putCount(buffer, record, count);
@@ -75,9 +69,8 @@ public final class TailRun {
     }
 
     /**
-     * Returns the tail position at which the item would end with one more command of {@code length} bytes. Returns
-     * {@code NONE} if no run is open, the term differs, the item would exceed {@code room}, or the ring has changed its
-     * size.
+     * Returns the tail position at which the item would end with one more command of {@code length} bytes, or
+     * {@code NONE} if no open run can take that command.
      */
     public long endWith(long entryTerm, int length) {
         final int itemLength = itemLength(recordLength + RecordEntries.ENTRY_OVERHEAD + length, count + 1);
@@ -102,7 +95,6 @@ public final class TailRun {
         return start;
     }
 
-    /** Returns the bytes that a run takes in the ring: at least {@code MIN_BYTES_PER_ENTRY} for each entry. */
     private static int itemLength(int recordLength, int entries) {
         return Math.max(Tail.itemLength(recordLength), entries * MIN_BYTES_PER_ENTRY);
     }

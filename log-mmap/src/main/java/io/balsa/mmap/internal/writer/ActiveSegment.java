@@ -7,7 +7,8 @@ import java.nio.file.Path;
 
 /**
  * Writes framed records into the current segment and forces them. Each {@code MmapConfig.Writer} has an implementation,
- * and both produce the same records at the same offsets. Only the writer uses it.
+ * and both produce the same records at the same offsets. Only the
+ * {@linkplain io.balsa.mmap.internal.tail.Progress writer} uses it.
  */
 interface ActiveSegment extends Closeable {
     /** The usual maximum length of one write, in bytes. */

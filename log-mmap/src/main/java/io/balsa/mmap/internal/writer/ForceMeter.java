@@ -33,7 +33,6 @@ final class ForceMeter {
         long records;
     }
 
-    /** Starts timing a force, and begins its event if Flight Recorder is initialized. */
     void begin(long nowNs) {
         beganNs = nowNs;
         if (event == null && HAS_JFR && FlightRecorder.isInitialized()) {
@@ -44,10 +43,7 @@ final class ForceMeter {
         }
     }
 
-    /**
-     * Records the time since {@code begin}, and commits the Flight Recorder event if there is one. The event carries
-     * {@code lastIndex}, the log's last written index, and {@code records}, the number of records in this force.
-     */
+    /** Takes the log's last written index, and the number of records in this force. */
     void end(long lastIndex, long records, long nowNs) {
         forces.record(nowNs - beganNs);
         if (event != null) {

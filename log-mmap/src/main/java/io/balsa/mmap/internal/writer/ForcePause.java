@@ -8,14 +8,16 @@ import io.balsa.mmap.internal.tail.Progress;
 /**
  * Keeps a minimum time between the starts of two forces under {@code MEMORY_QUORUM}. Commits do not normally wait for
  * those forces, which would take processor time from the commands if they ran back to back. The loop thread ends the
- * pause when a force is needed soon. The tail is the log's ring of recent records in memory, and a position in it
- * counts bytes since the log was opened.
+ * pause when a force is needed soon.
  */
 public final class ForcePause {
     private final Progress progress;
     private final long pauseNs;
     private final LongSupplier clock;
-    /** The items of the tail before this position are to be forced at once. Written by the loop thread. */
+    /**
+     * The items of the {@linkplain io.balsa.mmap.internal.tail.Tail tail} before this position are to be forced at
+     * once. Written by the loop thread.
+     */
     private volatile long urgent;
     private long endNs;
 
@@ -28,8 +30,7 @@ public final class ForcePause {
 
     /**
      * Exempts the items before the tail position {@code position} from the pause. Returns whether the caller must wake
-     * the writer for that. It returns false, and does nothing, if {@code pauseNs} is 0 or those items are exempt
-     * already.
+     * the writer for that.
      */
     public boolean endBefore(long position) {
         if (pauseNs == 0 || position <= urgent) {
@@ -41,8 +42,7 @@ public final class ForcePause {
 
     /**
      * Waits until the items from the tail position {@code written} on may be forced, and then starts the next pause.
-     * The wait ends early if one of them is urgent, or the log closes or fails. The writer calls it before a force. It
-     * returns at once if {@code pauseNs} is 0.
+     * The writer calls it before a force.
      */
     void await(long written) {
         if (pauseNs == 0) {

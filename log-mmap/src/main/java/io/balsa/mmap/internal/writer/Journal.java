@@ -23,8 +23,8 @@ import net.openhft.posix.MAdviseFlag;
 import org.agrona.concurrent.UnsafeBuffer;
 
 /**
- * Holds the Chronicle Queue of one run, which lasts from opening the log to closing it. The queue begins empty in a
- * directory of its own, so Chronicle never meets a former run's file, which it might repair, rename or append to.
+ * Holds the Chronicle Queue of one {@linkplain SegmentFiles run}. The queue begins empty in a directory of its own, so
+ * Chronicle never meets a former run's file, which it might repair, rename or append to.
  *
  * <p>A cycle is a segment: the queue's clock is our segment number. The block size is the segment size, so a segment
  * is one mapping. The queue never syncs; {@link ActiveSegment} forces the file itself, because the library's own sync
@@ -96,8 +96,7 @@ public final class Journal implements AutoCloseable {
     /**
      * Writes the first record of the current segment. Later records either all go through {@link #append}, or are all
      * written directly to the file, where Chronicle skips them like those of another appender. On a nearly full disk it
-     * may spend the reserve of {@code disk}, and throws if that is spent already. It throws too if Chronicle has put
-     * data of its own behind the record. It also turns the mapping's read-ahead off.
+     * may spend the reserve of {@code disk}, and throws if that is spent already.
      *
      * @return where in the segment's file the record lies
      */
@@ -156,9 +155,9 @@ public final class Journal implements AutoCloseable {
     }
 
     /**
-     * Turns read-ahead off for the segment's mapping. Read-ahead would fill the page cache with large folios, and a
-     * force writes a dirty folio as a whole: hundreds of kilobytes for one small record. Durability does not depend on
-     * this advice.
+     * Turns read-ahead off for the segment's mapping. Read-ahead would fill the page cache with large
+     * {@linkplain PagesAhead folios}, and a force writes a dirty folio as a whole: hundreds of kilobytes for one small
+     * record. Durability does not depend on this advice.
      */
     private void adviseSmallPages() {
         ChronicleLibrary.advise(mapping, 0, segmentBytes, MAdviseFlag.MADV_RANDOM.value());

@@ -37,11 +37,11 @@ import io.balsa.raft.spi.TimerSlack;
 import org.agrona.concurrent.UnsafeBuffer;
 
 /**
- * Copies records from the tail to the current segment, forces them, and publishes the durable position. Group commit
- * needs no timer: the next batch is whatever was appended during the last force.
+ * Copies records from the {@linkplain Tail tail} to the current segment, forces them, and publishes the durable
+ * position. Group commit needs no timer: the next batch is whatever was appended during the last force.
  *
  * <p>It runs on the log thread. While that thread is parked, the loop may borrow its work and all of its state; see
- * {@link #writeBorrowed}. A pooled log has no log thread, and calls {@link #writePooled} from a task.
+ * {@link #writeBorrowed}. A {@linkplain PooledTask pooled} log calls {@link #writePooled} instead.
  */
 public final class LogWriter implements Runnable {
     // Bounds how long the first entry of a batch waits for the last.
@@ -77,7 +77,10 @@ public final class LogWriter implements Runnable {
     private final Progress.Failure lateFailure;
     private final StaleBytes stale;
     private final EntryPacker packer;
-    /** Whether each entry keeps a record of its own, even where the level allows packing. */
+    /**
+     * Whether each entry keeps a record of its own, even where the {@linkplain io.balsa.raft.spi.Levels level} allows
+     * packing.
+     */
     private final boolean documentPerEntry;
     private final ForceMeter meter = new ForceMeter();
 
@@ -88,7 +91,7 @@ public final class LogWriter implements Runnable {
 
     /** The offset in the current segment past which a record goes to the next segment, if that is ready. */
     private int softEnd;
-    /** The tag in each record of the current segment, by which recovery tells records from copies inside a command. */
+    /** The {@linkplain Records#storeTag tag} of the current segment. */
     private int storeTag;
     /** The index of the log's next entry, as of the records that were added to {@code batch}. */
     private long nextIndex;
@@ -151,12 +154,10 @@ public final class LogWriter implements Runnable {
         return durableRecordSeq;
     }
 
-    /** Returns the object that spaces the forces. It does not pause the writer. */
     public ForcePause pause() {
         return pause;
     }
 
-    /** Returns the log's level, which says whether it may use the newer record formats, such as packed entries. */
     public LogLevel level() {
         return level;
     }
@@ -173,11 +174,7 @@ public final class LogWriter implements Runnable {
         return meter.read();
     }
 
-    /**
-     * Begins the first segment of this run, on the opener's thread, before the log thread starts. It reads the
-     * segment's header record back, and throws {@code RaftException} if Chronicle Queue has framed it in an unexpected
-     * way.
-     */
+    /** Begins the first segment of this run, on the opener's thread, before the log thread starts. */
     public void begin() throws IOException {
         final int payload = beginSegment();
         // Balsa's reader assumes Chronicle Queue's framing, so the first record is read back to check that.
@@ -189,7 +186,6 @@ public final class LogWriter implements Runnable {
         }
     }
 
-    /** Lowers this thread's timer slack, writes until the log closes or fails, and then releases the files. */
     @Override
     public void run() {
         TimerSlack.lower();
@@ -207,8 +203,7 @@ public final class LogWriter implements Runnable {
     }
 
     /**
-     * Writes and forces batches, and returns whether the log is still open. When the log closes or fails, it releases
-     * the files. A healthy log gets a close record first. An error in writing fails the log instead of being thrown.
+     * Returns whether the log is still open. An error in writing fails the log instead of being thrown.
      *
      * @param waitsForMore whether to wait for further records, or to return once all are durable
      */
@@ -242,9 +237,8 @@ public final class LogWriter implements Runnable {
     }
 
     /**
-     * Writes and forces batches. Returns true when no work is left and {@code waitsForMore} is false. Returns false
-     * when the log is closing and all is durable, or when it has failed. Between batches it also raises the level and
-     * shrinks the write buffer, when asked to. A backlog below {@code BATCH_BYTES} first waits for {@code pause}.
+     * Returns true when no work is left and {@code waitsForMore} is false. Returns false when the log is closing and
+     * all is durable, or when it has failed.
      */
     private boolean writeBatches(boolean waitsForMore) throws IOException {
         while (!progress.poisoned()) {
@@ -311,10 +305,7 @@ public final class LogWriter implements Runnable {
         }
     }
 
-    /**
-     * Writes and forces one batch without a pause, unless the log has failed, the level is to be raised, or the items
-     * may pass {@code softEnd}. It then ends the borrowing, and returns whether the log thread is needed.
-     */
+    /** Returns whether the log thread is needed. */
     private boolean writeAndGiveBack() {
         try {
             final long appended = progress.appended();
@@ -331,7 +322,6 @@ public final class LogWriter implements Runnable {
         return progress.appended() != reached || progress.closing() || progress.poisoned() || level.isDue();
     }
 
-    /** Records in the vote file that the log may use the newer formats, or fails the log if that write fails. */
     private void reachLevel() {
         try {
             level.reach();
@@ -340,11 +330,7 @@ public final class LogWriter implements Runnable {
         }
     }
 
-    /**
-     * Adds the items from {@code written} up to {@code appended} to {@code batch}, and stops after about
-     * {@link #BATCH_BYTES}. Short entries share records if {@code packs} is true. The caller forces the batch. If the
-     * segment fills meanwhile, this forces it and begins the next, which may block.
-     */
+    /** Leaves the batch's force to the caller. It may block if the segment fills meanwhile. */
     private void writeBatch(long appended) throws IOException {
         final long enough = written + BATCH_BYTES;
         final boolean packs = packs();
@@ -362,11 +348,7 @@ public final class LogWriter implements Runnable {
         }
     }
 
-    /**
-     * Adds the packer's record to {@code batch}, stores its location in the items that it covers, and moves
-     * {@code written} to {@code end}. It first begins the next segment if needed, and updates {@code nextIndex} and
-     * {@code lastEntry}.
-     */
+    /** Writes the packer's record, which covers the items from {@code written} to the tail position {@code end}. */
     private void writePacked(long end) throws IOException {
         final int length = packer.length();
         rollIfFull(length);
@@ -381,11 +363,7 @@ public final class LogWriter implements Runnable {
         }
     }
 
-    /**
-     * Completes the record of the item at {@code written}, which has {@code length} bytes, adds it to {@code batch},
-     * and stores its location in the item. It first begins the next segment if needed, and keeps {@code nextIndex} and
-     * {@code lastEntry} up to date. The caller advances {@code written}.
-     */
+    /** Writes the record at {@code written}, which has {@code length} bytes. The caller advances {@code written}. */
     private void writeItem(int length) throws IOException {
         rollIfFull(length);
         final UnsafeBuffer tailBuffer = tail.buffer(written);
@@ -406,11 +384,7 @@ public final class LogWriter implements Runnable {
         tail.setLocation(written, IndexMap.location(journal.segment(), batch.add(tailBytes, record, length)));
     }
 
-    /**
-     * Gives the record at the offset {@code record} its store tag, the next sequence number, {@code durableRecordSeq},
-     * and a checksum that is chained to the previous record. It advances {@code nextRecordSeq} and {@code prevCrc}.
-     * {@code buffer} and {@code bytes} are views of the same memory.
-     */
+    /** Chains the record to the previous one. {@code buffer} and {@code bytes} are views of the same memory. */
     private void completeHeader(UnsafeBuffer buffer, ByteBuffer bytes, int record, int length) {
         header.wrap(buffer, record).storeTag(storeTag).prevCrc(prevCrc & 0xFFFF_FFFFL).recordSeq(nextRecordSeq)
             .durableSeq(durableRecordSeq);
@@ -419,11 +393,7 @@ public final class LogWriter implements Runnable {
         nextRecordSeq++;
     }
 
-    /**
-     * Writes the rest of {@code batch}, forces it to disk, and only then publishes {@code written} as durable. It also
-     * times the force for {@code meter} and {@code isQuick}. If the log has failed meanwhile, it throws and publishes
-     * nothing as durable.
-     */
+    /** Publishes {@code written} as durable only after the force, and only if the log has not failed meanwhile. */
     private void force() throws IOException {
         final long beganNs = clock.getAsLong();
         meter.begin(beganNs);
@@ -442,9 +412,8 @@ public final class LogWriter implements Runnable {
     }
 
     /**
-     * Forces the current segment and begins the next, if a record of {@code length} would pass {@code softEnd}. While
-     * the next segment is not ready, it uses this one's reserve, the space after {@code softEnd}, and blocks once that
-     * is used up. The wait throws if the log fails, or closes while the next segment cannot be allocated.
+     * While the next segment is not ready, it uses this one's {@linkplain SegmentSpace reserve}, and blocks once that
+     * is used up.
      */
     private void rollIfFull(int length) throws IOException {
         final int end = batch.position() + SegmentSpace.footprint(length);
@@ -480,11 +449,7 @@ public final class LogWriter implements Runnable {
         beginSegment();
     }
 
-    /**
-     * Switches all writing to the journal's current segment, and returns the file offset of its header record. It
-     * writes and forces that record, forces the directory, enters the segment in {@code segments}, requests the next
-     * one, and publishes the new limits. Unless the file is reused, it also starts the zeroing ahead of the records.
-     */
+    /** Returns the file offset of the new segment's header record, which is durable by then. */
     private int beginSegment() throws IOException {
         storeTag = Records.storeTag(identity.storeId(), journal.segment());
         new SegmentHeaderEncoder().wrapAndApplyHeader(ownRecord, 0, header)
@@ -505,17 +470,14 @@ public final class LogWriter implements Runnable {
         return payload;
     }
 
-    /**
-     * Advances {@code durableRecordSeq} to the last record, notes that number in the file of {@code LogLength} without
-     * a force, and publishes the space that is left. It does not publish the durable tail position.
-     */
+    /** Must precede the publishing of the durable position: {@link LogLength} notes records before they count. */
     private void onAllDurable() {
         durableRecordSeq = nextRecordSeq - 1;
         length.reached(durableRecordSeq);
         publishLimits();
     }
 
-    /** Completes the header of {@code ownRecord}, a segment header or close record, and returns the record's length. */
+    /** Returns the length of {@code ownRecord}, a segment header or close record. */
     private int completeOwnHeader(int blockLength) {
         header.wrap(ownRecord, 0).bodyLength(blockLength);
         final int length = Records.HEADER + blockLength;
@@ -523,10 +485,7 @@ public final class LogWriter implements Runnable {
         return length;
     }
 
-    /**
-     * Tells the loop thread up to which tail positions records surely fit on disk. One limit counts the current segment
-     * alone, and the other the next segment too.
-     */
+    /** Tells the loop thread up to which tail positions records surely fit on disk. */
     private void publishLimits() {
         // A staggered end holds only when the next segment is ready: without one, this segment is used in full.
         final int left = Math.max(0, SegmentSpace.softEnd(segmentBytes) - batch.position());

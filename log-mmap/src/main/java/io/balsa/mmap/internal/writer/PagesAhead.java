@@ -10,8 +10,8 @@ import org.agrona.BitUtil;
 
 /**
  * Drops the pages that a reader, such as a backup tool, has cached ahead of the mapped writer. Read-ahead brings them
- * in as large folios, and a force writes a dirty folio as a whole. A folio is a group of pages that the kernel caches
- * as one. The log's own zeros are those that it writes ahead of its records to prepare the file.
+ * in as large folios, and a force writes a dirty folio as a whole. A <i>folio</i> is a group of pages that the kernel
+ * caches as one. The log's own zeros are those of {@link ZeroedAhead}.
  *
  * <p>A check asks whether one page beyond the log's own is cached, so a log that nobody reads keeps its cache. All of
  * this is advice: it changes no byte, and a page that it drops is as one that the kernel has evicted. Belongs to the
@@ -41,7 +41,6 @@ final class PagesAhead {
         this.zerosEnd = zerosEnd;
     }
 
-    /** Switches to the file {@code segment}, and clears {@code wasRead}. The count of forces carries over. */
     void begin(Path segment, MappedByteBuffer segmentMapped) {
         file = segment;
         mapped = segmentMapped;
@@ -55,9 +54,7 @@ final class PagesAhead {
 
     /**
      * Drops the cached pages from the last record's folio on, if another reader has cached pages ahead. If the cache
-     * cannot be queried, it assumes such a reader. The caller must have made all records durable. The check after one
-     * that found a reader drops again. With an assumed reader, the log's own zeros ahead of the records are spared.
-     * Each check sets the number of forces until the next.
+     * cannot be queried, it assumes such a reader. The caller must have made all records durable.
      *
      * @param mapping  the address of the appender's mapping
      * @param lastWord the file offset of the last record's length word
@@ -87,11 +84,7 @@ final class PagesAhead {
         wasRead = isRead;
     }
 
-    /**
-     * Drops the cache from the last multiple of {@code MAX_FOLIO_BYTES} at or before {@code storedTo} to the file's
-     * end, sparing the header. It then reloads the pages from {@code lastWord} to {@code ownEnd}, the offset at which
-     * the log's own records and zeros end.
-     */
+    /** Spares the header, and reloads the pages up to {@code ownEnd}, where the log's own records and zeros end. */
     private void drop(long mapping, int lastWord, int storedTo, int ownEnd) {
         final int from = Math.max(SegmentSpace.BEGIN, storedTo / MAX_FOLIO_BYTES * MAX_FOLIO_BYTES);
         disk.dropPages(file, mapping, from, mapped.capacity());
@@ -101,7 +94,6 @@ final class PagesAhead {
 
     /**
      * Returns whether the page at the offset {@code page} is cached although the log's own zeros have not reached it.
-     * It returns false for an offset beyond the mapping.
      */
     private boolean isForeign(int page) {
         // zerosEnd is read last, since the preparer may reach the page meanwhile.

@@ -7,8 +7,9 @@ import java.util.concurrent.locks.LockSupport;
 import java.util.function.BooleanSupplier;
 
 /**
- * Runs the work of one of a log's threads on a pool. Runs never overlap, each sees the effects of the one before, and a
- * run begins after every {@link #wake} until the work has ended. Any thread may call the methods.
+ * Runs the work of one of a log's threads on a pool. A <i>pooled</i> log has such tasks in place of threads. Runs never
+ * overlap, each sees the effects of the one before, and a run begins after every {@link #wake} until the work has
+ * ended. Any thread may call the methods.
  */
 public final class PooledTask {
     private static final int IDLE = 0;
@@ -51,20 +52,14 @@ public final class PooledTask {
         end.join();
     }
 
-    /**
-     * Runs the work, and repeats it on the same thread as long as a {@code wake} came during the last run. The task
-     * then becomes idle. Work that has ended never becomes idle, so it is never scheduled again.
-     */
+    /** Work that has ended never becomes idle, so it is never scheduled again. */
     private void run() {
         do {
             state.set(RUNNING);
         } while (workOnce() && !state.compareAndSet(RUNNING, IDLE));
     }
 
-    /**
-     * Runs the work once, and returns false if it has ended for good. An exception from the work ends it too, and
-     * propagates. Either end releases the callers of {@code awaitEnd}.
-     */
+    /** Returns false if the work has ended for good. An exception ends it too. */
     private boolean workOnce() {
         boolean goesOn = false;
         try {

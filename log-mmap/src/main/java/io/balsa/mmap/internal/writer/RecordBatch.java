@@ -31,10 +31,7 @@ final class RecordBatch {
     private int stagedFrom;
     private int position;
 
-    /**
-     * Makes the batch. With {@code startsSmall}, its buffer begins at {@code SMALL_BYTES} and grows on demand to
-     * {@code active.stepBytes()}.
-     */
+    /** With {@code startsSmall}, the buffer grows on demand. */
     RecordBatch(Journal journal, ActiveSegment active, boolean startsSmall) {
         this.journal = journal;
         this.active = active;
@@ -43,7 +40,6 @@ final class RecordBatch {
         this.mayGrow = startsSmall;
     }
 
-    /** Returns a zeroed, little-endian direct buffer, reusing one of {@code SpareBuffers} if possible. */
     private static ByteBuffer allocate(int bytes) {
         return SpareBuffers.allocate(bytes).order(ByteOrder.LITTLE_ENDIAN);
     }
@@ -62,8 +58,7 @@ final class RecordBatch {
     }
 
     /**
-     * Stages a record, and forces nothing. If the record does not fit, the buffer first grows if it may, and is written
-     * out if that is not enough. A record that exceeds the whole buffer is written at once.
+     * Stages a record, and forces nothing. A record that exceeds the whole buffer is written at once.
      *
      * @param bytes holds the record; its position and limit are changed
      * @return the file offset of the record's first byte, after its length word
@@ -93,11 +88,7 @@ final class RecordBatch {
         return payload;
     }
 
-    /**
-     * Enlarges the staging buffer to {@code bytes}. A lack of direct memory only ends the growth, because accepted
-     * records must be written: a {@code SegmentByMapping} then gets a heap buffer of {@code active.stepBytes()}, and
-     * with any other kind of {@code active} the old buffer stays.
-     */
+    /** A lack of direct memory only ends the growth, because accepted records must be written. */
     private void grow(int bytes) {
         try {
             moveTo(allocate(bytes));
@@ -111,10 +102,6 @@ final class RecordBatch {
         }
     }
 
-    /**
-     * Makes {@code next} the staging buffer, and copies the staged bytes into it. A grown buffer that it replaces goes
-     * to {@code SpareBuffers}.
-     */
     private void moveTo(ByteBuffer next) {
         next.put(staged.flip());
         if (grownBytes > 0) {
@@ -129,10 +116,7 @@ final class RecordBatch {
         return grownBytes;
     }
 
-    /**
-     * Releases a grown staging buffer, if there is one, and switches back to the initial buffer, which may grow again.
-     * It must be called between batches.
-     */
+    /** Returns to the initial buffer. It must be called between batches. */
     void shrink() {
         if (grownBytes > 0) {
             moveTo(first.clear());
@@ -140,7 +124,6 @@ final class RecordBatch {
         }
     }
 
-    /** Writes the staged bytes to the segment without forcing them, and empties the buffer. */
     private void writeStaged() throws IOException {
         active.write(staged.flip(), stagedFrom);
         advance();
@@ -152,7 +135,6 @@ final class RecordBatch {
         advance();
     }
 
-    /** Empties the staging buffer after a write, and moves {@code stagedFrom} past the written bytes. */
     private void advance() {
         stagedFrom += staged.limit();
         staged.clear();

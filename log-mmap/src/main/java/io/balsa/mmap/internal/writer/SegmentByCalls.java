@@ -39,10 +39,6 @@ final class SegmentByCalls implements ActiveSegment {
         return STEP_BYTES;
     }
 
-    /**
-     * Closes the previous segment, opens {@code file}, and forces it with its metadata. It ignores {@code payload} and
-     * {@code end}.
-     */
     @Override
     public void begin(Path file, int payload, int end) throws IOException {
         close();
@@ -53,10 +49,6 @@ final class SegmentByCalls implements ActiveSegment {
         disk.force(channel, true);
     }
 
-    /**
-     * Writes all of {@code bytes} at the file offset {@code position}, without forcing them. It calls {@code reach}
-     * first.
-     */
     @Override
     public void write(ByteBuffer bytes, int position) throws IOException {
         reach(position + bytes.remaining());
@@ -67,11 +59,7 @@ final class SegmentByCalls implements ActiveSegment {
         }
     }
 
-    /**
-     * Writes through {@code forced}, which needs no separate force. If that is null, or earlier writes are unforced, it
-     * writes through {@code channel} and forces the file. With nothing to make durable, it forces nothing. Either way
-     * it calls {@code reach} first.
-     */
+    /** A write through {@code forced} needs no separate force, but covers no earlier write through {@code channel}. */
     @Override
     public void writeAndForce(ByteBuffer bytes, int position) throws IOException {
         if (written || forced == null) {
@@ -90,16 +78,15 @@ final class SegmentByCalls implements ActiveSegment {
     }
 
     /**
-     * Prepares a write that ends at the offset {@code end}. It announces the write to {@code zeros}, which may wait for
-     * the thread that zeroes the file ahead of the records. In a reused file it also zeroes the stale pages that hold
-     * the 8 bytes at {@code end}, so that readers find a zero word behind the last record.
+     * Must precede a write that ends at the offset {@code end}, so that no record is zeroed, and readers find a zero
+     * word behind the last one. It may wait for the {@linkplain SegmentPreparer preparer}.
      */
     private void reach(int end) throws IOException {
         zeros.reach(end);
         stale.blankBehind(end);
     }
 
-    /** Closes both channels without forcing them. A later {@code begin} may open another segment. */
+    /** Forces nothing. A later {@code begin} may open another segment. */
     @Override
     @SuppressWarnings("try") // The statement only closes the channels: both, even if one of them fails.
     public void close() throws IOException {

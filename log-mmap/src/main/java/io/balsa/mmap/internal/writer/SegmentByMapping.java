@@ -44,9 +44,7 @@ final class SegmentByMapping implements ActiveSegment {
 
     private final Journal journal;
     private final Disk disk;
-    /** Writes zeros ahead of the records, which makes their forces cheaper. */
     private final ZeroedAhead zeros;
-    /** Zeroes the stale pages, which a reused file holds from its former use. */
     private final StaleBytes stale;
     private final PagesAhead pages;
     private final int segmentBytes;
@@ -79,17 +77,11 @@ final class SegmentByMapping implements ActiveSegment {
         this.stepBytes = Math.max(STEP_BYTES, SegmentSpace.footprint(maxRecordLength));
     }
 
-    /** Returns a length that holds even the longest record, so that no record comes in parts. */
     @Override
     public int stepBytes() {
         return stepBytes;
     }
 
-    /**
-     * Closes the previous segment, opens and maps {@code file}, and forces it with its metadata. It then lets
-     * {@code pages} drop what other readers have cached. The first record is already written, between the offsets
-     * {@code payload} and {@code end}.
-     */
     @Override
     public void begin(Path file, int payload, int end) throws IOException {
         close();
@@ -103,13 +95,7 @@ final class SegmentByMapping implements ActiveSegment {
         pages.check(journal.address(), lastWord, storedTo);
     }
 
-    /**
-     * Stores {@code bytes}, which must be whole framed records, through the appender, and reads them back. If that
-     * fails, {@code close} truncates the file. A write may first wait for {@code zeros}, and zeroes the stale pages in
-     * its way. After a long write it removes the pages from the mapping, which makes the force cheaper. In a new file,
-     * a write of at least {@code BULK_BYTES} first zeroes the pages that it will fill completely. With no bytes
-     * remaining it does nothing.
-     */
+    /** Takes only whole framed records. It may wait for {@code zeros}. */
     @Override
     public void write(ByteBuffer bytes, int position) throws IOException {
         if (!bytes.hasRemaining()) {
@@ -136,11 +122,7 @@ final class SegmentByMapping implements ActiveSegment {
         storedTo = end;
     }
 
-    /**
-     * Loads the pages that Chronicle is about to touch, and throws if the disk cannot supply one. These are the
-     * header's page, the page of {@code lastWord}, and, if the kernel supports {@code mapPages}, the pages from
-     * {@code position} to 8 bytes past {@code end}.
-     */
+    /** Loads the pages that Chronicle is about to touch, and throws if the disk cannot supply one. */
     private void fetchPages(int position, int end) throws IOException {
         if (!mapPages(0, WORD)) {
             read(0, WORD);
@@ -151,18 +133,12 @@ final class SegmentByMapping implements ActiveSegment {
         }
     }
 
-    /**
-     * Loads the pages between two file offsets into the appender's mapping, and makes them writable. It returns false
-     * if the kernel has no call for that, and throws where a store would fault.
-     */
+    /** Returns false if the kernel has no such call, and throws where a store would fault. */
     private boolean mapPages(int from, int to) throws IOException {
         return disk.mapPages(channel, journal.address(), from, to);
     }
 
-    /**
-     * Passes each framed record in {@code bytes} to the appender, and updates {@code lastWord}. It leaves {@code bytes}
-     * unconsumed.
-     */
+    /** Leaves {@code bytes} unconsumed. */
     private void append(ByteBuffer bytes, int position) throws IOException {
         frames.wrap(bytes, bytes.position(), bytes.remaining());
         int word = 0;
@@ -174,9 +150,7 @@ final class SegmentByMapping implements ActiveSegment {
         }
     }
 
-    /**
-     * Reads the file back from {@code position}, and throws unless it equals {@code bytes}. It consumes {@code bytes}.
-     */
+    /** Consumes {@code bytes}. */
     private void requireStored(ByteBuffer bytes, int position) throws IOException {
         final int limit = bytes.limit();
         int at = position;
@@ -192,7 +166,6 @@ final class SegmentByMapping implements ActiveSegment {
         }
     }
 
-    /** Reads {@code length} bytes at the file offset {@code position} into {@code found}. */
     private void read(int position, int length) throws IOException {
         found.clear().limit(length);
         while (found.hasRemaining()) {
@@ -203,10 +176,6 @@ final class SegmentByMapping implements ActiveSegment {
         found.flip();
     }
 
-    /**
-     * Stores {@code bytes} and forces the unforced range, if there is one. Every so many forces, it lets {@code pages}
-     * drop what other readers have cached.
-     */
     @Override
     public void writeAndForce(ByteBuffer bytes, int position) throws IOException {
         write(bytes, position);

@@ -30,13 +30,10 @@ import io.balsa.raft.spi.Threads;
  * Allocates the next segment while the current one is being filled. A full disk therefore fails an allocation, which is
  * retried, and not a write to a sparse mapping, which would raise SIGBUS.
  *
- * <p>It also frees unneeded space: the segments before the log's first entry, the compacted front of the oldest
- * segment, and the unused end of full ones. Files that {@link SegmentReuse} keeps are prepared in place of new ones.
- * Its thread, or its task in a pooled log, also runs {@link ZeroedAhead} and {@link FileWatch}, and forces
- * {@link LogLength}.
- *
- * <p>The <i>writer</i> fills the segments, on the log thread. A <i>pooled</i> log runs this work on an executor instead
- * of its own thread. A <i>run</i> lasts from opening the log to closing it, and has its own directory.
+ * <p>This <i>preparer</i> also frees unneeded space: the segments before the log's first entry, the compacted front of
+ * the oldest segment, and the unused end of full ones. Files that {@link SegmentReuse} keeps are prepared in place of
+ * new ones. Its thread, or its task in a {@linkplain PooledTask pooled} log, also runs {@link ZeroedAhead} and
+ * {@link FileWatch}, and forces {@link LogLength}.
  */
 public final class SegmentPreparer implements Runnable {
     private static final System.Logger LOGGER = GuardedLogger.of(SegmentPreparer.class);
@@ -72,7 +69,7 @@ public final class SegmentPreparer implements Runnable {
     private Object awaited = this;
     private long retryNanos = FIRST_RETRY_NANOS;
     private volatile Runnable readyCallback = () -> {};
-    /** The number of the segment that the writer needs next. */
+    /** The number of the segment that the {@linkplain io.balsa.mmap.internal.tail.Progress writer} needs next. */
     private volatile int wanted;
     /** The number of the last segment whose file is ready. Reused files can take it beyond {@code wanted}. */
     private volatile int prepared;
@@ -81,7 +78,7 @@ public final class SegmentPreparer implements Runnable {
     /** Whether the writer has found the next file lost. It is a flag since only the preparer sets {@link #prepared}. */
     private volatile boolean isNextLost;
     private volatile boolean refused;
-    /** The disk location from which the segments must be kept. */
+    /** The disk {@linkplain IndexMap location} from which the segments must be kept. */
     private volatile long needed;
     // The segments before completeBefore are truncated, and the front is freed up to the disk location givenBack.
     private int completeBefore;
@@ -125,7 +122,6 @@ public final class SegmentPreparer implements Runnable {
         }
     }
 
-    /** Ends the preparer's pause: unparks its thread, or schedules its task in a pooled log. */
     private void wake() {
         if (task == null) {
             LockSupport.unpark(thread);
@@ -152,8 +148,7 @@ public final class SegmentPreparer implements Runnable {
     /**
      * Reserves the file of {@code segment} for the writer, without waiting for its allocation. Returns false unless the
      * file is allocated, forced and still there. In place of a missing file Chronicle would create a sparse one, and
-     * its folders too. A missing or shortened file makes it check the log's other files: if they are in place, the
-     * preparer allocates it again, and otherwise the log fails.
+     * its folders too.
      */
     boolean claim(int segment) {
         if (!isNextReady()) {
@@ -173,7 +168,6 @@ public final class SegmentPreparer implements Runnable {
         return false;
     }
 
-    /** Returns whether the prepared file of {@code segment} is missing or too short. */
     private boolean isLost(int segment) {
         return FileSpace.isLost(SegmentFiles.preparedFile(runDirectory, segment), segmentBytes);
     }
@@ -214,7 +208,6 @@ public final class SegmentPreparer implements Runnable {
         wake();
     }
 
-    /** Repeats {@code step} on the preparer's own thread, parking between steps, until it returns {@code ENDED}. */
     @Override
     public void run() {
         for (long restNanos = step(); restNanos != ENDED; restNanos = step()) {
@@ -223,10 +216,7 @@ public final class SegmentPreparer implements Runnable {
         }
     }
 
-    /**
-     * Runs steps on the pool until a pause is due, and sets {@code dueNanos} to the end of that pause. Returns false if
-     * the preparer has ended for good.
-     */
+    /** Returns false if the preparer has ended for good. */
     private boolean doWhatIsDue() {
         dueNanos = System.nanoTime() + POOLED_IDLE_NANOS; // or a poll meanwhile would cut the next rest short
         for (long restNanos = step(); restNanos != ENDED; restNanos = step()) {
@@ -238,13 +228,7 @@ public final class SegmentPreparer implements Runnable {
         return false;
     }
 
-    /**
-     * Does a part of each duty, and returns the nanoseconds to pause unless woken. Returns {@link #ENDED} after
-     * {@link #stop}, a failed force of a directory, or the loss of a file that the log needs. In order, it checks the
-     * files, allocates the wanted segment, renews the spare file, runs {@code tidy}, forces {@code length} and writes
-     * zeros ahead, each if due. While allocation, renewal or {@code tidy} keeps failing, the pause doubles up to
-     * {@code MAX_RETRY_NANOS}.
-     */
+    /** Does a part of each duty, and returns the nanoseconds to pause unless woken, or {@link #ENDED}. */
     private long step() {
         if (stopped || directories.failed()) {
             return ENDED;
@@ -280,12 +264,7 @@ public final class SegmentPreparer implements Runnable {
         return prepared < wanted ? 0 : planIdlePause(untilCheck, untilForce);
     }
 
-    /**
-     * Checks whether prepared files or the spare file were lost, so that their space is allocated again. It deletes the
-     * prepared files from a lost one on. If {@code isNextLost} is set, it clears that flag and wakes the writer. An
-     * error ends the check silently. Before a deletion it checks the log's other files, and the loss of one of those
-     * fails the log.
-     */
+    /** Checks whether prepared files or the spare file were lost, so that their space is allocated again. */
     private void checkReservedFiles() {
         try {
             for (int segment = wanted; segment <= prepared; segment++) {
@@ -305,10 +284,7 @@ public final class SegmentPreparer implements Runnable {
         }
     }
 
-    /**
-     * Deletes the prepared files from the segment {@code lost} on, since ready files must have consecutive numbers. It
-     * lowers {@code prepared} and logs a warning. It does nothing if the writer has claimed {@code lost}.
-     */
+    /** Deletes the prepared files from the segment {@code lost} on, since ready files must have consecutive numbers. */
     private void dropReadyFrom(int lost) throws IOException {
         final int last = prepared;
         synchronized (this) {
@@ -325,11 +301,7 @@ public final class SegmentPreparer implements Runnable {
             + "short; it held no entries, and the log takes its space again, so free space elsewhere");
     }
 
-    /**
-     * Returns the nanoseconds to pause without work, and sets {@code awaited}. The pause lasts until the next file
-     * check or the next force of {@code length}, and at most {@code SPACE_CHECK_NANOS} while space is kept for reuse. A
-     * pooled log with no force pending instead gets {@code POOLED_IDLE_NANOS}, and {@code awaited} stays.
-     */
+    /** Returns the nanoseconds to pause without work. */
     private long planIdlePause(long untilCheck, long untilForce) {
         if (task != null && untilForce == LogLength.NOTHING_DUE) {
             return POOLED_IDLE_NANOS;
@@ -344,10 +316,7 @@ public final class SegmentPreparer implements Runnable {
         return prepared > wanted || (givenBack != needed && reuse.appliesTo(IndexMap.segment(needed)));
     }
 
-    /**
-     * Allocates {@code segment} and publishes it as ready. On failure it sets {@code refused} and returns false. It
-     * catches every error, and warns only of the first in a row.
-     */
+    /** Returns whether {@code segment} is ready now. */
     private boolean tryPrepare(int segment) {
         try {
             prepare(segment);
@@ -364,10 +333,6 @@ public final class SegmentPreparer implements Runnable {
         return true;
     }
 
-    /**
-     * Publishes {@code segment} as ready, clears {@code refused}, and runs {@code readyCallback}. If {@code refused}
-     * was set, it logs that there is space again.
-     */
     private void publishReady(int segment) {
         if (refused) {
             LOGGER.log(System.Logger.Level.INFO, "there is space for the log again in " + runDirectory);
@@ -377,10 +342,6 @@ public final class SegmentPreparer implements Runnable {
         readyCallback.run();
     }
 
-    /**
-     * Allocates the file of {@code segment} and makes it durable. After an I/O error it deletes the file. It also
-     * zeroes the file's beginning, if the log uses zeros ahead.
-     */
     private void prepare(int segment) throws IOException {
         final Path file = SegmentFiles.preparedFile(runDirectory, segment);
         try {
@@ -403,7 +364,7 @@ public final class SegmentPreparer implements Runnable {
 
     /**
      * Logs a warning, unless a directory's force has failed or a needed file is lost. Those fail the log, which reports
-     * them itself. This method checks the log's files first, so the call itself may find a loss and fail the log.
+     * them itself. The call itself may find such a loss.
      */
     private void warn(String what, Throwable why) {
         if (!directories.failed() && watch.checkFiles()) {
@@ -411,22 +372,14 @@ public final class SegmentPreparer implements Runnable {
         }
     }
 
-    /**
-     * Asks the preparer to free or reuse the space before the disk location {@code place}. It does not wait. A disk
-     * location packs a segment's number and a file offset; see {@code IndexMap.location}.
-     */
+    /** Asks the preparer to free or reuse the space before the disk location {@code place}. It does not wait. */
     public void giveBackBefore(long place) {
         watch.neededFrom(IndexMap.segment(place));
         needed = place;
         wake();
     }
 
-    /**
-     * Takes one step in freeing or reusing space. Returns false if there was nothing to do, or the step failed. In
-     * order of priority, it reuses or frees an unneeded segment, truncates a full one, frees a compacted front, or
-     * deletes a surplus prepared file when space is short. Beforehand, it lets {@code zeros} close a segment that was
-     * left. A failure sets {@code tidyFailed}, and only the first in a row is logged.
-     */
+    /** Takes one step in freeing or reusing space. Returns false if there was nothing to do, or the step failed. */
     private boolean tidy() {
         try {
             zeros.letGo();
@@ -465,10 +418,7 @@ public final class SegmentPreparer implements Runnable {
         }
     }
 
-    /**
-     * Returns whether the space before the disk location {@code place}, within its segment, is to be freed now. That
-     * holds if the space is not yet freed, the segment is full and truncated, and its file is not kept for reuse.
-     */
+    /** Returns whether the space before the disk location {@code place}, within its segment, is to be freed now. */
     private boolean isFrontDue(long place) throws IOException {
         final int segment = IndexMap.segment(place);
         return givenBack != place && segment < completeBefore && !isKeptWhole(segment, 0);
@@ -476,8 +426,7 @@ public final class SegmentPreparer implements Runnable {
 
     /**
      * Returns whether a compacted front that was kept for its file's reuse must be freed before the next allocation,
-     * which could take the log beyond its budget. It returns false while an older segment remains, while
-     * {@code tidyFailed} is set, and on any error.
+     * which could take the log beyond its budget.
      */
     private boolean mustFreeFrontFirst() {
         final long place = needed;
@@ -490,9 +439,7 @@ public final class SegmentPreparer implements Runnable {
     }
 
     /**
-     * Returns whether {@code segment}, the oldest one, is to stay without a hole so that its file can be reused. That
-     * holds if none of it was freed yet, {@code reuse} applies to it, the log's files stay within their budget, and the
-     * disk is not short of space.
+     * Returns whether {@code segment}, the oldest one, is to stay without a hole so that its file can be reused.
      *
      * @param readyBytes the file's size once it is prepared again, or 0 while it remains a part of the log
      */
@@ -507,11 +454,7 @@ public final class SegmentPreparer implements Runnable {
         return reuse.keeps(segment, complete + (1L + ahead) * segmentBytes + readyBytes);
     }
 
-    /**
-     * Takes the oldest segment out of the log, renames its file durably, and publishes it as the ready segment
-     * {@code prepared + 1}. It deletes the renamed file instead if that has become shared, as by a hard link, or cannot
-     * be prepared.
-     */
+    /** Turns the oldest segment's file into the next ready one, or deletes it if that cannot be done. */
     private void reuse(int segment, Path file) throws IOException {
         final int next = prepared + 1;
         final Path renamed = SegmentFiles.preparedFile(runDirectory, next);
@@ -545,10 +488,7 @@ public final class SegmentPreparer implements Runnable {
         disk.delete(SegmentFiles.preparedFile(runDirectory, last));
     }
 
-    /**
-     * Deletes {@code segment} durably, and a former run's directory if that becomes empty. Segments must be removed
-     * oldest first, so that a crash leaves no gap in the log.
-     */
+    /** Segments must be removed oldest first, so that a crash leaves no gap in the log. */
     private void remove(int segment, Path file) throws IOException {
         disk.delete(file);
         final Path directory = file.getParent();
@@ -559,7 +499,6 @@ public final class SegmentPreparer implements Runnable {
         }
     }
 
-    /** Deletes {@code directory} durably, unless it still holds a file. */
     private void removeIfEmpty(Path directory) throws IOException {
         try {
             disk.delete(directory);
@@ -569,7 +508,6 @@ public final class SegmentPreparer implements Runnable {
         directories.force(directory.getParent());
     }
 
-    /** Truncates the file of the full {@code segment} to its used length, if the file still exists. */
     private void truncateUnusedEnd(int segment) throws IOException {
         final Path file = SegmentFiles.segmentFile(runDirectory, segment);
         if (Files.exists(file)) {
@@ -585,10 +523,9 @@ public final class SegmentPreparer implements Runnable {
     }
 
     /**
-     * Frees the front of {@code segment} up to the file offset {@code end}, and records that in {@code givenBack}. The
-     * word before {@code end} stays, since it holds the length of a record that may begin there. The file's header
-     * stays too, so that recovery recognises the file. After a whole {@link #GIVE_BACK_STEP}, the calling thread
-     * pauses.
+     * Frees the front of {@code segment} up to the file offset {@code end}. The word before {@code end} stays, since it
+     * holds the length of a record that may begin there. The file's header stays too, so that recovery recognises the
+     * file.
      */
     private void giveBackStep(int segment, int end) throws IOException {
         final long startNanos = System.nanoTime();
@@ -600,7 +537,6 @@ public final class SegmentPreparer implements Runnable {
         }
     }
 
-    /** Returns the pause after a step: its duration {@code stepNanos}, but at most {@link #MAX_REST_NANOS}. */
     static long restAfter(long stepNanos) {
         return Math.min(stepNanos, MAX_REST_NANOS);
     }
@@ -610,11 +546,7 @@ public final class SegmentPreparer implements Runnable {
         return watch.checkFiles();
     }
 
-    /**
-     * Stops the preparer, waits for it to end, and closes {@code zeros} and {@code length}. It then deletes the unused
-     * prepared files and the spare file, unless a file that the log needs was lost. An I/O error skips the remaining
-     * deletions but neither close, and goes to {@code warn} instead of being thrown.
-     */
+    /** Waits for the preparer's end, and deletes the files that only reserve space. An I/O error is only logged. */
     public void stop() {
         stopped = true;
         if (task == null) {

@@ -35,8 +35,8 @@ public final class SegmentReuse {
     private volatile long budget;
 
     /**
-     * Creates the policy for one run, which lasts from opening the log to closing it. Nothing is reused until
-     * {@code expectBytes} sets a budget.
+     * Creates the policy for one {@linkplain SegmentFiles run}. Nothing is reused until {@code expectBytes} sets a
+     * budget.
      *
      * @param firstSegment the first segment of this run; the files of former runs may have other sizes, or holes
      */
@@ -58,18 +58,12 @@ public final class SegmentReuse {
         budget = bytes + Math.min(2 * segmentBytes, Long.MAX_VALUE - bytes);
     }
 
-    /**
-     * Returns whether {@code segment} is eligible for reuse, regardless of space. It must belong to this run,
-     * {@code isSafeHere} must hold, a budget must be set, and the log's level must allow the newer formats.
-     */
+    /** Returns whether {@code segment} is eligible for reuse, regardless of space. */
     boolean appliesTo(int segment) {
         return isSafeHere && budget > 0 && segment >= firstSegment && level.isReached();
     }
 
-    /**
-     * Returns whether {@code segment} should be kept for reuse. That holds if it is eligible, {@code logBytes}, the
-     * total size of the log's files, is within the budget, and {@code isSpaceShort} is false.
-     */
+    /** Returns whether {@code segment} should be kept for reuse while the log's files take {@code logBytes} in all. */
     boolean keeps(int segment, long logBytes) throws IOException {
         return appliesTo(segment) && logBytes <= budget && !isSpaceShort();
     }
@@ -83,9 +77,8 @@ public final class SegmentReuse {
     }
 
     /**
-     * Prepares the freed {@code file} as {@code segment}: restores its full size, zeroes its first
-     * {@code StaleBytes.BLANK_HEAD} bytes, forces it, and marks it as reused. The caller must have renamed the file
-     * durably, because the zeros destroy its header.
+     * Prepares the freed {@code file} as {@code segment}, durably. The caller must have renamed the file durably,
+     * because the zeros destroy its header.
      *
      * @return false, without a change, if the file has another hard link or this process maps it
      */

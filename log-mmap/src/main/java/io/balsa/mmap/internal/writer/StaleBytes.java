@@ -40,10 +40,7 @@ final class StaleBytes implements Closeable {
         this.disk = disk;
     }
 
-    /**
-     * Switches to the segment {@code file}, whose first record is already written. Unless {@code isReused}, the methods
-     * {@code blankUpTo}, {@code blankBehind} and {@code forceZeros} do nothing for that segment.
-     */
+    /** Switches to the segment {@code file}, whose first record is already written. */
     void begin(Path file, boolean isReused) throws IOException {
         close();
         if (isReused) {
@@ -69,8 +66,8 @@ final class StaleBytes implements Closeable {
     }
 
     /**
-     * Zeroes only the stale pages that hold the 8 bytes at the offset {@code end}, and moves {@code staleFrom} past
-     * them. The caller must overwrite the earlier stale pages, since no later call zeroes those.
+     * Zeroes only the stale pages that hold the 8 bytes at the offset {@code end}. The caller must overwrite the
+     * earlier stale pages, since no later call zeroes those.
      */
     void blankBehind(int end) throws IOException {
         if (channel != null) {

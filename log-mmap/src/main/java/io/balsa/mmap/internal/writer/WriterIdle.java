@@ -30,10 +30,9 @@ public final class WriterIdle {
     }
 
     /**
-     * Waits for work on the log thread. With an idle strategy, it runs that once and returns. Otherwise it marks the
-     * thread as parked, which lets the Raft loop write and force a batch in its place. It parks for up to
-     * {@code parkNanos}, unless {@code progress.appended()} has moved on from {@code seen} or the log is closing. It
-     * then waits until the loop has finished any such batch, and returns with the thread marked as running.
+     * Waits for work beyond the tail position {@code seen}, and may return without any. Without an idle strategy, the
+     * loop may meanwhile {@linkplain Progress#borrow borrow} the writer's state; the log thread owns it again on
+     * return.
      */
     void idle(long seen) {
         if (strategy.isPresent()) {
@@ -56,10 +55,6 @@ public final class WriterIdle {
         Thread.interrupted();
     }
 
-    /**
-     * Runs {@code chosen} once with the work count {@code work}. A {@code RaftException} from it fails the log and is
-     * not rethrown.
-     */
     private void runStrategy(IdleStrategy chosen, int work) {
         try {
             chosen.idle(work);

@@ -22,9 +22,9 @@ import org.agrona.IoUtil;
  * too. Over zeros a record is written in place, and its force is one write and a flush. A log that grows fast has long
  * batches and needs the disk's bandwidth, so it gets no zeros until it slows down.
  *
- * <p>The log thread and the preparer thread write to the same file, and a record must never be zeroed. Each therefore
- * publishes where it will write ({@code reached}, {@code zeroing}) before it reads the other's field, so at least one
- * sees a conflict. The preparer then skips ahead; the log thread waits for one page.
+ * <p>The log thread and the {@linkplain SegmentPreparer preparer} write to the same file, and a record must never be
+ * zeroed. Each therefore publishes where it will write ({@code reached}, {@code zeroing}) before it reads the other's
+ * field, so at least one sees a conflict. The preparer then skips ahead; the log thread waits for one page.
  */
 public final class ZeroedAhead implements AutoCloseable {
     private static final int PAGE = 4096;
@@ -86,8 +86,7 @@ public final class ZeroedAhead implements AutoCloseable {
     private int writtenTo;
 
     /**
-     * Creates the zeroing for one log. It writes zeros only if {@code inPlace} is true and {@code segmentBytes} is at
-     * least {@code MIN_SEGMENT_BYTES}.
+     * Creates the zeroing for one log.
      *
      * @param inPlace whether the file system writes over what a file holds; else zeros would take the space that was
      *                allocated for records
@@ -108,7 +107,7 @@ public final class ZeroedAhead implements AutoCloseable {
 
     // ---- the log thread --------------------------------------------------------------------------------------------
 
-    /** Makes {@code file} the current segment, whose records end at {@code position}, and wakes the preparer. */
+    /** Makes {@code file} the current segment, whose records end at {@code position}. */
     void begin(Path file, int position) {
         inUse = new Segment(file, position, clock.getAsLong());
         wakePreparer.run();
@@ -116,8 +115,7 @@ public final class ZeroedAhead implements AutoCloseable {
 
     /**
      * Announces a write that ends at the offset {@code position}, and waits while the preparer zeroes a page in its
-     * way. The writer must call it before each write. It also wakes the preparer when the write makes another step due.
-     * Without a current segment it does nothing.
+     * way. The writer must call it before each write.
      */
     void reach(int position) {
         final Segment segment = inUse;
@@ -140,8 +138,8 @@ public final class ZeroedAhead implements AutoCloseable {
     }
 
     /**
-     * Returns the file offset up to which zeros may have brought a new segment's pages into the page cache. That is the
-     * end of the latest step, and at least the end of the zeros of {@code prepare}. It is 0 if this log gets no zeros.
+     * Returns the file offset up to which zeros may have brought a new segment's pages into the page cache. It is 0 if
+     * this log gets no zeros.
      */
     int cachedTo() {
         final Segment segment = inUse;
@@ -156,10 +154,7 @@ public final class ZeroedAhead implements AutoCloseable {
 
     // ---- the preparer ----------------------------------------------------------------------------------------------
 
-    /**
-     * Returns whether the records have come close enough to the end of the zeros for another {@link #step}. It is false
-     * without a current segment, once that segment's zeroing has ended, and after the log has failed.
-     */
+    /** Returns whether the records have come close enough to the end of the zeros for another {@link #step}. */
     boolean isDue() {
         final Segment segment = inUse;
         return segment != null && segment.zeroedTo < end && segment.reached >= segment.nextStepAt
@@ -173,10 +168,7 @@ public final class ZeroedAhead implements AutoCloseable {
         }
     }
 
-    /**
-     * Zeroes the beginning of a segment that is not yet in use, without forcing it. It does nothing if {@code end} is
-     * 0.
-     */
+    /** Zeroes the beginning of a segment that is not yet in use, without forcing it. */
     void prepare(FileChannel prepared) throws IOException {
         for (int at = 0; at < Math.min(2 * STEP, end); at += PAGE) {
             disk.zero(prepared, zeros.clear(), at);
@@ -185,8 +177,7 @@ public final class ZeroedAhead implements AutoCloseable {
 
     /**
      * Writes and forces up to {@link #STEP} bytes of zeros, unless the log grows fast. A failed write only ends the
-     * zeroing of this segment; a failed force fails the log. Fast growth postpones the next step until the log has
-     * grown by another {@code AHEAD} bytes.
+     * zeroing of this segment; a failed force fails the log.
      *
      * @return the nanoseconds that the step took, or 0 if it attempted no force; the caller derives a pause from
      *     this, so that the log's own forces find the disk free meanwhile
@@ -224,10 +215,7 @@ public final class ZeroedAhead implements AutoCloseable {
         return clock.getAsLong() - startNs;
     }
 
-    /**
-     * Returns whether the log has grown by over 8 MiB a second since the last measurement, and begins a new one. Growth
-     * of less than {@link #STEP} returns false and is left for the next call.
-     */
+    /** Returns whether the log has grown too fast for zeros since the last measurement. */
     private static boolean detectFastGrowth(Segment segment, long nowNs) {
         final int grown = segment.reached - segment.seen;
         if (grown < STEP) {
@@ -239,10 +227,6 @@ public final class ZeroedAhead implements AutoCloseable {
         return grown > MAX_BYTES_PER_NANO * lastedNs;
     }
 
-    /**
-     * Opens and maps the file of {@code segment}, and sets its {@code zeroedTo} past the zeros that {@code prepare}
-     * wrote.
-     */
     private void open(Segment segment) throws IOException {
         channel = disk.open(segment.file, StandardOpenOption.READ, StandardOpenOption.WRITE);
         mapped = disk.map(channel, segmentBytes);
@@ -250,11 +234,7 @@ public final class ZeroedAhead implements AutoCloseable {
         segment.zeroedTo = 2 * STEP;
     }
 
-    /**
-     * Writes the next step's zeros, and returns whether it wrote any. It leaves their range in {@code writtenFrom} and
-     * {@code writtenTo}, and sets when the next step is due. If the records catch up, it stops, and the next step
-     * begins further ahead.
-     */
+    /** Returns whether it wrote any zeros, and leaves their range in {@code writtenFrom} and {@code writtenTo}. */
     private boolean writeZeros(Segment segment) throws IOException {
         final int from = Math.max(segment.zeroedTo, BitUtil.align(segment.reached + MARGIN, PAGE));
         final int to = Math.min(from + STEP, end);
