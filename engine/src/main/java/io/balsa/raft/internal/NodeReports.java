@@ -84,6 +84,6 @@ public final class NodeReports {
         final Optional<Mismatch> mismatch =
             parts.transport instanceof GroupTransport share ? share.mismatch() : Optional.empty();
         return mismatch.filter(found -> found.isDeleted() || !parts.leadership.get().hasLeader())
-            .map(Mismatch::describe).or(parts.peers.trouble::words);
+            .map(Mismatch::describe).or(parts.peers.trouble::explanation);
     }
 }

@@ -14,18 +14,22 @@ import io.balsa.raft.wire.Wish;
  * Decides whose votes and acknowledgements count, from the peers' handshakes and the newest membership.
  *
  * <p>A peer must have the listed storage id: a directory that was wiped, or restored from a copy, has forgotten its
- * promises. It must also know the group's level, or it could acknowledge entries that it cannot read.
+ * promises. It must also know the group's {@linkplain Levels level}, or it could acknowledge entries that it cannot
+ * read.
  */
 public final class Credentials implements Rows.Table {
     /** Handshake flag, in the envelope's reserved field, which older programs ignore: the sender has sessions. */
     public static final long HAS_SESSIONS = 1;
     /** Handshake flag: the sender buffers {@link #MAX_BUFFERED} bytes of a snapshot. */
     public static final long HAS_SNAPSHOT_ROOM = 2;
-    /** Handshake flag: the directory {@link io.balsa.raft.spi.Storage#upgradesByItself} and has replaced none. */
+    /**
+     * Handshake flag: the sender's directory was formatted to found the group, and has replaced no other; see
+     * {@link io.balsa.raft.spi.Storage#upgradesByItself}.
+     */
     public static final long IS_FOUNDER = 4;
     /** The second byte of the flags is the level that the sender knows to be committed; 0 in older programs. */
     static final int LEVEL_SHIFT = 8;
-    /** The most unwritten bytes. They gather only when the disk stalls while a long, fast path is full. */
+    /** The most snapshot bytes that a receiver buffers. They pile up only if its disk stalls on a long, fast path. */
     public static final int MAX_BUFFERED = 16 << 20;
     /** Receivers of all versions buffer this much. */
     static final int MIN_BUFFERED = 2 << 20;
@@ -41,7 +45,7 @@ public final class Credentials implements Rows.Table {
     private final int[] committedLevel = new int[Rows.MAX];
     private final short[] wish = new short[Rows.MAX];
     private final String[] address = new String[Rows.MAX];
-    /** The storage id that the newest membership lists for each peer. */
+    /** The storage id that the newest membership lists for each peer, by {@linkplain Rows row}. */
     private final long[] namedStoreId = new long[Rows.MAX];
     private int level = Levels.FIRST;
     private boolean hasChanged = true;
@@ -67,7 +71,7 @@ public final class Credentials implements Rows.Table {
         namedStoreId[row] = Membership.ANY_STORE;
     }
 
-    /** Takes the membership that counts from now on. */
+    /** Adopts the newest membership, and throws if this member does not know its level. */
     public void configured(Members members) {
         Levels.requireKnown(members.level(), ownLevel);
         hasChanged = true;
@@ -82,27 +86,26 @@ public final class Credentials implements Rows.Table {
     }
 
     /** Records the handshake of a peer's present incarnation. */
-    void onHello(int row, int itSpeaks, boolean itRecovers, Wish itsWish, String at) {
+    void onHello(int row, int itsLevel, boolean itRecovers, Wish itsWish, String at) {
         hasChanged = true;
-        speaks[row] = itSpeaks;
+        speaks[row] = itsLevel;
         recovers[row] = itRecovers;
         wish[row] = itsWish.value();
         address[row] = at;
     }
 
-    /** Records the flags of a peer's handshake. */
     void onFlags(int row, long flags) {
         lacksSessions[row] = (flags & HAS_SESSIONS) == 0;
         hasSnapshotRoom[row] = (flags & HAS_SNAPSHOT_ROOM) != 0;
         isFounder[row] = (flags & IS_FOUNDER) != 0;
         committedLevel[row] = (int) (flags >>> LEVEL_SHIFT) & 0xFF;
-        if (speaksForTheGroup(row)) { // no leader sends this node the entry of a level that it does not know
+        if (isLevelCredible(row)) { // no leader sends this node the entry of a level that it does not know
             Levels.requireKnown(committedLevel[row], ownLevel);
         }
     }
 
-    /** Returns whether this peer's level is the group's. An unlisted directory may belong to a second founding. */
-    private boolean speaksForTheGroup(int row) {
+    /** Returns whether to believe the level that this peer reports. An unlisted one may be of a second founding. */
+    private boolean isLevelCredible(int row) {
         final Members newest = (Members) configurations.newest();
         return newest.isEmpty()
             || newest.isMember(links.id(row)) && newest.isStoreOf(links.id(row), links.storeId(row));
@@ -137,7 +140,10 @@ public final class Credentials implements Rows.Table {
         return false;
     }
 
-    /** Returns whether this peer's votes and acknowledgements count. In an unsafe recovery any storage id does. */
+    /**
+     * Returns whether this peer's votes and acknowledgements count. An unsafe recovery waives the check of its storage
+     * id.
+     */
     public boolean count(int row) {
         return knowsLevel(row)
             && (namedStoreId[row] == Membership.ANY_STORE || namedStoreId[row] == links.storeId(row) || recovers[row]);
@@ -153,7 +159,7 @@ public final class Credentials implements Rows.Table {
         return namesAnother(row, links.storeId(row)) && !recovers[row];
     }
 
-    /** Returns whether the newest membership lists another storage id than that one for this peer. */
+    /** Returns whether the newest membership lists a storage id other than {@code store} for this peer. */
     boolean namesAnother(int row, long store) {
         return namedStoreId[row] != Membership.ANY_STORE && namedStoreId[row] != store;
     }

@@ -34,7 +34,7 @@ import org.jspecify.annotations.Nullable;
  * membership from a leader that states no founders has none from then on, and has only the {@link StorageFence}.
  */
 public final class FoundingFence implements Rows.Table {
-    /** Handshake flag: behind the last field follow the number of founders and their ids, with 2 bytes each. */
+    /** Handshake flag: the last field is followed by the number of founders and their ids, 2 bytes each. */
     static final long STATES_FOUNDERS = 1 << 16;
 
     private final Storage storage;
@@ -49,7 +49,7 @@ public final class FoundingFence implements Rows.Table {
     record Claim(Set<Integer> founders, boolean isBlank) {
     }
 
-    /** Reads the stored founders. At a founder's first start it stores {@code members} as those. */
+    /** Reads the stored founders. At a founder's first start it first stores {@code members} as the founders. */
     public FoundingFence(Storage storage, Set<Integer> members, Configurations configurations, Links links,
                          QuorumTrouble trouble) {
         this.storage = storage;
@@ -85,7 +85,7 @@ public final class FoundingFence implements Rows.Table {
     }
 
     /**
-     * Reads a handshake whose fields are whole, and leaves the decoder before the first text.
+     * Reads the founders from a well-formed handshake, and leaves the decoder before the first text field.
      *
      * @param end where the frame ends
      * @return null if the list of founders is cut short or too long
@@ -172,7 +172,8 @@ public final class FoundingFence implements Rows.Table {
 
     /**
      * Returns whether the core may get this peer's entries or snapshot. A leader that states no founders may be adding
-     * a directory that was bootstrapped by mistake. Its ids would later part it from other members, so it drops them.
+     * a directory that was bootstrapped by mistake. That directory drops its stored founders, or it would later refuse
+     * other members of the group.
      */
     public boolean admitEntries(int row) {
         final Claim claim = claims[row];

@@ -26,7 +26,7 @@ import org.agrona.concurrent.UnsafeBuffer;
 
 /**
  * Reads the peers' handshakes: their incarnation, storage id, recovered state and request. A handshake can also show
- * that this member's own directory is out, or an older copy.
+ * that this member's own directory is {@linkplain io.balsa.raft.internal.identity out}, or an older copy.
  */
 public final class HandshakeReceiver {
     private final RaftCore core;
@@ -62,15 +62,16 @@ public final class HandshakeReceiver {
     }
 
     /**
-     * Takes the handshake of an unknown server. If the log holds the membership, this member's may be stale, or the
-     * sender's. Otherwise the two were started with different members. A hosted member of another founding gets a row,
-     * so that it can be told.
+     * Handles the handshake of an unknown server. If either log holds a membership, one of the two may just be stale,
+     * so the sender gets a {@linkplain io.balsa.raft.core.Rows row}, as it does if either is a newcomer. Otherwise the
+     * two were started with different members. A hosted member of another founding gets a row too, so that the answer
+     * can show it the conflict.
      *
      * @return whether that server has a row now
      */
     public boolean addStranger(MessageHeaderDecoder header, EnvelopeDecoder envelope, DirectBuffer buffer, int offset,
                                int length) {
-        if (!isWhole(header, buffer, offset, length) || header.version() < HelloDecoder.speaksSinceVersion()) {
+        if (!isWellFormed(header, buffer, offset, length) || header.version() < HelloDecoder.speaksSinceVersion()) {
             return false;
         }
         final boolean belongs =
@@ -81,7 +82,6 @@ public final class HandshakeReceiver {
         return (belongs || isForeign) && addresses.addStranger(envelope.from(), hello.at());
     }
 
-    /** Returns the fence that the handshakes feed. */
     public StorageFence fence() {
         return fence;
     }
@@ -101,8 +101,8 @@ public final class HandshakeReceiver {
         return configurations.newestIndex() > 0 || core.belonging().asksToJoin();
     }
 
-    /** Reads the fixed part of a handshake; false where any part of it is cut short or out of range. */
-    private boolean isWhole(MessageHeaderDecoder header, DirectBuffer buffer, int offset, int length) {
+    /** Wraps {@code hello} around the frame, and returns false if a field is truncated or out of range. */
+    private boolean isWellFormed(MessageHeaderDecoder header, DirectBuffer buffer, int offset, int length) {
         if (header.blockLength() < leastBlockLength(header.version())
             || length < MessageHeaderDecoder.ENCODED_LENGTH + header.blockLength()) {
             return false;
@@ -150,25 +150,20 @@ public final class HandshakeReceiver {
         return length < 0 || length > end - begin ? end + 1 : begin + length;
     }
 
-    /**
-     * Takes the handshake of a known peer.
-     *
-     * @param row its row
-     * @return false if it is malformed, outdated or refused
-     */
+    /** Handles the handshake of a known peer, and returns false if it is malformed, outdated or refused. */
     public boolean take(MessageHeaderDecoder header, EnvelopeDecoder envelope, int row, DirectBuffer buffer, int offset,
                         int length, long nowNs) {
-        if (!isWhole(header, buffer, offset, length)) {
-            handshakeAnyRun(row, nowNs);
+        if (!isWellFormed(header, buffer, offset, length)) {
+            answerAnyIncarnation(row, nowNs);
             return false;
         }
         final FoundingFence.Claim founders = founding.isEmpty() ? null : FoundingFence.claimOf(hello, offset + length);
         if (founding.isPresent() && founding.get().checkRefusal(row, founders, nowNs)) {
-            handshakeAnyRun(row, nowNs);
+            answerAnyIncarnation(row, nowNs);
             return false;
         }
         stopIfCopy(envelope);
-        final boolean isNewRun = envelope.fromBoot() != links.boot(row);
+        final boolean isNewBoot = envelope.fromBoot() != links.boot(row);
         if (hello.countsWhen() != countsWhen) {
             trouble.onOtherDurability(row);
             return false;
@@ -187,7 +182,7 @@ public final class HandshakeReceiver {
                 && !links.isFormerRun(row, envelope.fromBoot(), hello.storeId())) {
                 addresses.onHello(envelope.from(), hello.at()); // or the answer would go to where it was before
             }
-            handshakeAnyRun(row, nowNs);
+            answerAnyIncarnation(row, nowNs);
             return false;
         }
         fence.onHello(row, claim);
@@ -200,7 +195,7 @@ public final class HandshakeReceiver {
             outbox.hello(row, true);
         } else {
             links.recordPromise(row, hello.term(), 0);
-            onMember(header.version(), envelope, row, isNewRun, nowNs);
+            onMember(header.version(), envelope, row, isNewBoot, nowNs);
             if (!isAnswer) {
                 outbox.hello(row, true);
             }
@@ -221,7 +216,7 @@ public final class HandshakeReceiver {
         if (!claim.knowsItIsOut() && !isRefusal && !fence.isStillNamed(row, claim)) {
             final int leader = core.belonging().leaderHeard();
             if (leader >= 0 && leader != envelope.from() && !address.equals(addresses.addressOf(envelope.from()))) {
-                addresses.lend(envelope.from(), address, nowNs); // followers have nothing to say to each other
+                addresses.redirect(envelope.from(), address, nowNs); // safe: followers exchange no messages
             }
             outbox.refusal(row, envelope.fromBoot(), claim.store(),
                 fence.isTaken(row, claim) ? StorageFence.IS_TAKEN : 0);
@@ -230,9 +225,9 @@ public final class HandshakeReceiver {
     }
 
     /**
-     * Handles a peer's notice that this directory is out. The notice counts from a listed directory. From any other it
-     * counts only if this founding has never grown, so a second founding stops no member of the first. A member that
-     * hears a leader ignores it, and learns from the log.
+     * Handles a peer's notice that this directory is out. The notice counts from a listed directory. From an unlisted
+     * one it counts only if this member's log has never listed another directory. So a second founding cannot stop a
+     * member of the first. A member that hears a leader ignores it, and learns from the log.
      */
     private void onRemovalNotice(EnvelopeDecoder envelope) {
         if (envelope.toBoot() != links.ownBoot() || hello.configurationIndex() < configurations.newestIndex()
@@ -247,9 +242,9 @@ public final class HandshakeReceiver {
     }
 
     /**
-     * Handles the notice of an unlisted peer. A founder that has missed all membership entries of its own group gets
-     * the same notice after its removal, and may be added again. So unless its id is taken, only a leader concludes
-     * that there are two foundings.
+     * Handles the removal notice of an unlisted peer. A founder that has missed all membership entries of its own group
+     * gets the same notice after its removal, and may be added again. So unless its id belongs to another directory,
+     * only a leader concludes that there are two foundings.
      */
     private void onEarlierFounding(int witness, boolean isTaken) {
         if (isTaken && core.lastIndex() == 0) {
@@ -270,13 +265,13 @@ public final class HandshakeReceiver {
      * Answers a handshake from or to a former incarnation. The answer names no incarnation: if both sides named a wrong
      * one, each would refuse the other's handshakes for ever.
      */
-    private void handshakeAnyRun(int row, long nowNs) {
+    private void answerAnyIncarnation(int row, long nowNs) {
         if (links.claimHandshake(row, nowNs)) {
             outbox.helloToAnyRun(row);
         }
     }
 
-    private void onMember(int version, EnvelopeDecoder envelope, int row, boolean isNewRun, long nowNs) {
+    private void onMember(int version, EnvelopeDecoder envelope, int row, boolean isNewBoot, long nowNs) {
         final boolean isOfLevel1 = version < HelloDecoder.speaksSinceVersion();
         final String address = isOfLevel1 ? "" : hello.at();
         final int votersLength = isOfLevel1 ? 0 : hello.getVoters(voters, 0, voters.capacity());
@@ -301,11 +296,11 @@ public final class HandshakeReceiver {
         final boolean votes = hello.votes() == BooleanType.YES;
         final boolean recovers = hello.recovers() == BooleanType.YES;
         trouble.onMember(row, votes, recovers);
-        if (isNewRun && recovers) { // it may vote again before it has told a leader here that it did not
+        if (isNewBoot && recovers) { // it may regain its vote before a leader here has learned of its loss
             core.onLoss(envelope.from(), hello.lastLogIndex(), nowNs);
         }
         if (recovers) {
-            tellOfVoters(envelope.from(), votersLength);
+            reportVoters(envelope.from(), votersLength);
         }
         if (envelope.toBoot() == links.ownBoot()) { // a former incarnation may have voted since
             links.heard(row, nowNs);
@@ -327,7 +322,7 @@ public final class HandshakeReceiver {
         }
     }
 
-    private void tellOfVoters(int from, int length) {
+    private void reportVoters(int from, int length) {
         long known = 0;
         boolean strangers = false;
         for (int at = 0; at < length; at += Short.BYTES) {
@@ -344,10 +339,10 @@ public final class HandshakeReceiver {
      * remembers promises that the directory has lost.
      */
     private void stopIfCopy(EnvelopeDecoder envelope) {
-        final boolean laterRun = hello.knownBoot() != Links.UNKNOWN
+        final boolean knowsLaterBoot = hello.knownBoot() != Links.UNKNOWN
             && Links.isNoLaterRun(links.ownBoot(), hello.knownBoot());
         final boolean kept = hello.olderCopy() == BooleanType.NO || envelope.toBoot() != links.ownBoot();
-        if (hello.knownStore() == storage.identity().storeId() && (laterRun || !kept)) {
+        if (hello.knownStore() == storage.identity().storeId() && (knowsLaterBoot || !kept)) {
             NodeThread.leaveSharedLoop();
             storage.votes().demote(hello.knownBoot() >>> 32);
             throw new RaftException("node " + envelope.from() + " knows a later state of this directory than it is in: "

@@ -9,12 +9,12 @@ import io.balsa.raft.internal.peer.Outbox;
 import io.balsa.raft.internal.status.QuorumTrouble;
 import io.balsa.raft.spi.Transport;
 
-/** Sends the handshakes that are due, resolves silent peers again, and forgets servers that are no members. */
+/** Sends the handshakes that are due, resolves the addresses of silent peers again, and forgets non-members. */
 public final class HandshakeTimers implements Rows.Table {
     /** Election timeouts of silence after which a server that is no member is forgotten. */
     private static final int STRANGER_TIMEOUTS = 10;
-    /** After so many unanswered questions for the leader, elections are assumed to fail for lack of addresses. */
-    private static final int UNANSWERED_QUESTIONS = 5;
+    /** After this many unanswered queries for the leader, elections are assumed to fail for lack of addresses. */
+    private static final int MAX_LEADER_QUERIES = 5;
 
     private final RaftCore core;
     private final Configurations configurations;
@@ -24,11 +24,11 @@ public final class HandshakeTimers implements Rows.Table {
     private final PeerAddresses addresses;
     private final Transport transport;
     private final long electionTimeoutNs;
-    /** When this member asks its peers for the leader, unless it hears one before; 0 while it does. */
-    private long askNs;
-    private long questions;
-    /** When each row was first seen in use; 0 before that. */
-    private final long[] givenNs = new long[Rows.MAX];
+    /** When this member next asks its peers for the leader; 0 while it has a leader. */
+    private long nextQueryNs;
+    private long leaderQueries;
+    /** When each {@linkplain Rows row} was first seen in use; 0 before that. */
+    private final long[] firstSeenNs = new long[Rows.MAX];
 
     public HandshakeTimers(RaftCore core, Configurations configurations, Links links, Outbox outbox,
                            QuorumTrouble trouble, PeerAddresses addresses, Transport transport,
@@ -46,7 +46,7 @@ public final class HandshakeTimers implements Rows.Table {
 
     @Override
     public void clear(int row) {
-        givenNs[row] = 0;
+        firstSeenNs[row] = 0;
     }
 
     /** Sends the handshakes that are due. Called in every cycle. */
@@ -60,7 +60,7 @@ public final class HandshakeTimers implements Rows.Table {
         }
     }
 
-    /** Gives the timers each peer's round trip. A measurement that spans an outage must not put them off for long. */
+    /** Passes each peer's round trip to the timers. It is capped, since a measurement may span an outage. */
     public void readRoundTrips() {
         for (int row = 0; row < links.rows().count(); row++) {
             if (!links.isFree(row) && links.isKnown(row)) {
@@ -70,20 +70,20 @@ public final class HandshakeTimers implements Rows.Table {
         }
     }
 
-    /** Resolves silent peers again, and asks for the leader if there is none. Called at intervals. */
+    /** Resolves silent peers' addresses again, and asks for the leader if there is none. Called at intervals. */
     public void pollSilentPeers(long nowNs) {
         final int followed = core.belonging().leaderHeard();
-        addresses.endLoan(followed < 0 || addresses.isLent(followed), 2 * electionTimeoutNs, nowNs);
+        addresses.endRedirect(followed < 0 || addresses.isRedirected(followed), 2 * electionTimeoutNs, nowNs);
         askForLeader(nowNs);
         final int leader = core.role() == Role.FOLLOWER ? links.rowOf(core.leaderId()) : -1;
-        final boolean followsSomebody = leader >= 0 && !links.isSilent(leader, 2 * electionTimeoutNs, nowNs);
+        final boolean hearsLeader = leader >= 0 && !links.isSilent(leader, 2 * electionTimeoutNs, nowNs);
         for (int row = 0; row < links.rows().count(); row++) {
-            if (givenNs[row] == 0) {
-                givenNs[row] = nowNs;
+            if (firstSeenNs[row] == 0) {
+                firstSeenNs[row] = nowNs;
             }
             if (!links.isFree(row) && links.isSilent(row, 2 * electionTimeoutNs, nowNs)) {
                 transport.lookAgain(links.id(row));
-                if (!followsSomebody) {
+                if (!hearsLeader) {
                     links.repeatHandshake(row); // it may have forgotten this member, or look for it elsewhere
                 }
                 forgetStranger(row, nowNs);
@@ -97,26 +97,26 @@ public final class HandshakeTimers implements Rows.Table {
      */
     private void askForLeader(long nowNs) {
         if (!core.belonging().lacksLeader()) {
-            if (askNs != 0) {
+            if (nextQueryNs != 0) {
                 addresses.returnToConfiguration();
-                addresses.nameCandidate(false);
-                questions = 0;
+                addresses.advertiseCandidate(false);
+                leaderQueries = 0;
             }
-            askNs = 0;
-        } else if (nowNs >= askNs) {
-            if (askNs != 0) {
+            nextQueryNs = 0;
+        } else if (nowNs >= nextQueryNs) {
+            if (nextQueryNs != 0) {
                 addresses.tryOtherAddresses();
-                addresses.nameCandidate(++questions >= UNANSWERED_QUESTIONS);
+                addresses.advertiseCandidate(++leaderQueries >= MAX_LEADER_QUERIES);
                 links.repeatHandshake();
             }
-            askNs = nowNs + 2 * electionTimeoutNs;
+            nextQueryNs = nowNs + 2 * electionTimeoutNs;
         }
     }
 
     /** Forgets a silent server that no membership in the log lists. */
     private void forgetStranger(int row, long nowNs) {
         final long timeoutNs = STRANGER_TIMEOUTS * electionTimeoutNs;
-        if (links.id(row) == core.leaderId() || nowNs - givenNs[row] < timeoutNs) {
+        if (links.id(row) == core.leaderId() || nowNs - firstSeenNs[row] < timeoutNs) {
             return; // a follower answers its leader, also one that its log does not name yet
         }
         if (links.isSilent(row, timeoutNs, nowNs) && !configurations.name(links.id(row))

@@ -38,7 +38,7 @@ public final class Introduction implements Outbox.HandshakeWriter {
      * Records the term and the index that the storage has recovered, so it must run before the first cycle.
      *
      * @param recovers whether this member is in an unsafe recovery
-     * @param address  where its peers find it
+     * @param address this member's address for its peers
      */
     public Introduction(RaftCore core, Configurations configurations, Credentials credentials, StorageFence fence,
                         Optional<FoundingFence> founding, PeerAddresses addresses, Reinstatement reinstatement,

@@ -8,7 +8,7 @@ import io.balsa.raft.internal.peer.Links;
 import io.balsa.raft.internal.status.QuorumTrouble;
 import io.balsa.raft.spi.Levels;
 
-/** Finds the founders for which a new hosted group waits before it leaves level 1. */
+/** Finds the founders for which a new hosted group waits before it leaves {@linkplain Levels level} 1. */
 public final class MissingFounders {
     private final Configurations configurations;
     private final Links links;
@@ -16,7 +16,7 @@ public final class MissingFounders {
     private final QuorumTrouble trouble;
     private final long silenceNs;
 
-    /** Makes the search of a founder, to which a peer is missing after a silence of {@code silenceNs}. */
+    /** A founder counts as missing once it has been silent for {@code silenceNs}. */
     public MissingFounders(Configurations configurations, Links links, Credentials credentials, QuorumTrouble trouble,
                            long silenceNs) {
         this.configurations = configurations;

@@ -16,13 +16,13 @@ import io.balsa.raft.spi.Storage.Standing;
 
 /**
  * Finds the listed voters whose votes only an operator can bring back: those that are {@linkplain Stranding stranded},
- * and those that wait for a readmission while they are too many for any leader to be elected.
+ * and those that await readmission, if the remaining voters are too few to elect a leader.
  *
- * <p>Peers are judged by their last handshakes. A leader's are current, and so are those of a member that asks around
- * for a leader. Followers are silent among each other, so a member that follows a leader judges only itself.
+ * <p>Peers are judged by their last handshakes. These are current at a leader, and at a member that is asking its peers
+ * for the leader. Followers send each other nothing, so a member that follows a leader judges only itself.
  */
 public final class MissingVotes {
-    /** A member without a leader hears each running peer within so many election timeouts. */
+    /** A member without a leader hears each running peer within this many election timeouts. */
     private static final int ANSWER_TIMEOUTS = 4;
     /** This member's bit in the masks of {@link RaftCore#isMajority}. */
     private static final long SELF = 1L << 63;
@@ -46,11 +46,11 @@ public final class MissingVotes {
         identity = own.identity();
     }
 
-    /** Returns the gravest finding with its cure. It allocates only if there is one. */
+    /** Describes the most serious problem and its remedy. It allocates only if there is a problem. */
     public Optional<String> describe(long nowNs) {
         final boolean leads = core.role() == Role.LEADER;
-        final boolean asksAround = !leads && core.belonging().lacksLeader() && !lags(nowNs);
-        final long voteless = asksAround ? votelessRows(nowNs) : 0;
+        final boolean seeksLeader = !leads && core.belonging().lacksLeader() && !lags(nowNs);
+        final long voteless = seeksLeader ? votelessRows(nowNs) : 0;
         if (voteless != 0 && !core.isMajority(~voteless)) {
             return describeLostMajority(voteless);
         }
@@ -58,16 +58,16 @@ public final class MissingVotes {
             return Optional.of(own.stranding().describe(identity.nodeId()) + adviceForNewGroup()
                 + (core.lastIndex() > 0 ? "" : ". " + WrongClusterId.CURE));
         }
-        String words = null;
+        String text = null;
         for (int row = 0; row < links.rows().count(); row++) {
-            if ((leads || (asksAround && answers(row, nowNs))) && strandingOf(row) != Stranding.NONE) {
-                words = (words == null ? "" : words + "; ") + strandingOf(row).describe(links.id(row));
+            if ((leads || (seeksLeader && answers(row, nowNs))) && strandingOf(row) != Stranding.NONE) {
+                text = (text == null ? "" : text + "; ") + strandingOf(row).describe(links.id(row));
             }
         }
-        return Optional.ofNullable(words);
+        return Optional.ofNullable(text);
     }
 
-    /** Returns why this peer never votes, and the cure, if its last handshake showed that it is stranded. */
+    /** Returns why this peer never votes, and the remedy, if its last handshake showed that it is stranded. */
     public Optional<String> describePeer(int id) {
         final int row = links.rowOf(id);
         final Stranding stranding = row < 0 ? Stranding.NONE : strandingOf(row);
@@ -108,7 +108,10 @@ public final class MissingVotes {
         return false;
     }
 
-    /** Returns the mask of the voters that are known to refuse every candidate. A named newcomer votes when asked. */
+    /**
+     * Returns the mask of the voters that are known to refuse every candidate. A newcomer whose storage id is listed is
+     * left out, since it votes when asked.
+     */
     private long votelessRows(long nowNs) {
         long rows = 0;
         for (long rest = core.voterRows(); rest != 0; rest &= rest - 1) {
@@ -119,7 +122,7 @@ public final class MissingVotes {
                 rows |= 1L << row;
             }
         }
-        // An empty directory may have been given only some members, so its own lack of a vote proves nothing.
+        // An empty directory may have been started with only some of the members, and so cannot judge a majority.
         final boolean knowsVoters = rows != 0 || configurations.newestIndex() > 0;
         return knowsVoters && core.isNamedVoter() && !core.isVoter() ? rows | SELF : rows;
     }

@@ -10,8 +10,8 @@ import io.balsa.raft.spi.Transport;
 
 /**
  * Chooses each peer's address: from its newest handshake, else from the options at the start, else from the membership.
- * A membership that moves a member counts at once. It may be older than the address that it replaces, so a member that
- * lacks a leader tries both in turn.
+ * A new address in a membership takes effect at once. It may be older than the address that it replaces, so a member
+ * that lacks a leader tries both in turn.
  */
 public final class PeerAddresses {
     private static final int NONE = -1;
@@ -19,16 +19,16 @@ public final class PeerAddresses {
     private final Transport transport;
     private final Rows rows;
     private final int selfId;
-    /** The peers that a membership has moved, and that have sent no handshake since. */
+    /** The peers whose address a membership has changed, and that have sent no handshake since. */
     private final Map<Integer, Move> unconfirmed = new TreeMap<>();
     /** The last server that asked for a vote, and the one that handshakes name in place of a leader. */
     private int lastCandidate = NONE;
     private int contact = NONE;
 
-    /** The id whose address is lent to a directory that is out, from and to where, and since when. */
-    private int lent = NONE;
-    private Move loan;
-    private long lentNs;
+    /** The peer whose address is {@linkplain #redirect redirected}, its two addresses, and when that began. */
+    private int redirected = NONE;
+    private Move redirection;
+    private long redirectedNs;
 
     private record Move(String from, String to) {
     }
@@ -39,7 +39,7 @@ public final class PeerAddresses {
         this.selfId = selfId;
     }
 
-    /** Takes the membership that this member starts with. */
+    /** Fills in the addresses that the options at the start left out. */
     public void begin(Members members) {
         for (final Member member : members.membership().members()) {
             if (transport.addressOf(member.id()).isEmpty()) {
@@ -48,7 +48,7 @@ public final class PeerAddresses {
         }
     }
 
-    /** Takes a new membership. It may be outdated, so the leader that sent it keeps the address it was heard at. */
+    /** Adopts a new membership's changed addresses. They may be outdated, so the leader keeps its working one. */
     public void configured(Members before, Members now, int leader) {
         for (final Member member : now.membership().members()) {
             if (member.id() != leader && before.membership().find(member.id())
@@ -68,25 +68,25 @@ public final class PeerAddresses {
         }
     }
 
-    /** Looks for each peer whose move is unconfirmed at the other of its two addresses. */
+    /** Switches each peer whose move is unconfirmed to the other of its two addresses. */
     void tryOtherAddresses() {
         unconfirmed.forEach(
-            (peer, move) -> canLocate(peer, move.to().equals(transport.addressOf(peer)) ? move.from() : move.to()));
+            (peer, move) -> trySetAddress(peer, move.to().equals(transport.addressOf(peer)) ? move.from() : move.to()));
     }
 
-    /** Looks for those peers where the membership says. */
+    /** Switches each peer whose move is unconfirmed back to the address in the membership. */
     void returnToConfiguration() {
-        unconfirmed.forEach((peer, move) -> canLocate(peer, move.to()));
+        unconfirmed.forEach((peer, move) -> trySetAddress(peer, move.to()));
     }
 
     private void locate(Member member) {
         if (member.id() != selfId && !member.address().isEmpty()) {
-            canLocate(member.id(), member.address());
+            trySetAddress(member.id(), member.address());
         }
     }
 
     /** Sets a peer's address, and returns whether that worked. A peer may have sent a malformed one. */
-    private boolean canLocate(int peer, String address) {
+    private boolean trySetAddress(int peer, String address) {
         try {
             return transport.locate(peer, address);
         } catch (IllegalArgumentException noAddress) {
@@ -94,58 +94,60 @@ public final class PeerAddresses {
         }
     }
 
-    /** Takes the address in a peer's handshake. */
+    /** Adopts the address in a peer's handshake, which overrides all others. */
     void onHello(int peer, String address) {
         unconfirmed.remove(peer);
         if (!address.isEmpty() && !address.equals(transport.addressOf(peer))) {
-            canLocate(peer, address);
+            trySetAddress(peer, address);
         }
     }
 
     /**
-     * Points an id at a directory that is out, so that it can be told: a transport knows one address for each id. The
-     * member's own handshake or {@link #endLoan} undoes it.
+     * Sends a peer's messages to a replaced directory for a while, so that this directory gets its removal notice: a
+     * transport has only one address for each id. The real member's handshake or {@link #endRedirect} undoes it.
      */
-    void lend(int peer, String address, long nowNs) {
+    void redirect(int peer, String address, long nowNs) {
         final String own = transport.addressOf(peer);
-        if (lent == NONE && !own.isEmpty() && !transport.isShared() && canLocate(peer, address)) {
-            lent = peer;
-            loan = new Move(own, transport.addressOf(peer));
-            lentNs = nowNs;
+        if (redirected == NONE && !own.isEmpty() && !transport.isShared() && trySetAddress(peer, address)) {
+            redirected = peer;
+            redirection = new Move(own, transport.addressOf(peer));
+            redirectedNs = nowNs;
         }
     }
 
-    /** Ends a loan after {@code lastsNs}, or at once if the member is needed, and allows the next after twice that. */
-    void endLoan(boolean isNeeded, long lastsNs, long nowNs) {
-        if (lent == NONE) {
+    /**
+     * Ends the redirection after {@code lastsNs}, or at once if the real member {@code isNeeded}. The next one may
+     * begin twice {@code lastsNs} after this one began.
+     */
+    void endRedirect(boolean isNeeded, long lastsNs, long nowNs) {
+        if (redirected == NONE) {
             return;
         }
-        if ((isNeeded || nowNs - lentNs >= lastsNs) && loan != null) {
-            if (loan.to().equals(transport.addressOf(lent))) {
-                canLocate(lent, loan.from());
+        if ((isNeeded || nowNs - redirectedNs >= lastsNs) && redirection != null) {
+            if (redirection.to().equals(transport.addressOf(redirected))) {
+                trySetAddress(redirected, redirection.from());
             }
-            loan = null;
+            redirection = null;
         }
-        if (nowNs - lentNs >= 2 * lastsNs) {
-            lent = NONE;
+        if (nowNs - redirectedNs >= 2 * lastsNs) {
+            redirected = NONE;
         }
     }
 
-    /** Whether this peer's address is lent. */
-    boolean isLent(int peer) {
-        return lent == peer && loan != null;
+    boolean isRedirected(int peer) {
+        return redirected == peer && redirection != null;
     }
 
-    /** A peer asks for a vote or a pre-vote. */
+    /** Notes that a peer has asked for a vote or a pre-vote. */
     void onCandidate(int peer) {
         lastCandidate = peer;
     }
 
     /**
-     * Makes handshakes name the last candidate since the previous call, or none. A voter that lags and has moved may be
-     * needed by a candidate that it has never heard of.
+     * Makes handshakes pass on the address of the last candidate since the previous call, if {@code wanted}. A voter
+     * that lags and has moved may be needed by a candidate that it has never heard of.
      */
-    void nameCandidate(boolean wanted) {
+    void advertiseCandidate(boolean wanted) {
         contact = wanted ? lastCandidate : NONE;
         lastCandidate = NONE;
     }
@@ -160,7 +162,7 @@ public final class PeerAddresses {
         return transport.addressOf(peer);
     }
 
-    /** Takes the address of a leader or candidate, which a peer passes on while this member lacks a leader. */
+    /** Adopts the address of a leader or candidate, which a peer passes on while this member lacks a leader. */
     void onLeader(int leader, String address) {
         if (rows.rowOf(leader) >= 0) {
             onHello(leader, address);
@@ -170,19 +172,19 @@ public final class PeerAddresses {
     }
 
     /**
-     * Gives a row to an unknown server that has sent a handshake from this address.
+     * Gives a {@linkplain Rows row} to an unknown server that has sent a handshake from this address.
      *
      * @return whether it has one now, and can be answered
      */
     boolean addStranger(int stranger, String address) {
-        final boolean can = rows.haveRoom() && !address.isEmpty() && canLocate(stranger, address);
+        final boolean can = rows.haveRoom() && !address.isEmpty() && trySetAddress(stranger, address);
         if (can) {
             rows.give(stranger);
         }
         return can;
     }
 
-    /** Frees the row and the address of a silent server that is no member. */
+    /** Frees the row and the address of a silent server that is not a member. */
     void forget(int peer) {
         unconfirmed.remove(peer);
         rows.takeBack(peer);

@@ -18,7 +18,7 @@ import io.balsa.raft.wire.Wish;
  */
 public final class Registrar {
     /** The least interval between two entries that only change addresses. */
-    private static final long MOVES_NS = 1_000_000_000;
+    private static final long MOVE_INTERVAL_NS = 1_000_000_000;
 
     private final RaftCore core;
     private final Configurations configurations;
@@ -31,12 +31,12 @@ public final class Registrar {
     private final long founding;
     private long movedNs;
     private long polledNs;
-    /** Whether the last poll left a naming for later. */
-    private boolean isPutOff;
+    /** Whether the last poll postponed the recording of a storage id. */
+    private boolean isNamingDelayed;
 
     /**
-     * Takes as {@code self} this member with its storage id and address. The group gets {@code founding} as its id if
-     * this member raises it to {@link Levels#FOUNDING}.
+     * {@code self} is this member, with its storage id and address. {@code founding} becomes the id of the group's
+     * founding if this member raises the group to {@link Levels#FOUNDING}.
      */
     public Registrar(RaftCore core, Configurations configurations, Links links, Credentials credentials,
                      StorageFence fence, PeerAddresses addresses, Member self, Upgrades upgrades, long founding) {
@@ -68,15 +68,15 @@ public final class Registrar {
     }
 
     private void writeChanges(Members newest, long nowNs) {
-        if (credentials.hasChanged()) { // nearly never, and comparing allocates
-            final boolean mayMove = movedNs == 0 || nowNs - movedNs >= MOVES_NS;
-            isPutOff = false;
-            final Members known = known(newest, mayMove);
-            if (known.membership().equals(newest.membership())) {
-                credentials.markRead(mayMove && !isPutOff);
+        if (credentials.hasChanged()) { // rare; the comparison below allocates
+            final boolean mayMove = movedNs == 0 || nowNs - movedNs >= MOVE_INTERVAL_NS;
+            isNamingDelayed = false;
+            final Members next = updated(newest, mayMove);
+            if (next.membership().equals(newest.membership())) {
+                credentials.markRead(mayMove && !isNamingDelayed);
             } else {
                 movedNs = mayMove ? nowNs : movedNs;
-                core.administration().change(known, nowNs);
+                core.administration().change(next, nowNs);
             }
         }
     }
@@ -85,25 +85,25 @@ public final class Registrar {
         return (Members) configurations.newest();
     }
 
-    /** Returns the present members at this level, with their known storage ids and addresses. */
+    /** Returns the present members at this {@linkplain Levels level}, with their known storage ids and addresses. */
     public Members at(int level) {
         final Membership raised = newest().membership().withLevel(level);
         final boolean lacksId = level >= Levels.FOUNDING && raised.founding() == Membership.NO_FOUNDING;
-        return known(new Members(lacksId ? raised.withFounding(founding) : raised), true);
+        return updated(new Members(lacksId ? raised.withFounding(founding) : raised), true);
     }
 
-    private Members known(Members members, boolean withAddresses) {
+    private Members updated(Members members, boolean withAddresses) {
         return new Members(members.membership().withMembers(members.membership().members().stream()
-            .map(member -> known(member, withAddresses)).toList()));
+            .map(member -> updated(member, withAddresses)).toList()));
     }
 
-    private Member known(Member member, boolean withAddress) {
+    private Member updated(Member member, boolean withAddress) {
         final int row = links.rowOf(member.id());
-        if (row >= 0 && fence.isElsewhere(row)) {
+        if (row >= 0 && fence.isAtWrongAddress(row)) {
             return member;
         }
         if (row >= 0 && fence.checkNamingDelay(row, polledNs)) {
-            isPutOff = true;
+            isNamingDelayed = true;
             return member;
         }
         final long store = row < 0 ? self.store() : links.storeId(row);
@@ -122,8 +122,8 @@ public final class Registrar {
     }
 
     /**
-     * Returns whether this member's storage id may be recorded. A voter that was wiped and started as if new has
-     * forgotten its votes, so its new directory is named only after a rebuild.
+     * Returns whether the storage id of {@code member} may be recorded. A voter that was wiped and started as if new
+     * has forgotten its votes, so its new directory is listed only after a rebuild.
      */
     private boolean mayName(Member member, int row) {
         if (row < 0) {

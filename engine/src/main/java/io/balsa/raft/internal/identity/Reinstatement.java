@@ -18,25 +18,25 @@ import io.balsa.raft.spi.Threads;
  * up with a leader. A directory that has yet to catch up is cured while it runs.
  *
  * <h2>Safety</h2>
- * The cure grants nothing. A directory in either standing has never voted, since a newcomer's first vote makes it a
- * voter in the same write, and none of its acknowledgements has counted. It therefore equals a wiped directory that
- * was rebuilt at once, has followed leaders since, and has missed every readmission. Only the promises of its
- * predecessors are at stake, and the core's {@code Readmission} keeps those:
+ * The cure itself grants no vote. A {@code FOLLOWER} or {@code JOINING} directory has never voted, since a newcomer's
+ * first vote makes it a voter in the same write, and none of its acknowledgements has counted. It therefore equals a
+ * wiped directory that was rebuilt at once, has followed leaders since, and has missed every readmission. Only the
+ * promises of its predecessors are at stake, and the core's {@code Readmission} keeps those:
  *
  * <ul>
  * <li><b>No term gets two votes of one id.</b> A candidate that got a predecessor's vote has stored that term. After
  * the cure this member asks all other voters for their terms, reaches the highest, and spends its vote in that term on
  * itself without campaigning. A predecessor that returns counts no more once this storage id is listed.
  * <li><b>No committed entry is lost.</b> A predecessor's acknowledgements end within the leader's log as of when the
- * leader learns of the loss. This member votes only when both it and a majority without it hold that log, and the
- * entry that names it. The log that it keeps came from leaders, so Log Matching holds for it.
+ * leader learns of the loss. This member votes only when both it and a majority without it hold that log, and the entry
+ * that lists its storage id. The log that it keeps came from leaders, so Log Matching holds for it.
  * </ul>
  *
- * <p>Neither argument rests on the membership by which the directory was judged. The limits of the rule keep a
- * replaced directory from taking its id back, and spare learners and newcomers the wait for all voters.
+ * <p>Neither argument rests on the membership by which the directory was judged. The conditions in {@link Stranding#of}
+ * only keep a replaced directory from taking its id back, and spare learners and newcomers the wait for all voters.
  */
 public final class Reinstatement {
-    /** Handshake flag: the sender's standing is {@link Standing#FOLLOWER}. Older programs do not say. */
+    /** Handshake flag: the sender's standing is {@link Standing#FOLLOWER}. Older programs never set it. */
     static final long ONLY_FOLLOWS = 1 << 17;
     /** Handshake flag: the sender was started with a rebuild, so it cures itself if it can. */
     static final long REBUILDS = 1 << 18;
@@ -108,7 +108,7 @@ public final class Reinstatement {
         }
     }
 
-    /** A follower never votes under any membership, so it needs no confirmation. */
+    /** A directory of the standing {@code FOLLOWER} never votes under any membership, so it needs no confirmation. */
     private boolean isProven() {
         return standing == Standing.FOLLOWER || isConfirmed();
     }
@@ -124,7 +124,7 @@ public final class Reinstatement {
         stranding = Stranding.NONE;
     }
 
-    /** Returns what an operator must do about this directory. */
+    /** Returns the stranding to report to the operator; {@code NONE} if it is unproven, or this run will cure it. */
     Stranding stranding() {
         return isProven() ? stranding.after(rebuilds) : Stranding.NONE;
     }

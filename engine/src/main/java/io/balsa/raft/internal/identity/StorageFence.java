@@ -15,7 +15,7 @@ import io.balsa.raft.wire.Wish;
 
 /**
  * Fences storage that was removed or replaced. No message of a fenced directory reaches the core. It is sent no
- * entries, so its log still proves at every start that it is out.
+ * entries, so its log still proves at every start that it is {@linkplain io.balsa.raft.internal.identity out}.
  *
  * <p>The proof is a committed membership that lists another storage id for the member, and is at least as new as the
  * sender's own. A member that lags lacks such a membership, and so fences no peer.
@@ -30,13 +30,16 @@ public final class StorageFence implements Rows.Table {
     private static final long WAS_NAMED = 16;
     /** Handshake flag: the sender's log lists another storage id for it, and has never listed its own. */
     private static final long AWAITS_NAMING = 32;
-    /** Handshake flag: the sender knows that it is out. */
+    /** Handshake flag: the sender knows that its directory was removed, replaced or founded a second time. */
     private static final long KNOWS_IT_IS_OUT = 64;
-    /** Handshake flag: the sender's naming is safe from truncation. */
+    /**
+     * Handshake flag: the sender replaces no other directory, or the entry that lists its storage id in place of the
+     * other's can no longer be truncated.
+     */
     private static final long HAS_NO_OPEN_NAMING = 128;
 
     /** Election timeouts of silence after which a member counts as inactive. */
-    private static final int SERVING_TIMEOUTS = 2;
+    private static final int INACTIVE_TIMEOUTS = 2;
     /** Election timeouts within which a member that has lost its leader surely sends it a handshake. */
     private static final int RETURN_TIMEOUTS = 6;
     /** How many former storage ids are remembered for each member. */
@@ -47,9 +50,12 @@ public final class StorageFence implements Rows.Table {
     private final Links links;
     private final Credentials credentials;
     private final Claim[] claims = new Claim[Rows.MAX];
-    /** The storage id that is accepted as leader, whichever memberships this log passes while it catches up. */
+    /**
+     * For each {@linkplain Rows row}, the storage id that stays accepted as leader, even while this log catches up
+     * through older memberships that list another.
+     */
     private final long[] trustedStoreId = new long[Rows.MAX];
-    /** Since when, and in which term, each peer has asked this leader to be named in place of another directory. */
+    /** Since when, and in which term, each peer has asked this leader to list its storage id in place of another. */
     private final long[] askedNs = new long[Rows.MAX];
     private final long[] askedInTerm = new long[Rows.MAX];
     /** The former storage ids of each row, the latest first, and whether the present one is among them. */
@@ -61,17 +67,18 @@ public final class StorageFence implements Rows.Table {
     /**
      * Holds what a handshake says of the sender's directory.
      *
-     * @param index    of its newest membership
+     * @param index the index of its newest membership
      * @param hasVoted whether it claims to have been a voter
-     * @param isOpen   whether its naming may have been truncated; older programs do not say
-     * @param joins    whether it was made for a newcomer, and has never had a vote
-     * @param votes    whether it votes now, so that it is not being rebuilt
-     * @param founded  whether it was made to found a group, and has replaced no other directory
+     * @param isNamingOpen whether the entry that lists its storage id may have been truncated; assumed for older
+     *     programs
+     * @param joins whether it was made for a newcomer, and has never had a vote
+     * @param votes whether it votes now, so that it is not being rebuilt
+     * @param founded whether it was made to found a group, and has replaced no other directory
      * @param recovers whether it takes part in an unsafe recovery
      * @param onlyFollows as {@link Reinstatement#ONLY_FOLLOWS}
      * @param rebuilds as {@link Reinstatement#REBUILDS}
      */
-    record Claim(long store, long index, boolean hasVoted, boolean wasNamed, boolean isOpen, boolean joins,
+    record Claim(long store, long index, boolean hasVoted, boolean wasNamed, boolean isNamingOpen, boolean joins,
                  boolean knowsItIsOut, boolean votes, boolean founded, boolean recovers, boolean onlyFollows,
                  boolean rebuilds) {
         /** Reads a handshake. In an unsafe recovery the sender counts as never having voted, as the operator asked. */
@@ -125,7 +132,7 @@ public final class StorageFence implements Rows.Table {
     void onHello(int row, Claim claim) {
         if (claim == null || claims[row] == null || claim.store() != claims[row].store()) {
             askedInTerm[row] = 0;
-            hasReturned[row] = claim != null && placeOf(row, claim.store()) >= 0;
+            hasReturned[row] = claim != null && indexOfFormer(row, claim.store()) >= 0;
             if (claims[row] != null) {
                 rememberFormer(row, claims[row].store());
             }
@@ -138,18 +145,17 @@ public final class StorageFence implements Rows.Table {
         return claims[row];
     }
 
-    /** Moves the storage id to the front, so that two which alternate evict no third one. */
+    /** Moves the storage id to the front, so that two alternating ids cannot evict the others. */
     private void rememberFormer(int row, long store) {
-        final int place = placeOf(row, store);
-        System.arraycopy(formerStoreIds[row], 0, formerStoreIds[row], 1, place < 0 ? FORMER_STORE_IDS - 1 : place);
+        final int index = indexOfFormer(row, store);
+        System.arraycopy(formerStoreIds[row], 0, formerStoreIds[row], 1, index < 0 ? FORMER_STORE_IDS - 1 : index);
         formerStoreIds[row][0] = store;
     }
 
-    /** Returns the position of a storage id among the row's former ones, or -1. */
-    private int placeOf(int row, long store) {
-        for (int place = 0; place < FORMER_STORE_IDS; place++) {
-            if (formerStoreIds[row][place] == store) {
-                return place;
+    private int indexOfFormer(int row, long store) {
+        for (int index = 0; index < FORMER_STORE_IDS; index++) {
+            if (formerStoreIds[row][index] == store) {
+                return index;
             }
         }
         return -1;
@@ -167,13 +173,13 @@ public final class StorageFence implements Rows.Table {
         return (claim.votes() || claim.hasVoted()) && claim.store() != holder && claim.index() <= index
             && isListed(links.id(row), holder) && configurations.at(index).knowsStoreOf(links.id(row))
             && configurations.at(index).isStoreOf(links.id(row), holder)
-            && !links.isSilent(row, SERVING_TIMEOUTS * electionTimeoutNs, nowNs);
+            && !links.isSilent(row, INACTIVE_TIMEOUTS * electionTimeoutNs, nowNs);
     }
 
     /**
-     * Returns whether a leader must delay the naming that this peer asks for. A directory that votes already, or was
-     * seen here before, may be a replaced one whose handshake came late. The delay lets the listed directory send its
-     * own.
+     * Returns whether a leader must wait before it lists this peer's storage id in place of another. A directory that
+     * votes already, or was seen here before, may be a replaced one whose handshake came late. The delay lets the
+     * listed directory send a handshake too.
      */
     boolean checkNamingDelay(int row, long nowNs) {
         final Claim claim = claims[row];
@@ -200,18 +206,21 @@ public final class StorageFence implements Rows.Table {
      * Returns whether to refuse a handshake from this address, because the member's id belongs to another directory.
      */
     boolean refuses(int row, Claim claim, String address) {
-        return isReplaced(row, claim) || isElsewhere(row, claim, address);
+        return isReplaced(row, claim) || isAtWrongAddress(row, claim, address);
     }
 
-    /** Returns whether the committed membership lists the claimed storage id. A newer one is then no proof yet. */
+    /**
+     * Returns whether the committed membership lists the claimed storage id. A newer membership that replaces it may
+     * then still be truncated.
+     */
     boolean isStillNamed(int row, Claim claim) {
         final Configuration committed = configurations.at(configurations.committedIndex(core.commitIndex()));
         return committed.knowsStoreOf(links.id(row)) && committed.isStoreOf(links.id(row), claim.store());
     }
 
     /** Returns whether the membership has given this peer's id to another address since its last handshake. */
-    boolean isElsewhere(int row) {
-        return claims[row] != null && isElsewhere(row, claims[row], credentials.address(row));
+    boolean isAtWrongAddress(int row) {
+        return claims[row] != null && isAtWrongAddress(row, claims[row], credentials.address(row));
     }
 
     private boolean isReplaced(int row, Claim claim) {
@@ -219,11 +228,12 @@ public final class StorageFence implements Rows.Table {
     }
 
     /**
-     * Returns whether a committed membership has replaced the claimed directory. Indexes alone cannot tell: one whose
-     * naming was truncated may be the successor of the listed one. It is sent the log, unless {@link #isOccupied}.
+     * Returns whether a committed membership has replaced the claimed directory. Indexes alone cannot tell: a directory
+     * whose own membership entry was truncated may be the successor of the listed one. Such a directory is sent the
+     * log, unless {@link #isOccupied}.
      */
     private boolean hasSuccessor(int row, Claim claim) {
-        if (!claim.hasVoted() || (claim.isOpen() && !configurations.nameStore(links.id(row), claim.store()))) {
+        if (!claim.hasVoted() || (claim.isNamingOpen() && !configurations.nameStore(links.id(row), claim.store()))) {
             return false;
         }
         final long index = configurations.committedIndex(core.commitIndex());
@@ -231,11 +241,11 @@ public final class StorageFence implements Rows.Table {
     }
 
     /**
-     * Returns whether the claim comes from the wrong address. The id of a member that has never voted passes to a
-     * directory with an older log only at the member's address: the operator meant that host, and one address serves
-     * one directory. Voters without a listed storage id are exempt: a restore lists none, and they may have moved.
+     * Returns whether the claim comes from the wrong address. If a member has never voted, a directory with an older
+     * log may take over its id only from the listed address: the operator chose that host, and one address serves one
+     * directory. Voters without a listed storage id are exempt: a restore lists none, and they may have moved.
      */
-    private boolean isElsewhere(int row, Claim claim, String address) {
+    private boolean isAtWrongAddress(int row, Claim claim, String address) {
         final long index = configurations.committedIndex(core.commitIndex());
         final Member member = ((Members) configurations.newest()).membership().find(links.id(row)).orElse(null);
         if (member == null || member.store() == claim.store() || member.address().isEmpty() || address.isEmpty()
@@ -289,7 +299,7 @@ public final class StorageFence implements Rows.Table {
 
     /**
      * Returns whether the core gets this peer's entries despite {@link #checkLeaderBan}. A sole voter appends none of
-     * them, but learns from them of another founding that is above level 1.
+     * them, but they prove to it that another founding exists and has left level 1.
      */
     public boolean mayProveAnotherFounding(int row) {
         return core.role() == Role.LEADER && core.voterRows() == 0 && claims[row] != null && claims[row].wasNamed();

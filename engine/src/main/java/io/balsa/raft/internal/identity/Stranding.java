@@ -5,15 +5,15 @@ import io.balsa.raft.internal.status.Members;
 import io.balsa.raft.spi.Storage.Standing;
 
 /**
- * Says whether a directory is <i>stranded</i>: the group counts on the vote of its id, and no rule will ever give it
- * that vote. A member judges itself and its peers by this one rule.
+ * Says whether a directory is <i>stranded</i>: its member is listed as a voter, but it will never vote unless an
+ * operator acts. A member judges itself and its peers by this one rule.
  */
 enum Stranding {
-    /** The directory votes, is on its way to a vote, or needs none. */
+    /** The directory votes, will vote in time, or is not meant to vote. */
     NONE,
     /** A start with a rebuild turns the directory into one that has lost its vote; see {@link Reinstatement}. */
     CURABLE,
-    /** A rebuild leaves the directory alone: it was replaced, or it joins as a voter for which no storage is listed. */
+    /** A rebuild cannot cure the directory: it was replaced, or it joins as a voter with no listed storage id. */
     FINAL;
 
     /** Judges a directory by {@code members}; {@code wasNamed} says that a membership has listed its storage id. */
@@ -37,7 +37,7 @@ enum Stranding {
         };
     }
 
-    /** Returns what is left for an operator to do, given whether the member was started with a rebuild. */
+    /** Returns {@code NONE} if the member was started with a rebuild that will cure it, and otherwise this value. */
     Stranding after(boolean rebuilds) {
         return rebuilds && this == CURABLE ? NONE : this;
     }

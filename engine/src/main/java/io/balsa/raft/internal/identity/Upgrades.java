@@ -15,11 +15,12 @@ import io.balsa.raft.spi.Membership.Member;
 import io.balsa.raft.spi.RaftLog;
 
 /**
- * Decides to which level a group may rise; the leader acts on it. A higher level shuts older programs out, so every
- * member must know it, and an operator must ask for it. Only a new group leaves level 1 by itself.
+ * Decides to which {@linkplain Levels level} a group may rise; the leader acts on it. A higher level shuts older
+ * programs out, so every member must know it, and an operator must ask for it. Only a new group leaves level 1 by
+ * itself.
  */
 public final class Upgrades {
-    /** In place of a member's level while it does not answer. */
+    /** Stands for the level of a member that does not answer. */
     private static final int SILENT = 0;
     private static final int TIMEOUTS_TO_RISE = 10;
 
@@ -29,9 +30,9 @@ public final class Upgrades {
     private final Credentials credentials;
     private final QuorumTrouble trouble;
     private final boolean isFounder;
-    /** Without no-ops a program expects only its own entries in the log. */
+    /** Whether the engine may append entries itself. A program that turns no-ops off expects only its commands. */
     private final boolean writesOwnEntries;
-    /** A member that was silent for so long may have been replaced by an older program. */
+    /** A member that was silent for this long may have been replaced by an older program. */
     private final long silenceNs;
 
     /** Takes {@link io.balsa.raft.spi.Storage#upgradesByItself} of this node as {@code isFounder}. */
@@ -52,34 +53,34 @@ public final class Upgrades {
         return credentials.ownLevel();
     }
 
-    /** Names the founders for which a new hosted group waits, and the way out. Any thread may call it. */
+    /** Names the founders for which a new hosted group waits, and the remedy. Any thread may call it. */
     public Optional<String> foundingTrouble() {
         return trouble.foundingTrouble();
     }
 
-    /** Returns how long callers give a new group with a leader to leave level 1. */
+    /** Returns how long callers wait for a new group to leave level 1, once it has a leader. */
     public long riseNs() {
         return TIMEOUTS_TO_RISE * silenceNs;
     }
 
-    /** Returns the level to which these founders, which are at level 1, rise by themselves now; 1 if they stay. */
+    /** Returns the level to which a group at level 1 may now rise without an operator; 1 if it must stay. */
     public int levelOfNewGroup(int[] founders, long nowNs) {
         int common = target();
-        int recent = 0;
+        int bootstrapped = 0;
         for (final int founder : founders) {
             final int row = links.rowOf(founder);
             if (row >= 0 && credentials.committedLevel(row) > Levels.FIRST) {
                 return Levels.FIRST; // it belongs to an earlier founding, and naming it would let this one grow
             }
             common = Math.min(common, levelOf(founder, nowNs));
-            recent += (row < 0 ? isFounder : credentials.isFounder(row)) ? 1 : 0;
+            bootstrapped += (row < 0 ? isFounder : credentials.isFounder(row)) ? 1 : 0;
         }
-        // A majority, since one member of an old group may have been wiped and started as a founder by mistake.
-        final boolean isNew = writesOwnEntries && recent > founders.length / 2;
+        // It takes a majority, since one member of an old group may have been wiped and bootstrapped by mistake.
+        final boolean isNew = writesOwnEntries && bootstrapped > founders.length / 2;
         return common > Levels.FIRST && (isNew || isJustFounded()) ? common : Levels.FIRST;
     }
 
-    /** Returns whether these founders, which are at level 1, seem new and lack only an answer from some to rise. */
+    /** Returns whether a group at level 1 seems new, and only silent founders keep it from rising. */
     public boolean awaitsFounders(int[] founders, long nowNs) {
         boolean isOneSilent = false;
         for (final int founder : founders) {
@@ -128,7 +129,7 @@ public final class Upgrades {
         if (row < 0) {
             return credentials.ownLevel();
         }
-        // Followers are silent among each other.
+        // Only a leader can judge silence, since followers send each other nothing.
         final boolean isSilent = core.role() == Role.LEADER && links.isSilent(row, silenceNs, nowNs);
         return links.isKnown(row) && !isSilent ? credentials.speaks(row) : SILENT;
     }

@@ -5,7 +5,7 @@
  * them. {@code PeerAddresses} keeps each peer's address, and {@code Credentials} decides whether its votes and
  * acknowledgements count. {@code StorageFence} fences storage that was removed or replaced. On the leader,
  * {@code Registrar} records storage ids and addresses in the membership, and {@code Upgrades} decides on the level.
- * {@code MissingVotes} reports voters that never vote, and {@code Reinstatement} leads such a directory to its vote.
+ * {@code MissingVotes} reports voters that never vote, and {@code Reinstatement} restores their right to vote.
  *
  * <h2>Reasons</h2>
  * <ul>
@@ -22,16 +22,17 @@
  * lists another storage id for it. Each member judges that from handshakes; one that lags fences no peer.
  * <ul>
  * <li>A removed directory is ignored as candidate and as leader.
- * <li>A replaced directory is ignored altogether. It is sent no entries, so its log proves the case at every start.
+ * <li>A replaced directory is ignored altogether. It is sent no entries, so its log proves that it is out at every
+ * start.
  * <li>A rebuilt directory stores a flag once its naming is committed. The flag survives a crash in either durability
- * mode, and goes when the directory's own log lists another storage id.
+ * mode, and is cleared when the directory's own log lists another storage id.
  * </ul>
  *
  * <p>A crash or a compaction can destroy the proof. No member is stopped then:
  * <ul>
  * <li>A directory whose naming may have been truncated can be the successor of the listed one. It is ignored while the
- * listed one is active. Otherwise it is sent the log or a snapshot, and is named after six election timeouts without a
- * handshake from the listed one to the leader.
+ * listed one is active. Otherwise it is sent the log or a snapshot, and its storage id is listed after six election
+ * timeouts without a handshake from the listed one to the leader.
  * <li>A founder is the first directory of its member. If a log, committed or not, lists only other storage ids for
  * that member, the founder is ignored as candidate and as leader. The exception is one that a listed member with a
  * newer membership follows.
@@ -39,7 +40,7 @@
  *
  * <h2>Second foundings</h2>
  * A member learns that it is out from its own log, or from a directory that its log lists. A founding whose log lists
- * no other directory has not <i>grown</i>. It accepts that notice from any member, and then follows no leader: two
+ * no other directory has not <i>grown</i>. It accepts a removal notice from any member, and then follows no leader: two
  * foundings reuse terms and indexes, so Log Matching fails between them. For the same reason such a sole voter stops
  * when another leader sends it entries. Its log cannot show any of this, so the storage keeps a flag.
  *

@@ -10,7 +10,7 @@ public final class ElectionMeters {
     private long started;
     private long leaderChanges;
     private long ledTerm = -1;
-    /** Begun when the leader was lost; null while there is a leader, or without Flight Recorder. */
+    /** The event of the election under way; null while there is a leader, or without Flight Recorder. */
     private FlightEvents.Election event;
 
     public void roleChanged(Role role, long term, int leaderId) {

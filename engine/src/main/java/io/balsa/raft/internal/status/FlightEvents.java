@@ -10,7 +10,7 @@ import jdk.jfr.Name;
 import jdk.jfr.StackTrace;
 import jdk.jfr.Timespan;
 
-/** Defines the engine's events for JDK Flight Recorder. The name of an event's thread tells the node. */
+/** Defines the engine's events for JDK Flight Recorder. The name of an event's thread identifies the node. */
 public final class FlightEvents {
     /** The name of the thread that runs the warm-up's throw-away group, whose election must not be recorded. */
     public static final String WARM_UP_THREAD = "balsa-warm-up";

@@ -35,7 +35,7 @@ public final class HashVersions {
         return version == 0 ? hash : (long) (MAGIC << 16 | version) << 32 | StateHash.of(hash, version) >>> 32;
     }
 
-    /** Returns whether both are hashes, and of one version. */
+    /** Returns whether both hashes are present and have the same version. */
     public static boolean areComparable(long one, long other) {
         return one != StateMachine.NO_HASH && other != StateMachine.NO_HASH && versionIn(one) == versionIn(other);
     }

@@ -12,14 +12,14 @@ import io.balsa.raft.internal.thread.NodeLog;
 import io.balsa.raft.internal.thread.Stop;
 
 /**
- * Tells the {@link LeaderListener}s of one node in which term it is a ready leader. Each follows the
- * present value, so nothing is queued, and the lock is never held while a listener runs.
+ * Tells the {@link LeaderListener}s of one node in which term it is a ready leader. Each listener's thread reads the
+ * latest term, so nothing is queued, and the lock is never held while a listener runs.
  */
 public final class LeaderListeners {
-    /** Stands for the term while the node is no ready leader. No leader has this term. */
+    /** Stands for the term while the node is not a ready leader. No leader has this term. */
     public static final long NONE = 0;
 
-    private static final long NO_NEWS = -1;
+    private static final long UNCHANGED = -1;
 
     private final String nodeName;
     private final NodeLog log;
@@ -56,7 +56,7 @@ public final class LeaderListeners {
         }
     }
 
-    /** Lets each thread end once its listener knows that the node leads no more. */
+    /** Ends each listener's thread, once it has reported the end of any leadership. */
     public synchronized void end() {
         ended = true;
         publish(NONE);
@@ -65,7 +65,7 @@ public final class LeaderListeners {
         }
     }
 
-    /** Waits until the listeners know that, and no longer than this. */
+    /** Waits up to {@code timeoutNs} for the listeners' threads to end. */
     public void awaitEnd(long timeoutNs) {
         final long deadlineNs = System.nanoTime() + timeoutNs;
         threads().forEach(thread -> thread.awaitEnd(deadlineNs));
@@ -75,9 +75,8 @@ public final class LeaderListeners {
         return subscriptions.stream().map(subscription -> subscription.thread).toList();
     }
 
-    /** Returns the term if it differs from the one that was told; or {@link #NO_NEWS}. */
     private synchronized long next(Subscription subscription, long toldTerm) {
-        return subscriptions.contains(subscription) && readyTerm != toldTerm ? readyTerm : NO_NEWS;
+        return subscriptions.contains(subscription) && readyTerm != toldTerm ? readyTerm : UNCHANGED;
     }
 
     private final class Subscription {
@@ -90,7 +89,7 @@ public final class LeaderListeners {
         }
 
         private void deliver() {
-            for (long term = next(this, toldTerm); term != NO_NEWS; term = next(this, toldTerm)) {
+            for (long term = next(this, toldTerm); term != UNCHANGED; term = next(this, toldTerm)) {
                 final long endedTerm = toldTerm;
                 toldTerm = endedTerm == NONE ? term : NONE;
                 try {

@@ -44,7 +44,7 @@ public final class Listeners {
         this.clock = clock;
     }
 
-    /** Adds the listener that logs each event: a change of leader and troubles at INFO, the routine at DEBUG. */
+    /** Adds the listener that logs each event: a change of leader and troubles at INFO, others at DEBUG. */
     public void logTo(System.Logger logger, BooleanSupplier isClosing) {
         add((event, at) -> logger.log(
             isRoutine(event, isClosing.getAsBoolean()) ? System.Logger.Level.DEBUG : System.Logger.Level.INFO,
@@ -82,14 +82,14 @@ public final class Listeners {
             subscription.offer(stamped);
             subscription.thread.signal();
         }
-        if (lasts(event)) {
+        if (describesState(event)) {
             state.removeIf(older -> older.event.getClass() == event.getClass());
             state.add(stamped);
         }
     }
 
     // No pattern switch: linking one takes milliseconds, here on the loop.
-    private static boolean lasts(RaftEvent event) {
+    private static boolean describesState(RaftEvent event) {
         return event instanceof RaftEvent.RoleChanged || event instanceof RaftEvent.LeaderChanged
             || event instanceof RaftEvent.MembersChanged || event instanceof RaftEvent.DiskChanged
             || event instanceof RaftEvent.Stopped;
@@ -103,7 +103,7 @@ public final class Listeners {
         }
     }
 
-    /** Waits until the listeners have received everything, and no longer than this. */
+    /** Waits up to {@code timeoutNs} for the listeners to receive their last events. */
     public void awaitEnd(long timeoutNs) {
         final long deadlineNs = System.nanoTime() + timeoutNs;
         final List<Subscription> all;
@@ -144,7 +144,7 @@ public final class Listeners {
                 try {
                     listener.onEvent(stamped.event, stamped.at);
                 } catch (Throwable e) {
-                    if (Long.bitCount(++failures) == 1) { // ever more rarely
+                    if (Long.bitCount(++failures) == 1) { // logs failures 1, 2, 4, 8 and so on
                         log.warn("a listener threw " + Stop.oneLine(e) + " (failure " + failures
                             + "). It still receives events; fix the listener", e);
                     }

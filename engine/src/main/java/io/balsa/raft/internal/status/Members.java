@@ -19,10 +19,10 @@ public final class Members implements Configuration {
 
     public Members(Membership membership) {
         this.membership = membership;
-        voters = those(Member::votes);
-        outgoing = those(Member::voted);
-        next = those(Member::willVote);
-        learners = those(member -> !member.votes() && !member.voted() && !member.willVote());
+        voters = idsOf(Member::votes);
+        outgoing = idsOf(Member::voted);
+        next = idsOf(Member::willVote);
+        learners = idsOf(member -> !member.votes() && !member.voted() && !member.willVote());
     }
 
     /** Returns the founding members, without addresses and storage ids. */
@@ -32,7 +32,7 @@ public final class Members implements Configuration {
         return new Members(new Membership(Levels.FIRST, members.build().toList()));
     }
 
-    private int[] those(Predicate<Member> which) {
+    private int[] idsOf(Predicate<Member> which) {
         return membership.members().stream().filter(which).mapToInt(Member::id).toArray();
     }
 
@@ -44,7 +44,7 @@ public final class Members implements Configuration {
         return membership.level();
     }
 
-    /** Returns the storage id listed for this server; {@link Membership#ANY_STORE} if any counts. */
+    /** Returns the storage id listed for this server; {@link Membership#ANY_STORE} if none is listed. */
     public long storeOf(int server) {
         final List<Member> members = membership.members();
         for (int i = 0; i < members.size(); i++) { // no Optional, no iterator: the loop asks in every cycle
@@ -55,7 +55,7 @@ public final class Members implements Configuration {
         return Membership.ANY_STORE;
     }
 
-    /** Returns whether this server is a voter, in a joint phase of either set. */
+    /** Returns whether this server is a voter. In a joint phase, both the old and the new voters count. */
     public boolean isVoter(int server) {
         return membership.find(server).filter(member -> member.votes() || member.voted()).isPresent();
     }

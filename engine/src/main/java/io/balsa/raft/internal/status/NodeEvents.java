@@ -29,7 +29,7 @@ public final class NodeEvents {
     private long snapshotIndex;
     private long snapshotSinceNs;
 
-    /** Names the receiver of all events, before the first cycle. */
+    /** Sets the receiver of all events, and reports the initial role. It must run before the first cycle. */
     public void begin(Consumer<RaftEvent> receiver, long currentTerm, long startNs) {
         sink = receiver;
         term = currentTerm;
@@ -37,12 +37,15 @@ public final class NodeEvents {
         sink.accept(new RaftEvent.RoleChanged(role, role, term));
     }
 
-    /** Names the receiver of the term in which this member is a ready leader, or of {@link LeaderListeners#NONE}. */
+    /**
+     * Sets the receiver of readiness: the term when this leader becomes ready, and {@link LeaderListeners#NONE} when
+     * that ends.
+     */
     public void tellReadinessTo(LongConsumer receiver) {
         readiness = receiver;
     }
 
-    /** A leader that has applied an entry of its own term has applied all that its predecessors committed. */
+    /** Reports a leader as ready once it has applied an entry of its own term, and so all earlier commits. */
     public void ready(long appliedTerm) {
         if (!isReady && role == Role.LEADER && appliedTerm == term) {
             isReady = true;
@@ -74,7 +77,7 @@ public final class NodeEvents {
         }
     }
 
-    /** The member ends. Reported before its files are closed, which a disk can delay. */
+    /** Reports a stopping member as a follower. It runs before the files are closed, which a disk can delay. */
     public void resign() {
         role(Role.FOLLOWER, term, NO_LEADER);
     }

@@ -15,7 +15,8 @@ import io.balsa.raft.spi.Durability;
 /**
  * Explains why this member cannot help to form a quorum, if an operator must act: too many members ended without a
  * clean stop under {@link Durability#MEMORY_QUORUM}, members differ in their durability or in their founding members,
- * the group was founded twice, a new hosted group waits for a founder, or listed voters cannot get their votes.
+ * the group was founded twice, a new hosted group waits for a founder, or listed voters cannot regain their right to
+ * vote.
  */
 public final class QuorumTrouble implements Rows.Table {
     private static final int NO_STRANGER = -1;
@@ -38,12 +39,12 @@ public final class QuorumTrouble implements Rows.Table {
     private final boolean[] willRecover = new boolean[Rows.MAX];
     private final boolean[] differs = new boolean[Rows.MAX];
     private final long settleNs;
-    /** The last sender that names this group and is no member; {@link #NO_STRANGER} for none. */
+    /** The last non-member that sent a message with this group's cluster id, or {@link #NO_STRANGER}. */
     private int stranger = NO_STRANGER;
     private long strangerNs;
-    /** Whether that one has a member's id, and has founded the group in another directory. */
+    /** Whether {@code stranger} has a member's id, and has founded the group in another directory. */
     private boolean isRivalFounder;
-    /** The words for a {@code stranger} that states other founders, and null for any other. */
+    /** The explanation for a {@code stranger} that states other founders, and null for any other. */
     private String disagreement;
     private List<Integer> missingFounders = List.of();
     private volatile Optional<String> foundingTrouble = Optional.empty();
@@ -52,14 +53,15 @@ public final class QuorumTrouble implements Rows.Table {
     private long missingVotesSinceNs;
     private boolean suspected;
     private long suspectedSinceNs;
-    private Optional<String> words = Optional.empty();
+    private Optional<String> explanation = Optional.empty();
     private volatile String warningToLog;
 
     /**
      * @param voterRows  as {@link io.balsa.raft.core.RaftCore#voterRows}
      * @param isMajority as {@link io.balsa.raft.core.RaftCore#isMajority}
-     * @param recovers   whether this node was told to go on without what may be lost
-     * @param settleNs   how long a trouble must last, since the peers' last handshakes may be outdated
+     * @param recovers whether this node was started for an unsafe recovery
+     * @param settleNs how long a trouble must last before it is reported, since the peers' last handshakes may be
+     *     outdated
      */
     public QuorumTrouble(Rows rows, LongSupplier voterRows, LongPredicate isMajority, Durability durability,
                          boolean recovers, long settleNs) {
@@ -93,7 +95,7 @@ public final class QuorumTrouble implements Rows.Table {
         differs[row] = true;
     }
 
-    /** Notes a sender that names this group and is no member. */
+    /** Notes a non-member that has sent a message with this group's cluster id. */
     public void onStranger(int nodeId, long nowNs) {
         stranger = nodeId;
         strangerNs = nowNs;
@@ -112,7 +114,7 @@ public final class QuorumTrouble implements Rows.Table {
         }
     }
 
-    /** Takes the hosts for which a new group waits. The list is empty once the wait is over. */
+    /** Records the hosts for which a new group waits. The list is empty once the wait is over. */
     public void onMissingFounders(List<Integer> hosts) {
         if (hosts.isEmpty()) {
             foundingTrouble = Optional.empty();
@@ -125,12 +127,12 @@ public final class QuorumTrouble implements Rows.Table {
         missingFounders = hosts;
     }
 
-    /** Names the founders for which a new hosted group waits, and the way out. Any thread may call it. */
+    /** Names the founders for which a new hosted group waits, and the remedy. Any thread may call it. */
     public Optional<String> foundingTrouble() {
         return foundingTrouble;
     }
 
-    /** Takes the words for voters that cannot get their votes. Any other trouble is reported in their place. */
+    /** Records the explanation of why some listed voters cannot vote. Any other trouble takes precedence. */
     public void onMissingVotes(Optional<String> found, long nowNs) {
         if (!found.equals(missingVotes)) {
             missingVotes = found;
@@ -144,21 +146,21 @@ public final class QuorumTrouble implements Rows.Table {
         isRivalFounder = true;
     }
 
-    /** Takes the place of {@link #poll} while this node is out of its group. */
+    /** Reports that this node is out of its group. The loop then calls this instead of {@link #poll}. */
     public void onOut(boolean isSecondFounding) {
         suspected = false;
-        words = isSecondFounding ? SECOND_FOUNDING : REMOVED;
-        warningToLog = words.orElseThrow();
+        explanation = isSecondFounding ? SECOND_FOUNDING : REMOVED;
+        warningToLog = explanation.orElseThrow();
     }
 
     /** Checks for trouble; {@code waits} says that this node neither votes nor knows a leader. */
     public void poll(boolean waits, long nowNs) {
         if (stranger != NO_STRANGER && nowNs - strangerNs > 2 * settleNs) {
-            stranger = NO_STRANGER; // it was stopped, or started anew as it should be
+            stranger = NO_STRANGER; // it was stopped, or restarted with the right settings
         }
         final boolean mayLackAQuorum = waits && durability != Durability.FORCED;
         final boolean lacksMembers = mayLackAQuorum || !missingFounders.isEmpty();
-        if (!lacksMembers && stranger == NO_STRANGER && !someDiffer()) { // nearly always, and without garbage
+        if (!lacksMembers && stranger == NO_STRANGER && !someDiffer()) { // the usual case allocates nothing
             suspected = false;
             report(Optional.empty(), nowNs);
             return;
@@ -172,8 +174,8 @@ public final class QuorumTrouble implements Rows.Table {
     }
 
     private void report(Optional<String> settled, long nowNs) {
-        words = settled.isEmpty() && nowNs - missingVotesSinceNs >= settleNs ? missingVotes : settled;
-        warningToLog = words.orElse(null);
+        explanation = settled.isEmpty() && nowNs - missingVotesSinceNs >= settleNs ? missingVotes : settled;
+        warningToLog = explanation.orElse(null);
     }
 
     /** Returns whether to repeat the handshakes, in order to confirm a trouble. */
@@ -206,7 +208,7 @@ public final class QuorumTrouble implements Rows.Table {
                 + "members lose acknowledged commands; stop both, and start all with the same member ids");
         }
         if (someDiffer()) {
-            return Optional.of("the durability is different at node " + those(differs) + " than here, where it is "
+            return Optional.of("the durability is different at node " + idsOf(differs) + " than here, where it is "
                 + durability + ": its messages are dropped; give all members the same durability");
         }
         if (!mayLackAQuorum) {
@@ -219,11 +221,11 @@ public final class QuorumTrouble implements Rows.Table {
             mayVote |= votes[row] || !heard[row] ? 1L << row : 0;
         }
         if (isMajority.test(mayVote)) {
-            return Optional.empty(); // a leader of theirs brings this node up to date
+            return Optional.empty(); // the others can elect a leader, which brings this node up to date
         }
         if (recovers) {
             return IntStream.range(0, rows.count()).noneMatch(row -> missing[row]) ? Optional.empty()
-                : Optional.of("the unsafe recovery waits for node " + those(missing) + " to be started with "
+                : Optional.of("the unsafe recovery waits for node " + idsOf(missing) + " to be started with "
                     + "RaftConfig.unsafeRecovery as well");
         }
         return Optional.of("no quorum can be formed: this node and too many others ended without a clean stop, and may "
@@ -232,18 +234,18 @@ public final class QuorumTrouble implements Rows.Table {
             + "kept are lost");
     }
 
-    private String those(boolean[] which) {
+    private String idsOf(boolean[] which) {
         final List<String> ids = IntStream.range(0, rows.count()).filter(row -> which[row])
             .mapToObj(row -> Integer.toString(rows.id(row))).collect(Collectors.toList());
         return String.join(", ", ids);
     }
 
-    /** Returns the explanation for an operator. */
-    public Optional<String> words() {
-        return words;
+    /** Returns the explanation for an operator, or empty if there is no trouble. */
+    public Optional<String> explanation() {
+        return explanation;
     }
 
-    /** Returns the explanation, or null if there is none. Any thread. */
+    /** Returns the explanation, or null if there is none. Any thread may call it. */
     public String warningToLog() {
         return warningToLog;
     }

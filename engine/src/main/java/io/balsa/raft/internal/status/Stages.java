@@ -15,13 +15,14 @@ import io.balsa.raft.spi.Durations;
 import org.HdrHistogram.Histogram;
 
 /**
- * Times the stages of a commit. One command at a time is followed on its way, and the next one that is offered once its
- * way has ended: that costs a few readings of the clock for each, none for the commands in between, and no allocation.
- * Figures are of windows of ten seconds, or since a {@link #restart}; belongs to the loop, except where it says
- * otherwise.
+ * Times the stages of a commit by sampling. It traces one command at a time, and then the next one that is offered. A
+ * traced command costs a few clock reads, the others cost none, and nothing is allocated.
+ *
+ * <p>Percentiles cover a window of ten seconds, or the time since a {@link #restart}. It belongs to the loop, unless a
+ * method says otherwise.
  */
 public final class Stages {
-    /** The significant digits of the percentiles, by default. */
+    /** The default number of significant digits in the percentiles. */
     public static final int DIGITS = 2;
 
     private static final long WINDOW_NS = 10_000_000_000L;
@@ -29,33 +30,33 @@ public final class Stages {
     private static final long NOT_YET = -1;
     private static final Stage[] STAGES = Stage.values();
 
-    /** The stages, in the order of a command's way. */
+    /** The stages, in the order in which a command passes them. */
     enum Stage {
-        /** From the caller to the loop. */
+        /** From the caller's offer until the loop has appended the command. */
         QUEUE,
-        /** Into the log's memory, and to the network. */
+        /** From the append until the entry is handed to the transport. */
         SEND,
-        /** From the append until this server's own disk has it: beside the quorum, not before it. */
+        /** From the append until the entry is durable on the leader. This overlaps with {@code COMMIT}. */
         FORCE,
         /** From the append until it is committed. */
         COMMIT,
-        /** From there until the state machine has executed it. */
+        /** From the commit until the state machine has executed it. */
         APPLY,
-        /** Telling the caller. */
+        /** From the execution until the caller is answered. */
         ANSWER,
-        /** From the caller to the caller. */
+        /** From the caller's offer until its answer. */
         TOTAL,
-        /** On a follower, from an entry's arrival until its disk has it. */
+        /** On a follower, from the append until the entry is durable. */
         FOLLOWER_FORCE
     }
 
     private final LongSupplier clock;
-    private final Histogram[] filling;
-    private final Histogram[] shown;
+    private final Histogram[] current;
+    private final Histogram[] previous;
     private final DurationRecorder[] totals;
     private long windowNs;
 
-    private volatile boolean wanting = true;
+    private volatile boolean wantsSample = true;
     private volatile boolean restarting;
     private long index;
     private boolean follower;
@@ -66,7 +67,7 @@ public final class Stages {
     private long committedNs;
     private boolean answered;
 
-    /** @param clock of the node, in nanoseconds */
+    /** {@code clock} is the node's clock, in nanoseconds. */
     public Stages(LongSupplier clock) {
         this(clock, DIGITS);
     }
@@ -77,8 +78,8 @@ public final class Stages {
 
     private Stages(LongSupplier clock, int measured, int digits) {
         this.clock = clock;
-        filling = histograms(measured, digits);
-        shown = histograms(measured, digits);
+        current = histograms(measured, digits);
+        previous = histograms(measured, digits);
         totals = new DurationRecorder[measured];
         Arrays.setAll(totals, stage -> new DurationRecorder());
     }
@@ -96,35 +97,35 @@ public final class Stages {
         return each;
     }
 
-    /** The time if the command that is offered now may be followed, else {@link #NOT_YET}. Any thread. */
+    /** Returns the time if the command now offered may be traced, or else {@link #NOT_YET}. Any thread may call it. */
     public long stamp() {
-        if (!wanting) {
+        if (!wantsSample) {
             return NOT_YET;
         }
-        wanting = false; // or all that are offered before the loop sees this one would read the clock
+        wantsSample = false; // or each command offered before the loop sees this one would read the clock
         return clock.getAsLong();
     }
 
-    /** A command that was offered at {@code stamp} has been appended. */
+    /** Starts to trace an appended command, if it has a {@link #stamp} and no trace is under way. */
     public void appended(long atIndex, long stamp) {
         if (index == 0 && stamp != NOT_YET) {
-            follow(atIndex, false);
+            beginTrace(atIndex, false);
             offeredNs = stamp;
             record(Stage.QUEUE, appendedNs - stamp);
-        } else if (index == 0 && !wanting) {
-            wanting = true; // the command with the stamp may have been refused
+        } else if (index == 0 && !wantsSample) {
+            wantsSample = true; // the command with the stamp may have been refused
         }
     }
 
-    /** An entry that a leader sent has been appended. */
+    /** Starts to trace an entry that this follower has appended, unless a trace is under way. */
     public void received(long atIndex) {
         if (index == 0) {
-            follow(atIndex, true);
+            beginTrace(atIndex, true);
         }
     }
 
-    private void follow(long atIndex, boolean sentByLeader) {
-        wanting = false;
+    private void beginTrace(long atIndex, boolean sentByLeader) {
+        wantsSample = false;
         index = atIndex;
         follower = sentByLeader;
         appendedNs = clock.getAsLong();
@@ -134,7 +135,7 @@ public final class Stages {
         answered = false;
     }
 
-    /** What was appended in this cycle is on its way. */
+    /** Notes that the entries appended in this cycle were sent. */
     public void sent() {
         if (index != 0 && !follower && sentNs == NOT_YET) {
             sentNs = clock.getAsLong();
@@ -142,7 +143,7 @@ public final class Stages {
         }
     }
 
-    /** This server's disk has everything up to here. */
+    /** Notes that this member's log is durable up to {@code persistedIndex}. */
     public void forced(long persistedIndex) {
         if (index != 0 && forcedNs == NOT_YET && persistedIndex >= index) {
             forcedNs = clock.getAsLong();
@@ -160,7 +161,10 @@ public final class Stages {
         }
     }
 
-    /** Whether the command at this index is followed: then its caller is told between {@link #applied} and the next. */
+    /**
+     * Returns whether this command is traced. If so, call {@link #applied} before its answer and {@link #answered}
+     * after it.
+     */
     public boolean follows(long atIndex) {
         return atIndex == index && !follower;
     }
@@ -182,53 +186,56 @@ public final class Stages {
         }
     }
 
-    /** Nobody leads any more, or another does: what was followed may never end. */
+    /** Ends the trace. A change of leader must call it too, since the traced command may then never complete. */
     public void end() {
         index = 0;
-        wanting = true;
+        wantsSample = true;
     }
 
     @SuppressWarnings("EnumOrdinal") // the arrays are made from the same enum
     private void record(Stage stage, long tookNs) {
-        if (stage.ordinal() < filling.length) {
-            filling[stage.ordinal()].recordValue(Math.clamp(tookNs, 0, MAX_NS));
+        if (stage.ordinal() < current.length) {
+            current[stage.ordinal()].recordValue(Math.clamp(tookNs, 0, MAX_NS));
             totals[stage.ordinal()].record(tookNs);
         }
     }
 
-    /** Once in a while, with the cycle's time. */
+    /** Begins a new window if one is due. The loop calls it at intervals. */
     public void roll(long nowNs) {
         if (restarting) {
             restarting = false;
             windowNs = nowNs;
-            for (int i = 0; i < filling.length; i++) {
-                filling[i].reset();
-                shown[i].reset();
+            for (int i = 0; i < current.length; i++) {
+                current[i].reset();
+                previous[i].reset();
             }
         } else if (nowNs - windowNs >= WINDOW_NS) {
             windowNs = nowNs;
-            for (int i = 0; i < filling.length; i++) {
-                final Histogram over = filling[i];
-                filling[i] = shown[i];
-                filling[i].reset();
-                shown[i] = over;
+            for (int i = 0; i < current.length; i++) {
+                final Histogram over = current[i];
+                current[i] = previous[i];
+                current[i].reset();
+                previous[i] = over;
             }
         }
     }
 
-    /** Forgets what was seen so far, soon. Any thread. */
+    /** Makes the next {@link #roll} discard the percentiles. Any thread may call it. */
     public void restart() {
         restarting = true;
     }
 
-    /** Of the last window that is over, or of the present one while there is none; without stages that saw nothing. */
+    /**
+     * Returns each stage's percentiles from the last complete window, or from the present one if the last has no
+     * samples. Stages without samples are left out.
+     */
     public List<RaftStatus.Stage> status() {
-        if (shown.length == 0) {
+        if (previous.length == 0) {
             return List.of();
         }
         final List<RaftStatus.Stage> stages = new ArrayList<>();
-        for (int i = 0; i < shown.length; i++) {
-            final Histogram of = shown[i].getTotalCount() > 0 ? shown[i] : filling[i];
+        for (int i = 0; i < previous.length; i++) {
+            final Histogram of = previous[i].getTotalCount() > 0 ? previous[i] : current[i];
             if (of.getTotalCount() > 0) {
                 stages.add(new RaftStatus.Stage(STAGES[i].name().toLowerCase(Locale.ROOT), of.getTotalCount(),
                     of.getValueAtPercentile(50), of.getValueAtPercentile(99), of.getMaxValue()));
@@ -237,7 +244,7 @@ public final class Stages {
         return stages;
     }
 
-    /** Returns the durations of each stage since the node started, whatever {@link #restart} did. */
+    /** Returns the durations of each stage since the node started, regardless of any {@link #restart}. */
     public Map<String, Durations> totals() {
         final Map<String, Durations> byName = new LinkedHashMap<>();
         for (int i = 0; i < totals.length; i++) {

@@ -12,19 +12,21 @@ import io.balsa.raft.spi.RaftException;
 import io.balsa.raft.spi.StateMachine;
 
 /**
- * Whether the members' states still are one. Every so many entries each member digests its state; the voters tell the
- * leader, and what a majority of them found at one index is the agreed digest, which the leader tells everybody. A
- * member that found another one stops: it would serve what the others never had. Digests of a committed index do not
- * depend on terms and leaders, so what was heard stays good when they change. A digest of another
- * {@linkplain HashVersions version} counts as unknown.
+ * Detects divergence by comparing state hashes. Raft guarantees equal logs, but equal states follow only if the state
+ * machine is deterministic.
  *
- * <p>Raft itself knows nothing of this: it promises equal logs, and equal states only to a deterministic machine.
+ * <p>Each member hashes its state at each multiple of {@code every}, and the voters report to the leader. The hash that
+ * a majority has at one index is <i>agreed</i>, and the leader sends it to all members. A member with a different hash
+ * stops, since it would serve a state that the others never had.
+ *
+ * <p>The hash at a committed index is independent of term and leader, so reports stay valid across elections. A hash of
+ * another {@linkplain HashVersions version} counts as unknown.
  */
 public final class StateChecks implements Rows.Table {
-    /** No index is checked: {@link RaftConfig#stateHashEvery()} is 0. */
+    /** Stands for the next index to check if {@link RaftConfig#stateHashEvery()} is 0. */
     public static final long NEVER = Long.MAX_VALUE;
-    /** How many checked indexes are remembered: how far members may be apart and still be compared. */
-    private static final int KEPT = 64;
+    /** How many checks are remembered. Members that are further apart cannot be compared. */
+    private static final int SLOTS = 64;
     private static final int MEMBERS = Rows.MAX + 1;
     private static final int SELF = Rows.MAX;
     private static final long NO_HASH = StateMachine.NO_HASH;
@@ -36,11 +38,11 @@ public final class StateChecks implements Rows.Table {
     private final LongPredicate isMajority;
     private final NodeEvents events;
 
-    // Per remembered index, at its number modulo KEPT.
-    private final long[] slotIndex = new long[KEPT];
-    private final long[] agreedHashAt = new long[KEPT];
-    /** For each of them what the peers found, by their rows, and this member behind them. */
-    private final long[] hashes = new long[KEPT * MEMBERS];
+    // The check of an index uses the slot (index / every) % SLOTS.
+    private final long[] slotIndex = new long[SLOTS];
+    private final long[] agreedHashAt = new long[SLOTS];
+    /** For each slot, the peers' hashes by {@linkplain Rows row}, followed by this member's. */
+    private final long[] hashes = new long[SLOTS * MEMBERS];
 
     private final long[] reportedIndex = new long[Rows.MAX];
     private final long[] reportedHash = new long[Rows.MAX];
@@ -48,7 +50,7 @@ public final class StateChecks implements Rows.Table {
     private long stateHash;
     private long agreedIndex;
     private long agreedHash;
-    /** The last index at which this member's digest was the agreed one. */
+    /** The last index at which this member's hash was the agreed one. */
     private long verifiedIndex;
     private boolean leading;
     private long mismatchIndex;
@@ -74,17 +76,17 @@ public final class StateChecks implements Rows.Table {
     public void clear(int row) {
         reportedIndex[row] = 0;
         reportedHash[row] = 0;
-        for (int slot = 0; slot < KEPT; slot++) {
+        for (int slot = 0; slot < SLOTS; slot++) {
             hashes[slot * MEMBERS + row] = NO_HASH;
         }
     }
 
-    /** The first index after this one whose state is digested, or {@link #NEVER}. */
+    /** Returns the first index after {@code index} at which the state is hashed, or {@link #NEVER}. */
     public long nextAfter(long index) {
         return every == 0 ? NEVER : (index / every + 1) * every;
     }
 
-    /** The newest index this member has digested, 0 if none, and what it found. */
+    /** Returns the index of this member's newest {@link #stateHash}, or 0 if it has none. */
     public long checkIndex() {
         return checkIndex;
     }
@@ -93,7 +95,7 @@ public final class StateChecks implements Rows.Table {
         return stateHash;
     }
 
-    /** The newest index whose digest is agreed as far as known here, 0 if none, and the digest. */
+    /** Returns the index of the newest {@link #agreedHash} that this member knows, or 0 if it knows none. */
     public long agreedIndex() {
         return agreedIndex;
     }
@@ -102,15 +104,16 @@ public final class StateChecks implements Rows.Table {
         return agreedHash;
     }
 
-    /** Only a leader judges what the voters report: nobody reports to the others any more. */
+    /** Sets whether this member leads. Only a leader acts on a disagreement, since only it gets further reports. */
     public void setLeading(boolean leader) {
         leading = leader;
     }
 
     /**
-     * This member has digested its state after {@code index}.
+     * Records the hash of this member's state after {@code index}.
      *
-     * @throws RaftException when it is not the agreed state: this node must stop
+     * @throws RaftException when it differs from the agreed hash, or this leader finds that no majority agrees; this
+     *     node must stop
      */
     public void computed(long index, long hash) {
         if (hash != NO_HASH) {
@@ -120,16 +123,16 @@ public final class StateChecks implements Rows.Table {
         }
     }
 
-    /** The voter in this row of {@code Links} says what it found; as {@link #computed} otherwise. */
+    /** Records the hash that a voter reports. It throws as {@link #computed} does. */
     public void reported(int row, long index, long hash) {
-        if (index != reportedIndex[row] || hash != reportedHash[row]) { // its newest is repeated in every answer
+        if (index != reportedIndex[row] || hash != reportedHash[row]) { // each answer repeats the newest hash
             reportedIndex[row] = index;
             reportedHash[row] = hash;
             record(row, index, hash);
         }
     }
 
-    /** A leader says what is agreed; as {@link #computed} otherwise. */
+    /** Records the agreed hash that a leader announces. It throws as {@link #computed} does. */
     public void agreed(long index, long hash) {
         if (index > agreedIndex) {
             final int slot = slotOf(index, hash);
@@ -154,12 +157,12 @@ public final class StateChecks implements Rows.Table {
         }
     }
 
-    /** Where this index is remembered, or -1 for one that is none, or too old. */
+    /** Returns the slot of {@code index}, and evicts an older check from it; -1 for an invalid or outdated report. */
     private int slotOf(long index, long hash) {
         if (every == 0 || index <= 0 || index % every != 0 || hash == NO_HASH) {
             return -1;
         }
-        final int slot = (int) (index / every) & KEPT - 1;
+        final int slot = (int) (index / every) & SLOTS - 1;
         if (index > slotIndex[slot]) {
             slotIndex[slot] = index;
             agreedHashAt[slot] = NO_HASH;
@@ -168,7 +171,7 @@ public final class StateChecks implements Rows.Table {
         return index == slotIndex[slot] ? slot : -1;
     }
 
-    /** The members with this digest: bit 63 is this one, the others are the peers by their rows. */
+    /** Returns the mask of the voters with this hash: bit 63 is this member, and the other bits are rows. */
     private long votersFor(int slot, long hash) {
         long found = 0;
         for (int member = 0; member < MEMBERS; member++) {
@@ -177,7 +180,7 @@ public final class StateChecks implements Rows.Table {
         return found & members();
     }
 
-    /** Returns the members whose digests have the version of this one, as {@link #votersFor} does. */
+    /** Returns the mask of the voters whose hashes have the same version as {@code hash}. */
     private long votersOfVersion(int slot, long hash) {
         long found = 0;
         for (int member = 0; member < MEMBERS; member++) {
@@ -216,7 +219,7 @@ public final class StateChecks implements Rows.Table {
         }
     }
 
-    /** Two voters differ and there is no majority yet. It may still come: from those that have not reported. */
+    /** Handles differing hashes without a majority. The voters that have yet to report may still form one. */
     private void disagree(int slot, long index, boolean allHaveReported) {
         final String found = "the voters' states differ since some entry in " + range(index) + " (" + describe(slot)
             + ")";
@@ -234,7 +237,7 @@ public final class StateChecks implements Rows.Table {
         mismatch = Optional.of(found);
     }
 
-    /** What an operator should hear of while the node goes on, or null. Any thread. */
+    /** Returns the warning about a disagreement that has not stopped the node, or null. Any thread may call it. */
     public String warningToLog() {
         return warningToLog;
     }
@@ -244,18 +247,18 @@ public final class StateChecks implements Rows.Table {
     }
 
     private String describe(int slot) {
-        final StringBuilder words = new StringBuilder();
-        describe(words, nodeId, hashes[slot * MEMBERS + SELF]);
+        final StringBuilder text = new StringBuilder();
+        describe(text, nodeId, hashes[slot * MEMBERS + SELF]);
         for (int row = 0; row < rows.count(); row++) {
             if (!rows.isFree(row)) {
-                describe(words.append(", "), rows.id(row), hashes[slot * MEMBERS + row]);
+                describe(text.append(", "), rows.id(row), hashes[slot * MEMBERS + row]);
             }
         }
-        return words.toString();
+        return text.toString();
     }
 
-    private static void describe(StringBuilder words, int member, long hash) {
-        words.append("node ").append(member).append(": ")
+    private static void describe(StringBuilder text, int member, long hash) {
+        text.append("node ").append(member).append(": ")
             .append(hash == NO_HASH ? "not known" : Long.toHexString(hash));
     }
 
