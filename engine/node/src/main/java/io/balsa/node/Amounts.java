@@ -13,10 +13,8 @@ import java.util.regex.Pattern;
  */
 public final class Amounts {
     private static final Pattern AMOUNT = Pattern.compile("(\\d{1,18})([a-z]*)");
-    /** Maps each unit of size to its bytes. */
     private static final Map<String, Long> BYTES = Map.of("", 1L, "k", 1L << 10, "kib", 1L << 10, "m", 1L << 20,
         "mib", 1L << 20, "g", 1L << 30, "gib", 1L << 30);
-    /** Maps each unit of time to its milliseconds. */
     private static final Map<String, Long> MILLIS = Map.of("ms", 1L, "s", 1_000L, "m", 60_000L, "h", 3_600_000L);
     private static final long PEBIBYTE = 1L << 50;
     /** Whole hours that a count of nanoseconds can hold: 292 years. */
@@ -57,8 +55,7 @@ public final class Amounts {
     }
 
     /**
-     * Returns the number in {@code text} times its unit's factor in {@code units}. Throws with the message
-     * {@code unreadable} if the text is malformed, or {@code tooMuch} if the product exceeds {@code max}.
+     * {@code unreadable} and {@code tooMuch} end the messages for a malformed text and for a value above {@code max}.
      */
     private static long parse(String text, Map<String, Long> units, long max, String unreadable, String tooMuch) {
         final Matcher amount = AMOUNT.matcher(text.toLowerCase(Locale.ROOT));

@@ -100,10 +100,6 @@ public record BackupFile(Path file, long bytes, long clusterId, long index, long
         });
     }
 
-    /**
-     * Streams the snapshot into {@code unfinished}. Below feature level {@code Levels.MEMBERS}, the file gets only the
-     * members' ids in place of the whole membership.
-     */
     private static SnapshotCopy write(OpenSnapshot open, Path unfinished) throws IOException {
         final Membership members = open.members().membership();
         final StateMachine.View state = open.state()::transferTo;
@@ -113,10 +109,6 @@ public record BackupFile(Path file, long bytes, long clusterId, long index, long
                 new TreeSet<>(members.members().stream().map(Membership.Member::id).toList()), open.snapshot(), state);
     }
 
-    /**
-     * Has {@code node} take a snapshot, waits for it, and returns its last index. Throws {@code RaftException} on a
-     * failure, timeout or interrupt.
-     */
     private static long takeSnapshot(RaftNode<?> node, Duration timeout) {
         try {
             return node.takeSnapshot().get(TimeUnit.NANOSECONDS.convert(timeout), TimeUnit.NANOSECONDS);

@@ -151,7 +151,6 @@ public final class BalsaHost implements AutoCloseable {
         }
     }
 
-    /** Returns {@code address} in canonical form. Throws if it is malformed, or leaves no next port for snapshots. */
     private static String canonicalAddress(String address) {
         final Endpoint endpoint = Endpoint.parse(address);
         if (endpoint.port() == Character.MAX_VALUE) {
@@ -282,7 +281,6 @@ public final class BalsaHost implements AutoCloseable {
         return founders.contains(id) && !MmapStorage.isEmpty(dir.resolve(name)) ? group(name, founders) : group(name);
     }
 
-    /** Throws unless {@code name} is valid for a group's directory. The group need not exist. */
     private static void requireValidName(String name) {
         if (!NAME.matcher(Objects.requireNonNull(name, "name")).matches()) {
             throw new IllegalArgumentException("group: '" + name.replaceAll("\\p{Cntrl}", "?") + "' cannot name a"

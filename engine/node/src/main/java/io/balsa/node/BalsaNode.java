@@ -62,7 +62,6 @@ public final class BalsaNode {
     private final Path dir;
     /** The entries whose commands are skipped. */
     private final Set<EntryId> passedOver = new HashSet<>();
-    /** Holds the cluster id derived from the name and the one given as a number; a start chooses between them. */
     private ClusterIds clusterIds = ClusterIds.NONE;
     private String groupName = Storage.DEFAULT_GROUP_NAME;
     private long generation;
@@ -122,14 +121,12 @@ public final class BalsaNode {
         return this;
     }
 
-    /** Throws {@link IllegalArgumentException} if the member runs on a host, where {@code setter} does not apply. */
     private void refuseOnHost(String setter, String remedy) {
         if (hosting.isPresent()) {
             throw new IllegalArgumentException(setter + ": group " + groupName + " runs on a host; " + remedy);
         }
     }
 
-    /** Parses {@code address}; {@code member} only serves the message of a failure. */
     static Endpoint endpoint(int member, String address) {
         try {
             return Endpoint.parse(address);
@@ -340,10 +337,6 @@ public final class BalsaNode {
         return WarmUp.during(() -> openAndStart(machine), machine);
     }
 
-    /**
-     * Opens and starts the member, and runs the {@code afterStart} action. It warns if it has formatted an empty
-     * directory for a non-voting follower, or if {@code bootstrap} is set for the directory of such a follower.
-     */
     private <R> RaftNode<R> openAndStart(StateMachine<R> machine) {
         try (OpenNode node = open(machine.onDisk())) {
             if (node.preparation() == OpenNode.Preparation.FORMATTED && !bootstrap && !joining) {
@@ -359,7 +352,6 @@ public final class BalsaNode {
         }
     }
 
-    /** Runs the {@code afterStart} action and returns {@code node}. Closes the node if the action throws. */
     private <R> RaftNode<R> runAfterStart(RaftNode<R> node) {
         try {
             afterStart.accept(node);
@@ -405,10 +397,6 @@ public final class BalsaNode {
         return open(Optional.of(state));
     }
 
-    /**
-     * Runs {@code openAll}, shielded from the thread's interrupt flag. A failure flushes the logger, and an
-     * {@code OutOfMemoryError} becomes an exception that says what to do.
-     */
     private OpenNode open(Optional<OnDisk> state) {
         try {
             return Threads.uninterrupted(() -> openAll(state));
@@ -422,9 +410,8 @@ public final class BalsaNode {
     }
 
     /**
-     * Validates the configuration, chooses the cluster id, and then calls {@link #openParts}. For a hosted member, that
-     * last step waits for other threads that open or delete the same group, and throws if the host refuses this
-     * generation.
+     * Validates the configuration before {@link #openParts} touches the directory. A hosted member may wait for other
+     * threads that open or delete the same group.
      */
     private OpenNode openAll(Optional<OnDisk> state) {
         final SortedSet<Integer> ids = new TreeSet<>(members.keySet());
@@ -459,11 +446,7 @@ public final class BalsaNode {
     }
 
     /**
-     * Formats or rebuilds the directory if necessary, and opens the storage and the transport. A rebuild also deletes
-     * the state on disk if its checkpoint mark has another storage id or a later term than the storage. A hosted member
-     * uses its host's transport. While neither storage nor mark holds a membership, a member that is not joining
-     * records the founders' ids in its directory, or checks them against the recorded ones. A failure closes the
-     * storage.
+     * Prepares the directory, and opens the storage and the transport. A failure leaves neither open.
      *
      * @param clusterId the id that the directory must have; empty accepts any
      * @param recovers whether {@link RaftConfig#unsafeRecovery()} is set; {@code FORCED} durability refuses that
@@ -515,8 +498,7 @@ public final class BalsaNode {
 
     /**
      * Returns the ids of the founding members, for a log that holds no membership yet. The list of hosts can change, so
-     * a hosted member prefers the ids that its directory stores to {@code given}, if they include its own. Before it
-     * returns {@code given}, it runs {@code checkGivenMembers}, which may throw.
+     * a hosted member prefers the ids that its directory stores to {@code given}, if they include its own.
      */
     private Set<Integer> founders(MmapStorage storage, Set<Integer> given) {
         final Set<Integer> stored = hosting.isPresent() ? storage.requiredIds() : Set.of();
@@ -527,7 +509,6 @@ public final class BalsaNode {
         return given;
     }
 
-    /** Deletes the state machine's state on disk. Throws {@code StorageException} if that fails. */
     private static void clear(OnDisk state) {
         try {
             state.clear();
@@ -538,17 +519,10 @@ public final class BalsaNode {
         }
     }
 
-    /**
-     * Returns the standing of a newly formatted directory: {@code VOTER} with {@code bootstrap}, {@code JOINING} with
-     * {@code joining}, and otherwise the non-voting {@code FOLLOWER}.
-     */
     private Storage.Standing standingOfNew() {
         return bootstrap ? Storage.Standing.VOTER : joining ? Storage.Standing.JOINING : Storage.Standing.FOLLOWER;
     }
 
-    /**
-     * Returns a new builder with the host's defaults, if there is a host, and then the program's {@code raftChange}.
-     */
     private RaftConfig.Builder raftBuilder(Set<Integer> ids) {
         final RaftConfig.Builder builder = RaftConfig.builder(id, ids).rebuild(rebuild);
         if (hosting.isPresent()) {
@@ -558,12 +532,6 @@ public final class BalsaNode {
         return builder;
     }
 
-    /**
-     * Adds {@code passedOver} to the entries that {@code builder} skips, and builds the configuration.
-     *
-     * @throws IllegalArgumentException when the configuration is invalid, has another node id or other members than
-     *     {@code ids}, or allows longer commands than the log takes
-     */
     private RaftConfig raftConfig(RaftConfig.Builder builder, Set<Integer> ids) {
         final Set<EntryId> named = new HashSet<>(builder.build().passedOver());
         named.addAll(passedOver);
@@ -580,10 +548,6 @@ public final class BalsaNode {
         return raft;
     }
 
-    /**
-     * Builds the transport's settings for the members' addresses in {@code places}, with the key and
-     * {@code networkChange}.
-     */
     private AeronConfig networkConfig(long cluster, SortedMap<Integer, Endpoint> places) {
         final AeronConfig.Builder builder = AeronConfig.builder(cluster, id, places, dir);
         clusterKey.ifPresent(builder::clusterKey);

@@ -18,28 +18,21 @@ import io.balsa.raft.spi.GroupId;
 record ClusterIds(OptionalLong ofName, OptionalLong given, boolean isNameLast) {
     static final ClusterIds NONE = new ClusterIds(OptionalLong.empty(), OptionalLong.empty(), false);
 
-    /** Returns a copy whose {@code ofName} is derived from {@code name}, and records that the name was set last. */
     ClusterIds withName(String name) {
         return new ClusterIds(OptionalLong.of(BalsaNode.idOf(name)), given, true);
     }
 
-    /**
-     * Returns a copy whose {@code ofName} is the cluster id of {@code group}, one generation of a name. Unlike
-     * {@code withName}, it leaves {@code isNameLast} unchanged.
-     */
     ClusterIds withGeneration(GroupId group) {
         return new ClusterIds(OptionalLong.of(group.clusterId()), given, isNameLast);
     }
 
-    /** Returns a copy whose {@code given} is {@code id}, and records that the number was set last. */
     ClusterIds withId(long id) {
         return new ClusterIds(ofName, OptionalLong.of(id), false);
     }
 
     /**
-     * Returns the id that the directory must have, or empty if any is accepted. That is {@code given} if it is set, and
-     * otherwise {@code ofName}. If the name was set last, {@code given} counts only for a member that has that id
-     * already.
+     * Returns the id that the directory must have, or empty if any is accepted. If the name was set last, {@code given}
+     * counts only for a member that has that id already.
      *
      * @param stored reads the id that the member has on disk
      * @param warnings receives one line when {@code given} is ignored in favour of a different {@code ofName}
@@ -57,10 +50,6 @@ record ClusterIds(OptionalLong ofName, OptionalLong given, boolean isNameLast) {
         return ofName;
     }
 
-    /**
-     * Parses 1 to 16 hexadecimal digits, with an optional {@code 0x}, as an unsigned number. Throws
-     * {@code IllegalArgumentException} for any other text.
-     */
     static long parse(String printed) {
         if (!printed.matches("(0x)?\\p{XDigit}{1,16}")) {
             throw new IllegalArgumentException("clusterId: '" + printed + "' is no number of 1 to 16 hexadecimal "

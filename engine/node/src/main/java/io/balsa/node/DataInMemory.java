@@ -17,8 +17,7 @@ final class DataInMemory {
     }
 
     /**
-     * Logs a warning if {@code dir} is on a file system in memory. Otherwise it checks the folders for log and
-     * snapshots, which may be on other volumes, and warns of each. An I/O error is only logged, at {@code DEBUG}.
+     * Checks {@code dir}, and also the folders for log and snapshots, which may be on other volumes.
      *
      * @param member the name that begins the log line
      */
@@ -36,15 +35,10 @@ final class DataInMemory {
         }
     }
 
-    /**
-     * Logs a warning that a reboot loses the member's log and vote, if the type {@code fileSystem} is in
-     * {@code IN_MEMORY}.
-     */
     static void warnOf(String member, Path dir, String fileSystem) {
         warnOf(member, dir, fileSystem, "this member's log and vote");
     }
 
-    /** Logs a warning if {@code fileSystem} is in {@code IN_MEMORY}; {@code lost} names what a reboot would lose. */
     private static void warnOf(String member, Path dir, String fileSystem, String lost) {
         if (IN_MEMORY.contains(fileSystem)) {
             LOGGER.log(System.Logger.Level.WARNING, member + ": " + dir + " is on " + fileSystem + ", which is memory: "

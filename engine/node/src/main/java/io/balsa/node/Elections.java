@@ -47,11 +47,6 @@ final class Elections {
         }
     }
 
-    /**
-     * Returns whether {@code member} was removed, or else meets three conditions: it knows {@code leader} as the leader
-     * of the same term, has at least the level {@code Levels.MEMBERS}, and knows that its newest membership is
-     * committed.
-     */
     private static boolean follows(RaftStatus member, RaftStatus leader) {
         return member.removed() || member.leaderId() == leader.nodeId() && member.term() == leader.term()
             && member.members().membership().level() >= Levels.MEMBERS

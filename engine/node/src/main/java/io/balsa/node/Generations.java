@@ -15,8 +15,8 @@ import io.balsa.raft.spi.GroupId;
 import io.balsa.raft.spi.Threads;
 
 /**
- * Lists, opens and deletes the members of a host, one call at a time for each group name. A generation is a number that
- * tells a group from deleted groups of the same name. Any thread may call it.
+ * Lists, opens and deletes the {@linkplain BalsaNode#generation generations} of a host's groups, one call at a time for
+ * each group name. Any thread may call it.
  */
 final class Generations {
     private final RaftHost host;
@@ -45,9 +45,9 @@ final class Generations {
     }
 
     /**
-     * Records the generation of {@code id} in the group's directory, runs {@code opening}, and returns its result. It
-     * throws instead if the name or the cluster id is in use on the host, the host has stopped, the generation or its
-     * cluster id is deleted, or the directory holds another generation.
+     * Records the generation before it runs {@code opening}. It throws instead if the name or the cluster id is in use
+     * on the host, the host has stopped, the generation or its cluster id is deleted, or the directory holds another
+     * generation.
      */
     OpenNode open(GroupId id, Supplier<OpenNode> opening) {
         return inTurn(id.name(), () -> {
@@ -69,10 +69,7 @@ final class Generations {
         }));
     }
 
-    /**
-     * Waits until all earlier calls for {@code name} have ended, then runs {@code call} on this thread and returns its
-     * result. The wait has no timeout, and ignores interrupts.
-     */
+    /** Runs {@code call} after all earlier calls for {@code name}. The wait has no timeout, and ignores interrupts. */
     private <T> T inTurn(String name, Supplier<T> call) {
         final CompletableFuture<Void> end = new CompletableFuture<>();
         final CompletableFuture<Void> earlier = calls.put(name, end);

@@ -85,8 +85,8 @@ public record GroupMembers(int leader, long term, String clusterId, Durability d
     }
 
     /**
-     * Returns the first six hexadecimal digits of a store id, or an empty string for {@code ANY_STORE}. The whole id
-     * marks the records of the log, so a client that knew it could store a value that recovery takes for a record.
+     * Hides most of a storage id. The whole id marks the records of the log, so a client that knew it could store a
+     * value that recovery takes for a record.
      */
     private static String shortened(long storeId) {
         return storeId == Membership.ANY_STORE ? "" : HexFormat.of().toHexDigits(storeId).substring(0, 6);

@@ -37,7 +37,6 @@ final class HostList {
         return withSelf(engine.knownHosts());
     }
 
-    /** Puts this host's address into {@code others}, and returns that same map. */
     private SortedMap<Integer, String> withSelf(SortedMap<Integer, String> others) {
         others.put(selfId, self.toString());
         return others;
@@ -50,7 +49,6 @@ final class HostList {
         return heard;
     }
 
-    /** Registers {@code host} at {@code address}, after {@link #checkIdAndAddress}. For this host it only checks. */
     synchronized void add(int host, String address) {
         checkIdAndAddress("addHost", host, address);
         if (host != selfId) {
@@ -58,7 +56,6 @@ final class HostList {
         }
     }
 
-    /** Gives the known {@code host} a new address, after {@link #checkIdAndAddress}. For this host it only checks. */
     synchronized void move(int host, String address) {
         checkIdAndAddress("moveHost", host, address);
         if (host != selfId) {
@@ -66,7 +63,6 @@ final class HostList {
         }
     }
 
-    /** Unregisters {@code host}. Throws {@code IllegalArgumentException} if it is this host. */
     void retire(int host) {
         if (host == selfId) {
             throw new IllegalArgumentException("retireHost: host " + host + " is this one; remove its members from"
@@ -76,9 +72,8 @@ final class HostList {
     }
 
     /**
-     * Throws {@code IllegalArgumentException} if the id {@code host} is outside 0 to 65,535, or {@code address} is
-     * malformed or shares a port with another host in {@link #named}. This host is accepted only with its present
-     * address, so that a program can make the same call on all hosts.
+     * Accepts this host too, though only with its present address, so that a program can make the same call on all
+     * hosts.
      *
      * @param call the name of the public method, which begins the message
      */
@@ -105,11 +100,7 @@ final class HostList {
         });
     }
 
-    /**
-     * Returns a check that throws {@code IllegalArgumentException} unless {@code members} includes this host and is a
-     * subset of {@code known}. The sets are compared now, not when the check runs. {@code group} only serves the
-     * message.
-     */
+    /** Returns a check of {@code members} that throws later. The sets are compared now, not when the check runs. */
     Runnable checkOf(String group, Set<Integer> members, Set<Integer> known) {
         if (members.contains(selfId) && known.containsAll(members)) {
             return () -> {};

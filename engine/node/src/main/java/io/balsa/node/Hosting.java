@@ -9,7 +9,6 @@ import io.balsa.raft.RaftHost;
 
 /** Holds what a hosted member shares with the others, and gives it its defaults. */
 record Hosting(RaftHost host, AeronTransport transport, Generations generations) {
-    /** The default log of a hosted member, with segments and a tail of 2 MiB each. */
     static final MmapConfig LOG = new MmapConfig(2 << 20, 2 << 20);
 
     /** The interval is longer than a standalone member's, since each idle group on a host still sends heartbeats. */
@@ -17,9 +16,8 @@ record Hosting(RaftHost host, AeronTransport transport, Generations generations)
     private static final Duration ELECTION_TIMEOUT = Duration.ofSeconds(1);
 
     /**
-     * Sets a hosted member's election timeout and heartbeat interval in {@code raft}, and scales its limits, its kept
-     * log and its distance between snapshots to the sizes in {@code log}. {@code MmapConfig.defaults()} gives the sizes
-     * of a standalone member.
+     * Sets a hosted member's defaults, whose sizes scale with {@code log}. {@code MmapConfig.defaults()} gives the
+     * sizes of a standalone member.
      */
     static void setDefaults(RaftConfig.Builder raft, MmapConfig log) {
         final RaftConfig single = raft.build();

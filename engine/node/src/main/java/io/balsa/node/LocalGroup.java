@@ -26,7 +26,6 @@ public final class LocalGroup<M extends AutoCloseable> implements AutoCloseable 
     private final Starter<M> starter;
     /** Holds what the starter returned for each running member. */
     private final Map<Integer, M> members = new TreeMap<>();
-    /** Holds the Raft node of each running member. */
     private final Map<Integer, RaftNode<?>> nodes = new TreeMap<>();
 
     /** Starts one member with a new, empty state machine. */
@@ -36,7 +35,6 @@ public final class LocalGroup<M extends AutoCloseable> implements AutoCloseable 
         M start(BalsaNode member) throws IOException;
     }
 
-    /** Chooses free loopback ports for {@code size} members, and starts none of them. */
     private LocalGroup(int size, Path dir, Starter<M> starter) {
         addresses = LoopbackPorts.addresses(size);
         this.dir = dir;
@@ -75,7 +73,7 @@ public final class LocalGroup<M extends AutoCloseable> implements AutoCloseable 
 
     /**
      * Waits until all running members follow one leader, and returns its id. It also waits until a new group has left
-     * its first feature level. Removed members need not follow.
+     * its first {@linkplain io.balsa.raft.spi.Levels level}. Removed members need not follow.
      *
      * @throws RaftException after a minute or an interrupt, or when a member has stopped by itself
      */
@@ -128,7 +126,6 @@ public final class LocalGroup<M extends AutoCloseable> implements AutoCloseable 
         }
     }
 
-    /** Returns {@code id}, or throws {@code IllegalArgumentException} if the group was started without it. */
     private int requireKnown(int id) {
         if (!addresses.containsKey(id)) {
             throw new IllegalArgumentException("id: one of " + addresses.keySet() + ", not " + id);
@@ -143,7 +140,6 @@ public final class LocalGroup<M extends AutoCloseable> implements AutoCloseable 
         closeFrom(0);
     }
 
-    /** Stops the members from {@code id} on, even if some fail to close. The last failure is thrown. */
     private void closeFrom(int id) {
         if (id < addresses.size()) {
             try {

@@ -36,7 +36,7 @@ final class LoopbackPorts {
 
     /**
      * Returns {@code host:port} for members 0 to {@code count - 1}. Each port and the one after it were free when
-     * checked, and stay unbound. Throws {@code RaftException} if all blocks were tried without finding enough.
+     * checked, and stay unbound.
      */
     static synchronized Map<Integer, String> addresses(int count) {
         final Map<Integer, String> addresses = new TreeMap<>();
@@ -58,10 +58,7 @@ final class LoopbackPorts {
         return addresses;
     }
 
-    /**
-     * Binds the guard port of the block {@code wanted}, and returns whether that succeeded. It fails if a JVM, even
-     * this one, holds the block. Beyond {@code HELD_BLOCKS}, a success releases the oldest block.
-     */
+    /** Returns whether the block was claimed. That fails if a JVM, even this one, holds it. */
     private static boolean claim(int wanted) {
         try {
             GUARDS.addLast(new DatagramSocket(new InetSocketAddress(HOST, LOWEST_GUARD + wanted)));
@@ -74,7 +71,6 @@ final class LoopbackPorts {
         return true;
     }
 
-    /** Returns whether {@code port} can be bound now. It leaves the port unbound. */
     private static boolean isFree(int port) {
         try (DatagramSocket socket = new DatagramSocket(new InetSocketAddress(HOST, port))) {
             return socket.isBound();

@@ -88,13 +88,11 @@ record NamedMembers(List<SortedMap<Integer, String>> configurations) {
         return places;
     }
 
-    /** Returns the address of {@code id} in the newest membership that has one for it, or empty if none has. */
     private Optional<Endpoint> lastAddressOf(int id) {
         return configurations.reversed().stream().flatMap(one -> endpoint(one.getOrDefault(id, "")).stream())
             .findFirst();
     }
 
-    /** Parses {@code address}, or returns empty for an empty string. */
     private static Optional<Endpoint> endpoint(String address) {
         return Optional.of(address).filter(known -> !known.isEmpty()).map(Endpoint::parse);
     }

@@ -115,8 +115,7 @@ final class NewDirectories implements AutoCloseable {
 
     /**
      * Returns the paths that killed restores have left in {@code dir}, in the order in which to delete them: the
-     * unfinished directories, which hold the journals, come last. It locks those journals, and adds them to
-     * {@code journals}.
+     * unfinished directories, which hold the journals, come last. It locks those journals.
      *
      * @throws RaftException when {@code dir} holds a vote, or any file that is neither a leftover nor recognized by
      *     {@link Strangers}; also when a journal is in use, or the volume of a {@link DataFolder} is missing
@@ -150,7 +149,6 @@ final class NewDirectories implements AutoCloseable {
         return leftovers;
     }
 
-    /** Returns whether one of the locked journals lists {@code file} in its present state. */
     private boolean isInAJournal(Path file) throws IOException {
         for (final RestoreJournal journal : journals.values()) {
             if (journal.lists(file)) {
@@ -160,10 +158,6 @@ final class NewDirectories implements AutoCloseable {
         return false;
     }
 
-    /**
-     * Returns the entries of {@code dir} in a mutable list, or none if it is absent. Throws {@code RaftException} if it
-     * exists and is no directory.
-     */
     private static List<Path> contentsOf(Path dir) throws IOException {
         if (Presence.isDirectory(dir)) {
             return filesIn(dir);
@@ -178,32 +172,24 @@ final class NewDirectories implements AutoCloseable {
         return new RaftException("directory " + dir + " is not empty; choose another for the new member");
     }
 
-    /** Returns the path of the hidden folder within {@code folder}, such as {@code log/.log} plus {@code suffix}. */
     private static Path hiddenIn(Path folder, String suffix) {
         return folder.resolve("." + folder.getFileName() + suffix);
     }
 
-    /** Creates and locks the journal in the unfinished directory {@code whole}, and makes both names durable. */
     private void beginJournal(Path whole) throws IOException {
         forceName(whole);
         journals.put(whole, RestoreJournal.lock(whole));
         forceName(whole.resolve(RestoreJournal.NAME));
     }
 
-    /**
-     * Deletes {@code tree} recursively, after unlocking its journal if it has one. The deletion is durable, since a
-     * journal on another volume must outlast what it lists.
-     */
+    /** Deletes durably, since a journal on another volume must outlast what it lists. */
     private void delete(Path tree) throws IOException {
         unlock(tree);
         Trees.delete(tree);
         forceName(tree);
     }
 
-    /**
-     * Closes the journal of the unfinished directory {@code whole}, if one is locked. Call it before deleting that
-     * directory, since NFS keeps the folder of an open file.
-     */
+    /** Must precede the deletion of the directory {@code whole}, since NFS keeps the folder of an open file. */
     private void unlock(Path whole) throws IOException {
         final RestoreJournal journal = journals.remove(whole);
         if (journal != null) {
@@ -219,10 +205,6 @@ final class NewDirectories implements AutoCloseable {
         return found;
     }
 
-    /**
-     * Creates a hidden folder within each {@link DataFolder} that exists in the target {@code dir}. A symbolic link to
-     * the hidden folder takes that data folder's place in the unfinished directory.
-     */
     private void linkFolders(Path dir, String suffix) throws IOException {
         for (final DataFolder folder : DataFolder.values()) {
             if (Presence.isDirectory(folder.of(dir))) {
@@ -234,10 +216,6 @@ final class NewDirectories implements AutoCloseable {
         }
     }
 
-    /**
-     * Creates {@code dir} and its missing ancestors durably, the outermost first, and records them in
-     * {@code parentsMade}. It does nothing if {@code dir} is null or is a directory already.
-     */
     private void makeParents(@Nullable Path dir) throws IOException {
         if (dir == null || Presence.isDirectory(dir)) {
             return;
@@ -269,7 +247,7 @@ final class NewDirectories implements AutoCloseable {
         deleteEmptied();
     }
 
-    /** Deletes the folders that {@code publishIn} has emptied. The members are whole, so a failure is only logged. */
+    /** The members are complete by now, so a failure is only logged. */
     private void deleteEmptied() {
         try {
             for (final Path hidden : linked.values()) {
@@ -285,9 +263,8 @@ final class NewDirectories implements AutoCloseable {
     }
 
     /**
-     * Moves the entries of {@code whole} into the existing {@code dir}, each after adding it to {@code journal}.
-     * For a link in {@code linked}, it moves the entries of the hidden folder in the same
-     * way. The vote file moves last, since a directory without it is not taken for a member's.
+     * Journals each entry before it moves. The vote file moves last, since a directory without it is not taken for a
+     * member's.
      *
      * @param whole an unfinished directory or a hidden folder, completely filled
      */
@@ -308,20 +285,14 @@ final class NewDirectories implements AutoCloseable {
         }
     }
 
-    /**
-     * Renames {@code from} to {@code to} atomically, and records {@code to} in {@code published}. It forces the new
-     * name at once, since the vote's volume could otherwise be ahead of the others.
-     */
+    /** Forces the new name at once, since the vote's volume could otherwise be ahead of the others. */
     private void publish(Path from, Path to) throws IOException {
         Files.move(from, to, StandardCopyOption.ATOMIC_MOVE);
         published.push(new Rename(from, to));
         forceName(to);
     }
 
-    /**
-     * Forces the parent of {@code dir}, so that the creation, renaming or deletion of {@code dir} is durable, and runs
-     * {@code afterStep}. {@code dir} may also be a file.
-     */
+    /** Makes the creation, renaming or deletion of {@code dir} durable. {@code dir} may also be a file. */
     private void forceName(Path dir) throws IOException {
         try (FileChannel directory = FileChannel.open(dir.resolveSibling("."), StandardOpenOption.READ)) {
             directory.force(true);
@@ -347,8 +318,8 @@ final class NewDirectories implements AutoCloseable {
     }
 
     /**
-     * Deletes all that was created. It first takes the final names back, which needs no descriptor, so that the restore
-     * can be repeated even if the deletions fail.
+     * Takes the final names back first, which needs no descriptor, so that the restore can be repeated even if the
+     * deletions fail.
      */
     private void undo() throws IOException {
         for (final Rename rename : published) {

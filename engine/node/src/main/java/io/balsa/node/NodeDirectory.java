@@ -19,8 +19,7 @@ import io.balsa.raft.spi.Storage;
  */
 record NodeDirectory(Path path, int nodeId, long clusterId, Durability durability) {
     /**
-     * Reads and checks the identity of the directory at {@code path}, without changing it. For a directory without an
-     * identity the result has the given values, by default {@code BalsaNode.DEFAULT_CLUSTER} and {@code FORCED}.
+     * Reads and checks the identity of the directory at {@code path}, without changing it.
      *
      * @param clusterId the cluster id that the directory must have; empty for any
      * @param durability the durability that the directory must have; empty for any
@@ -51,10 +50,7 @@ record NodeDirectory(Path path, int nodeId, long clusterId, Durability durabilit
         return new NodeDirectory(path, nodeId, owner.clusterId(), owner.durability());
     }
 
-    /**
-     * Throws {@code RaftException} if the durability is {@code FORCED}. Every acknowledged entry is then on disk, so an
-     * unsafe recovery is refused.
-     */
+    /** Refuses an unsafe recovery under {@code FORCED}, where every acknowledged entry is on disk. */
     void requireNeedOfRecovery() {
         if (durability == Durability.FORCED) {
             throw new RaftException("directory " + path + " is of durability " + durability + ", which needs no unsafe "
@@ -63,11 +59,10 @@ record NodeDirectory(Path path, int nodeId, long clusterId, Durability durabilit
     }
 
     /**
-     * Formats an empty directory under a random storage id and returns {@code FORMATTED}. For any other directory it
-     * returns {@code NONE}.
+     * Formats the directory if it is empty.
      *
      * @param standing whether the member of a newly formatted directory votes, joins or only follows
-     * @param mark the checkpoint mark of the member's state on disk, if there is one
+     * @param mark the {@linkplain StateMark mark} of the member's state on disk, if there is one
      * @throws RaftException when {@code mark} belongs to another group or node, or there is a mark and the directory is
      *     empty
      */
@@ -87,8 +82,7 @@ record NodeDirectory(Path path, int nodeId, long clusterId, Durability durabilit
     }
 
     /**
-     * Empties a damaged or wiped directory, so that the peers fill it again, and returns {@code EMPTIED}. For a sound
-     * directory it returns {@code NONE}.
+     * Empties a damaged or wiped directory, so that the peers fill it again.
      *
      * @param isOnDisk whether the state machine keeps its state on disk; otherwise {@code mark} is ignored
      * @param mark the checkpoint mark of that state, if it has one

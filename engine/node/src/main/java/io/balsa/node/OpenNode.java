@@ -123,7 +123,6 @@ public final class OpenNode implements AutoCloseable {
         return node;
     }
 
-    /** Returns the exception, with advice, for the member {@code name} that ran out of memory at its start. */
     static RaftException withoutMemory(String name, OutOfMemoryError error) {
         return new RaftException(name + " cannot start: this process is out of memory (" + error.getMessage() + "); "
             + BufferGrowth.remedy(error) + ", or start fewer members in it", error);

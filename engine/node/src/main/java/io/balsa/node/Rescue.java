@@ -49,7 +49,6 @@ public final class Rescue {
 
     private final Path survivor;
     private final Set<EntryId> passedOver = new HashSet<>();
-    /** Whether the caller has confirmed that all old members are stopped. */
     private boolean confirmed;
 
     private Rescue(Path survivor) {
@@ -203,7 +202,6 @@ public final class Rescue {
         return new Storage.Committed(log.lastIndex(), lastTerm[0]);
     }
 
-    /** A transport that receives nothing, and answers every offer with {@code NOT_CONNECTED}. */
     private static final class NoPeers implements Transport {
         private static final int FRAME_BYTES = 64 << 10;
 

@@ -157,10 +157,7 @@ public final class Restore {
         }
     }
 
-    /**
-     * Derives the new group's cluster id and starting index from {@code clusterIdSeed}, the backup and the founding
-     * {@code number}. The formula must never change, since different versions may restore the members of one group.
-     */
+    /** The formula must never change, since different versions may restore the members of one group. */
     private Group groupOf(SnapshotCopy backup, long number) {
         final long clusterId = BalsaNode.idOf(Long.toHexString(clusterIdSeed) + " from "
             + Long.toHexString(backup.snapshot().contentHash()) + " by " + Long.toHexString(number));
@@ -168,10 +165,6 @@ public final class Restore {
         return new Group(clusterId, index, backup.snapshot().term(), number);
     }
 
-    /**
-     * Formats {@code dir} for the voter {@code id} under a random storage id, and saves the backup as its snapshot. It
-     * also stores the backup's term without a vote, lets the log begin after the snapshot, and records the founders.
-     */
     private void fill(Path dir, int id, Group group, SnapshotCopy backup) throws IOException {
         MmapStorage.format(dir,
             new Storage.Identity(group.clusterId(), id, new SecureRandom().nextLong(), true).with(durability));
@@ -187,7 +180,6 @@ public final class Restore {
         }
     }
 
-    /** Copies {@code state} to {@code out}, and reports the running total for member {@code id} to {@code progress}. */
     private void copy(InputStream state, OutputStream out, int id) throws IOException {
         final byte[] bytes = new byte[COPY_BYTES];
         long done = 0;
@@ -199,9 +191,8 @@ public final class Restore {
     }
 
     /**
-     * Returns the membership of the new group. The feature level is the backup's, so that members which different
-     * versions restore begin with the same configuration. A backup without a membership gets {@code Levels.MEMBERS}.
-     * From {@code Levels.FOUNDING} on, the result carries a founding id. That id derives from the group's cluster id
+     * Returns the membership of the new group. The {@linkplain Levels level} is the backup's, so that members which
+     * different versions restore begin with the same configuration. The founding id derives from the group's cluster id
      * and index, and is not {@code group.founding()}.
      */
     private Membership.Entry configuration(Group group, SnapshotCopy backup) {

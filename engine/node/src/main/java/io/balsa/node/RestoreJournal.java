@@ -98,7 +98,6 @@ final class RestoreJournal implements AutoCloseable {
         return true;
     }
 
-    /** Returns {@code tree} itself and all paths below it, without following links. */
     private static List<Path> entriesOf(Path tree) throws IOException {
         try (Stream<Path> entries = Files.walk(tree)) {
             return entries.toList();
@@ -107,10 +106,7 @@ final class RestoreJournal implements AutoCloseable {
         }
     }
 
-    /**
-     * Returns the journal's line for {@code entry}: the name, length and modification time of a regular file, and
-     * otherwise the name and a slash. The name excludes the parent's path, so the line still matches after a move.
-     */
+    /** Leaves out the parent's path, so that the line still matches after a move. */
     private static String lineOf(Path entry) throws IOException {
         final BasicFileAttributes found = Files.readAttributes(entry, BasicFileAttributes.class, NOFOLLOW_LINKS);
         return entry.getFileName()

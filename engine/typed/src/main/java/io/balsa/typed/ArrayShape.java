@@ -42,7 +42,6 @@ record ArrayShape(Class<?> elementType, Shape element) implements Shape {
         return all;
     }
 
-    /** Returns a new array of {@code length} elements that begins with the first {@code used} of {@code array}. */
     private Object resized(Object array, int used, int length) {
         final Object other = Array.newInstance(elementType, length);
         System.arraycopy(array, 0, other, 0, used);

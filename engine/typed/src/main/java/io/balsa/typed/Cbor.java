@@ -1,13 +1,11 @@
 package io.balsa.typed;
 
-/**
- * Names the first bytes of CBOR's items (RFC 8949, section 3).
- *
- * <p>The <i>exact form</i> is the encoding of typed values from {@code Levels.EXACT_RECORDS} on. The <i>former form</i>
- * is that of the lower levels, which may lose values.
- */
+/** Names the first bytes of CBOR's items (RFC 8949, section 3). */
 final class Cbor {
-    /** The simple value 4, which stands before a value in the exact form. The former form never begins with it. */
+    /**
+     * The simple value 4, which stands before a value in the {@linkplain RecordCodec exact form}. The former form never
+     * begins with it.
+     */
     static final int MAGIC = 0xE4;
     /**
      * The maximum nesting depth, which bounds a reader's stack and stops the writing of a list that contains itself.

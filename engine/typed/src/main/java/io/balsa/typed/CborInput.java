@@ -39,7 +39,6 @@ final class CborInput {
         bytes = new byte[bufferBytes];
     }
 
-    /** Resets this reader to a range of {@code array}, and returns this reader. */
     CborInput wrap(byte[] array, int offset, int length) {
         bytes = array;
         at = offset;
@@ -86,10 +85,6 @@ final class CborInput {
         expect(skip(value), value == Cbor.END ? "the end of a value" : "a sequence");
     }
 
-    /**
-     * Consumes {@code kind}, the opening byte of an array or map, and increments the depth. It throws if another byte
-     * comes, or if the depth exceeds {@code Cbor.MAX_DEPTH}.
-     */
     void begin(int kind) {
         expect(skip(kind), kind == Cbor.OPEN_MAP ? "a record or map" : "a sequence");
         if (++depth > Cbor.MAX_DEPTH) {
@@ -109,25 +104,21 @@ final class CborInput {
         return true;
     }
 
-    /** Consumes the end byte of the open array or map, and throws if another item comes first. */
     void end() {
         expect(!hasNext(), "the end of a value");
     }
 
-    /** Reads a boolean. */
     boolean readBoolean() {
         final boolean value = skip(Cbor.TRUE);
         expect(value || skip(Cbor.FALSE), "a boolean");
         return value;
     }
 
-    /** Reads a signed integer. */
     long readLong() {
         return (peek() & MAJOR_TYPE_MASK) == Cbor.NEGATIVE ? ~readHead(Cbor.NEGATIVE, "a number")
             : readHead(Cbor.UNSIGNED, "a number");
     }
 
-    /** Reads a signed integer, and throws unless it lies between {@code lowest} and {@code highest}, inclusive. */
     long readLong(long lowest, long highest) {
         final long value = readLong();
         if (value < lowest || value > highest) {
@@ -154,7 +145,6 @@ final class CborInput {
         return new String(bytes, at - length, length, UTF_8);
     }
 
-    /** Reads a byte string into a new array. */
     byte[] bytes() {
         final int length = consumeString(Cbor.BYTES, "bytes");
         return Arrays.copyOfRange(bytes, at - length, at);
@@ -199,8 +189,7 @@ final class CborInput {
 
     /**
      * Reads the head of an item of the major type {@code kind}, and returns its argument: a number or a length.
-     * {@code what} names the expected item in an error message. Another major type, an indefinite length, or an
-     * argument above {@code Long.MAX_VALUE} throws.
+     * {@code what} names the expected item in an error message.
      */
     private long readHead(int kind, String what) {
         final int small = peek() - kind;
@@ -211,7 +200,6 @@ final class CborInput {
         return argument;
     }
 
-    /** Reads {@code count} bytes as a big-endian number. */
     private long readBigEndian(int count) {
         require(count);
         long bits = 0;
@@ -221,20 +209,17 @@ final class CborInput {
         return bits;
     }
 
-    /** Returns the next byte, unsigned, without consuming it. Throws at the end of the input. */
     private int peek() {
         require(1);
         return Byte.toUnsignedInt(bytes[at]);
     }
 
-    /** Throws {@code IllegalArgumentException} unless {@code found}. {@code what} names the expected item. */
     private static void expect(boolean found, String what) {
         if (!found) {
             throw new IllegalArgumentException("the bytes hold something else in place of " + what);
         }
     }
 
-    /** Buffers {@code count} unread bytes, and throws if the input ends first. */
     private void require(int count) {
         if (!tryFill(count)) {
             throw new IllegalArgumentException("the bytes end within a value");

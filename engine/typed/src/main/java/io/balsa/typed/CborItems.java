@@ -36,7 +36,6 @@ final class CborItems {
         return items.deepest;
     }
 
-    /** Consumes one item at nesting level {@code depth} with all that it contains, and updates {@code deepest}. */
     private void skip(int depth) {
         require(depth <= MAX_DEPTH, "its values are nested more than " + MAX_DEPTH + " deep");
         deepest = Math.max(deepest, depth);
@@ -79,19 +78,16 @@ final class CborItems {
         return argument;
     }
 
-    /** Returns {@code declared}, or throws if it is negative or exceeds the number of unread bytes. */
     private int length(long declared) {
         require(declared >= 0 && declared <= bytes.length - at, "the bytes end within a value");
         return (int) declared;
     }
 
-    /** Consumes one byte and returns it unsigned. Throws at the end of the input. */
     private int next() {
         require(at < bytes.length, "the bytes end within a value");
         return Byte.toUnsignedInt(bytes[at++]);
     }
 
-    /** Throws {@code IllegalArgumentException} with the message {@code damage} unless {@code holds}. */
     private static void require(boolean holds, String damage) {
         if (!holds) {
             throw new IllegalArgumentException(damage);

@@ -35,10 +35,7 @@ final class CborOutput {
         bytes = new byte[bufferBytes];
     }
 
-    /**
-     * Empties the buffer for the next value, and replaces it if it has grown beyond {@code MAX_KEPT_BYTES}. The effect
-     * of {@code trustConstructors} stays.
-     */
+    /** Prepares for the next value. The effect of {@code trustConstructors} stays. */
     void reset() {
         length = 0;
         depth = 0;
@@ -66,16 +63,11 @@ final class CborOutput {
         put(kind);
     }
 
-    /**
-     * Closes the innermost array or map that {@code begin} has opened: writes {@code Cbor.END} and decrements the
-     * depth.
-     */
     void end() {
         depth--;
         put(Cbor.END);
     }
 
-    /** Returns how many arrays and maps {@code begin} has opened and {@code end} has yet to close. */
     int depth() {
         return depth;
     }
@@ -123,9 +115,7 @@ final class CborOutput {
         }
     }
 
-    /**
-     * Grows or flushes the buffer if it is full, and returns how many of the {@code wanted} bytes fit, at least one.
-     */
+    /** Returns how many of the {@code wanted} bytes fit now, at least one. */
     private int ensureRoom(int wanted) {
         if (length == bytes.length) {
             makeRoom(wanted);
@@ -181,7 +171,6 @@ final class CborOutput {
         }
     }
 
-    /** Flushes the buffer to the stream, or without a stream grows it by at least {@code wanted} bytes. */
     private void makeRoom(int wanted) {
         if (stream == null) {
             bytes = Arrays.copyOf(bytes, Math.addExact(length, Math.max(length, wanted + 16)));
@@ -212,7 +201,6 @@ final class CborOutput {
         checksConstructors = false;
     }
 
-    /** Returns whether the writer of a record must check its constructor: true until {@code trustConstructors}. */
     boolean checksConstructors() {
         return checksConstructors;
     }

@@ -96,7 +96,6 @@ record CollectionShape(String place, Class<?> declared, Shape element, Supplier<
         return all;
     }
 
-    /** Returns a new {@code LinkedHashSet} if {@code set} is true, and otherwise a collection from {@code factory}. */
     private Collection<@Nullable Object> empty(boolean set) {
         return set ? new LinkedHashSet<>() : factory.get();
     }

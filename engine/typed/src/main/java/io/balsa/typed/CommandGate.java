@@ -19,9 +19,8 @@ import org.jspecify.annotations.Nullable;
 /**
  * Encodes typed commands in a form that all members can read, and submits them.
  *
- * <p>{@link RecordCodec} has two forms: the exact form, which needs {@link Levels#EXACT_RECORDS}, and the former form,
- * which can lose values. A command that only the exact form preserves waits for that level, and is refused once the
- * group is known to stay below it. Any thread may call this class.
+ * <p>A command that only the {@linkplain RecordCodec exact form} preserves waits for {@link Levels#EXACT_RECORDS}, and
+ * is refused once the group is known to stay below it. Any thread may call this class.
  */
 final class CommandGate<C, R> {
     private final RaftNode<R> node;
@@ -92,7 +91,6 @@ final class CommandGate<C, R> {
             : codec.encodeFormer(command, true);
     }
 
-    /** Encodes {@code command} in the exact form, reusing {@code spareBuffer} if it is free. */
     private byte[] encodeExact(C command) {
         final CborOutput kept = spareBuffer.getAndSet(null);
         final CborOutput scratch = kept == null ? new CborOutput() : kept;
@@ -122,11 +120,7 @@ final class CommandGate<C, R> {
             .completeOnTimeout(Optional.of(Reason.NO_LEADER), limitNs, TimeUnit.NANOSECONDS);
     }
 
-    /**
-     * Returns a rejection for {@code reason}, or throws {@code refusal} if the command itself is at fault. That is
-     * the case when {@code reason} is {@code NOT_UPGRADED} and the group's level allows sessions but not the exact
-     * form, so that other commands would succeed.
-     */
+    /** Throws {@code refusal} if the command itself is at fault, in that others would succeed at this level. */
     private SubmitOutcome<R> rejectOrThrow(Reason reason, RuntimeException refusal) {
         final int level = node.leadership().level();
         if (reason == Reason.NOT_UPGRADED && level >= Levels.SESSIONS && level < Levels.EXACT_RECORDS) {
@@ -135,10 +129,6 @@ final class CommandGate<C, R> {
         return new SubmitOutcome.Rejected<>(reason);
     }
 
-    /**
-     * Blocks for {@code answer}. An interrupt gives {@code INTERRUPTED} and keeps the interrupt flag set; a failed
-     * future gives {@code NO_LEADER}. An interrupt also cancels {@code answer}.
-     */
     private static Optional<Reason> await(CompletableFuture<Optional<Reason>> answer) {
         try {
             return answer.get();

@@ -95,7 +95,6 @@ final class CompiledRecord {
             : pair.apply(join(steps, from, middle, pair), join(steps, middle, to, pair));
     }
 
-    /** Returns a handle of type {@code (Object, Object) boolean} that always returns {@code isSame}. */
     private static MethodHandle verdict(boolean isSame) {
         return dropArguments(constant(boolean.class, isSame), 0, Object.class, Object.class);
     }

@@ -13,8 +13,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Makes the method handles for one component of a {@link CompiledRecord}. They store a primitive as {@link Scalars}
- * does, without its box. This is a record because the JIT takes the fields of a bound record for constants. The
- * <i>absent</i> value is the one that is not stored: zero, false, an empty optional, or else null.
+ * does, without its box. This is a record because the JIT takes the fields of a bound record for constants.
  *
  * @param name the bytes of the stored name, with their CBOR head
  * @param type the field's type
@@ -23,7 +22,7 @@ import org.jspecify.annotations.Nullable;
 record ComponentHandles(byte[] name, Shape shape, Field field, Class<?> type) {
     /**
      * Returns a handle {@code (Object record, CborOutput) void}, which writes name and value unless the value is
-     * absent.
+     * {@linkplain Shape#absent absent}.
      */
     MethodHandle writer() throws ReflectiveOperationException {
         return filterArguments(bound("write", void.class, widened(), CborOutput.class), 0, getter(widened()));
@@ -62,7 +61,6 @@ record ComponentHandles(byte[] name, Shape shape, Field field, Class<?> type) {
         return filterArguments(bound("isSame", boolean.class, compared, compared), 0, getter, getter);
     }
 
-    /** Returns {@code long} for an integral type, {@code Object} for a reference type, and otherwise {@code type}. */
     private Class<?> widened() {
         if (!type.isPrimitive()) {
             return Object.class;
@@ -70,21 +68,15 @@ record ComponentHandles(byte[] name, Shape shape, Field field, Class<?> type) {
         return type == boolean.class || type == float.class || type == double.class ? type : long.class;
     }
 
-    /**
-     * Returns a handle {@code (Object record) result}, which reads {@code field} and converts its value to
-     * {@code result}.
-     */
     private MethodHandle getter(Class<?> result) throws IllegalAccessException {
         return lookup().unreflectGetter(field).asType(methodType(result, Object.class));
     }
 
-    /** Returns a handle that calls this object's method with the name {@code method} and the given signature. */
     private MethodHandle bound(String method, Class<?> result, Class<?>... parameters)
         throws ReflectiveOperationException {
         return lookup().bind(this, method, methodType(result, parameters));
     }
 
-    /** Writes the name and {@code value}. Like its overloads, it writes nothing for the absent value, here 0. */
     void write(long value, CborOutput out) {
         if (value != 0) {
             out.putAll(name);
@@ -114,10 +106,7 @@ record ComponentHandles(byte[] name, Shape shape, Field field, Class<?> type) {
         }
     }
 
-    /**
-     * Writes the name and a floating-point value, unless {@code bits} is 0. So a negative zero is written.
-     * {@code first} is the value's initial byte in CBOR, and {@code count} is the width of {@code bits} in bytes.
-     */
+    /** Tests the bits for zero, so that a negative zero is written. */
     private void writeBits(int first, long bits, int count, CborOutput out) {
         if (bits != 0) {
             out.putAll(name);
@@ -163,10 +152,6 @@ record ComponentHandles(byte[] name, Shape shape, Field field, Class<?> type) {
         return in.skipBuffered(name) ? shape.read(in) : shape.absent();
     }
 
-    /**
-     * Returns the shape's view of {@code value}, or the absent value for null. Throws {@code IllegalArgumentException}
-     * if that view is not of the field's type.
-     */
     @Nullable
     Object view(@Nullable Object value) {
         final Object view = value == null ? shape.absent() : shape.view(value);

@@ -55,7 +55,6 @@ final class Differences {
         return Objects.deepEquals(one, other) ? null : place;
     }
 
-    /** Returns the name of the first innermost component in which two records of one class differ, or null. */
     private static @Nullable String inRecords(Object one, Object other) {
         final RecordParts parts = RecordParts.of(one.getClass());
         for (int place = 0; place < parts.count(); place++) {
@@ -67,7 +66,6 @@ final class Differences {
         return null;
     }
 
-    /** Compares the key sets and then the values of each key, and returns the difference as {@code first} does. */
     private static @Nullable String inMaps(Map<?, ?> these, Map<?, ?> those, String place) {
         final String inKeys = first(these.keySet(), those.keySet(), place);
         if (inKeys != null) {
@@ -86,7 +84,6 @@ final class Differences {
         return null;
     }
 
-    /** Compares the elements in iteration order, as {@code first} does. Returns {@code place} if the sizes differ. */
     private static @Nullable String inOrder(Collection<?> these, Collection<?> those, String place) {
         if (these.size() != those.size()) {
             return place;

@@ -21,9 +21,8 @@ import org.agrona.DirectBuffer;
 
 /**
  * Adapts a {@link TypedMachine} to the engine's {@link StateMachine}: it decodes commands, and encodes replies and
- * snapshots. The group's level selects which of the two forms of {@link RecordCodec} it writes. From the feature level
- * {@code Levels.EXACT_RECORDS} on, that is the <i>exact form</i>; below it, the <i>former form</i>, which may lose
- * values. Until {@code onLevel} is called it writes the exact form.
+ * snapshots. The group's {@linkplain Levels level} selects which of the two forms of {@link RecordCodec} it writes.
+ * Until {@code onLevel} is called it writes the exact form.
  */
 class EncodedMachine<C, R, S> implements StateMachine<R> {
     private static final System.Logger LOGGER = GuardedLogger.of(TypedNode.class);
@@ -69,7 +68,6 @@ class EncodedMachine<C, R, S> implements StateMachine<R> {
         return codecs.commands;
     }
 
-    /** Returns a new guard that refuses bytes which do not decode to a command of this state machine. */
     RecordGuard<C> guard() {
         return new RecordGuard<>(codecs.commands, machine.getClass());
     }
@@ -87,10 +85,6 @@ class EncodedMachine<C, R, S> implements StateMachine<R> {
         return Codec.of(this::encodeReply, codecs.replies::decode);
     }
 
-    /**
-     * Records the group's level, and warns once if the form of that level may lose values of the declared types. It
-     * warns only with {@code keepsToLevel}, and never below {@code Levels.SESSIONS}.
-     */
     @Override
     public void onLevel(int newLevel) {
         level = newLevel;
@@ -100,7 +94,6 @@ class EncodedMachine<C, R, S> implements StateMachine<R> {
         }
     }
 
-    /** Logs the components whose values the former form may lose, if there are any. */
     private void warnOfLossyForm() {
         final List<String> doubts = Stream.of(codecs.commands, codecs.replies, codecs.states)
             .flatMap(codec -> codec.doubts().stream()).distinct().toList();
@@ -115,19 +108,16 @@ class EncodedMachine<C, R, S> implements StateMachine<R> {
         }
     }
 
-    /** Decodes a command in either form, and applies it to {@code machine}. Throws if the bytes do not decode. */
     @Override
     public R apply(long index, long term, DirectBuffer command, int offset, int length) {
         return machine.apply(index, decode(command, offset, length, commandReader));
     }
 
-    /** Returns the whole {@code toString()} of the decoded command, and throws if the bytes do not decode. */
     @Override
     public String describe(DirectBuffer command, int offset, int length) {
         return String.valueOf(decode(command, offset, length, new CborInput()));
     }
 
-    /** Decodes a command in place with {@code reader} if an array backs the buffer, and otherwise from a copy. */
     private C decode(DirectBuffer command, int offset, int length, CborInput reader) {
         final byte[] array = command.byteArray();
         if (array != null) {
@@ -138,7 +128,6 @@ class EncodedMachine<C, R, S> implements StateMachine<R> {
         return codecs.commands.decode(bytes);
     }
 
-    /** Encodes {@code reply} for the session's cache, in the form chosen by {@code level} and {@code keepsToLevel}. */
     private byte[] encodeReply(R reply) {
         if (level >= Levels.EXACT_RECORDS) {
             return codecs.replies.encodeExact(reply, replyScratch);
@@ -156,7 +145,6 @@ class EncodedMachine<C, R, S> implements StateMachine<R> {
         return machine.stateHashVersion();
     }
 
-    /** Returns {@code machine} if it implements {@code OnDisk}, and otherwise empty. */
     @Override
     public Optional<OnDisk> onDisk() {
         return machine instanceof OnDisk disk ? Optional.of(disk) : Optional.empty();
@@ -184,10 +172,6 @@ class EncodedMachine<C, R, S> implements StateMachine<R> {
         });
     }
 
-    /**
-     * Writes {@code state} in the exact form if {@code isExact}, and otherwise in the former form. If the former form
-     * would lose a value, it throws when {@code keepsToLevel} is set, and uses the exact form when it is not.
-     */
     private void write(S state, boolean isExact, OutputStream out) throws IOException {
         if (!isExact) {
             try {
@@ -202,7 +186,6 @@ class EncodedMachine<C, R, S> implements StateMachine<R> {
         codecs.states.writeExact(state, out);
     }
 
-    /** Decodes a state in either form, and restores it. A {@code TypedOnDisk} reads the stream itself. */
     @Override
     public void restore(InputStream state) throws IOException {
         if (machine instanceof TypedOnDisk<?, ?> streamed) {
@@ -212,10 +195,7 @@ class EncodedMachine<C, R, S> implements StateMachine<R> {
         }
     }
 
-    /**
-     * Restores the state, and names what a snapshot in the former form may have lost. It reports losses only with
-     * {@code keepsToLevel} and below {@code Levels.EXACT_RECORDS}, and never for a {@code TypedOnDisk}.
-     */
+    /** Restores the state, and names what a snapshot in the former form may have lost. */
     @Override
     public Optional<String> restoreWithLosses(InputStream state) throws IOException {
         if (machine instanceof TypedOnDisk) {

@@ -58,7 +58,6 @@ final class ExactTexts {
         };
     }
 
-    /** Returns {@code text} itself, or its escaped form if it has an unpaired surrogate or begins with U+FFFF. */
     private static String escape(String text) {
         if (!text.startsWith(ESCAPE) && text.codePoints().allMatch(c -> Character.getType(c) != Character.SURROGATE)) {
             return text;

@@ -164,7 +164,6 @@ final class FormerCodec {
         }
     }
 
-    /** Returns the exception for a failed read. Its message names the unknown or unreadable record or component. */
     private IllegalArgumentException unreadable(IOException cause) {
         final String advice = "; run the version of the program that wrote it";
         return new IllegalArgumentException(switch (cause) {
@@ -191,7 +190,6 @@ final class FormerCodec {
         return name;
     }
 
-    /** Returns the first line of Jackson's message, without its location. */
     private static String firstLineOf(JsonProcessingException failure) {
         return String.valueOf(failure.getOriginalMessage()).lines().findFirst().orElse("");
     }

@@ -54,14 +54,12 @@ final class FormerPersistents extends Deserializers.Base {
             });
         }
 
-        /** Returns the entries as a {@code TreeMap}. Throws if two keys compare as equal. */
         private Object sorted(Map<?, ?> stored) {
             final Map<?, ?> all = new TreeMap<>(stored);
             requireAll(all.size(), stored.size());
             return all;
         }
 
-        /** Returns the elements as a {@code TreeSet}. Throws if one is null, or if two compare as equal. */
         private Object sorted(List<?> stored) {
             if (stored.contains(null)) {
                 throw new IllegalArgumentException(name() + " holds null, which has no order; keep the former"
@@ -72,14 +70,12 @@ final class FormerPersistents extends Deserializers.Base {
             return all;
         }
 
-        /** Throws if sorting has {@code kept} fewer keys or elements than were {@code stored}. */
         private void requireAll(int kept, int stored) {
             if (kept < stored) {
                 throw Persistent.collision(name());
             }
         }
 
-        /** Names the collection for error messages, as in "the TreePMap". */
         private String name() {
             return "the " + declared.getRawClass().getSimpleName();
         }

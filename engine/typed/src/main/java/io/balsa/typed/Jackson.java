@@ -14,7 +14,6 @@ final class Jackson {
     /** Older releases refuse or misread stored records whose annotations do more than rename. */
     private static final int OLDEST_MINOR_FOR_ANNOTATIONS = 18;
     private static final Version CORE = com.fasterxml.jackson.core.json.PackageVersion.VERSION;
-    /** The versions of jackson-databind and jackson-core on the class path. */
     private static final List<Version> FOUND = List.of(PackageVersion.VERSION, CORE);
 
     private Jackson() {
@@ -36,15 +35,10 @@ final class Jackson {
         return CORE.getMinorVersion() >= minor;
     }
 
-    /** Throws a {@code RaftException} if a version in {@code found} is older than 2.{@code OLDEST_MINOR}. */
     static void require(List<Version> found) {
         require(found, OLDEST_MINOR, "");
     }
 
-    /**
-     * Throws a {@code RaftException} if Jackson is older than 2.{@code OLDEST_MINOR_FOR_ANNOTATIONS}. {@code type}
-     * names the annotated type in the message.
-     */
     static void requireForAnnotations(String type) {
         requireForAnnotations(FOUND, type);
     }
@@ -53,10 +47,7 @@ final class Jackson {
         require(found, OLDEST_MINOR_FOR_ANNOTATIONS, " for the annotations within " + type);
     }
 
-    /**
-     * Throws a {@code RaftException} if a version in {@code found} has a minor number below {@code minor}. An unknown
-     * version passes. {@code purpose} is inserted into the message, and is empty or begins with a space.
-     */
+    /** {@code purpose} is inserted into the message, and is empty or begins with a space. */
     private static void require(List<Version> found, int minor, String purpose) {
         for (final Version version : found) {
             if (!version.isUnknownVersion() && version.getMinorVersion() < minor) {

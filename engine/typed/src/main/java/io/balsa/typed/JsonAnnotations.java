@@ -15,8 +15,8 @@ import com.fasterxml.jackson.annotation.JsonProperty;
 import com.fasterxml.jackson.annotation.JsonTypeName;
 
 /**
- * Finds the annotations that make Jackson do more than rename, and hence may lose values in the former form. That is
- * the encoding below {@code Levels.EXACT_RECORDS}. A <i>carrier</i> is an element that an annotation stands on.
+ * Finds the annotations that make Jackson do more than rename, and hence may lose values in the
+ * {@linkplain RecordCodec former form}. A <i>carrier</i> is an element that an annotation stands on.
  */
 final class JsonAnnotations {
     private JsonAnnotations() {
@@ -58,13 +58,11 @@ final class JsonAnnotations {
         return found;
     }
 
-    /** Tells whether the stored name of {@code constant} differs from those of its enum's other public fields. */
     private static boolean hasOwnName(Field constant) {
         return Stream.of(constant.getDeclaringClass().getFields())
             .filter(other -> storedName(other).equals(storedName(constant))).count() == 1;
     }
 
-    /** Returns the name that {@code JsonProperty} gives to {@code field}, or else its declared name. */
     private static String storedName(Field field) {
         return new StoredNames.Member(field.getName(), List.of(field)).stored();
     }
@@ -73,10 +71,6 @@ final class JsonAnnotations {
         describe(place, carrier, mayRename).forEach(found::add);
     }
 
-    /**
-     * Returns a text such as {@code place (@JsonIgnore)} for each Jackson annotation on {@code carrier}. If
-     * {@code mayRename} is true, it omits those that only rename.
-     */
     private static Stream<String> describe(String place, AnnotatedElement carrier, boolean mayRename) {
         return Stream.of(carrier.getAnnotations())
             .filter(annotation -> isJacksons(annotation) && !(mayRename && onlyRenames(annotation)))
@@ -89,10 +83,6 @@ final class JsonAnnotations {
             || annotation.annotationType().isAnnotationPresent(JacksonAnnotationsInside.class);
     }
 
-    /**
-     * Returns true for {@code JsonTypeName}, and for a {@code JsonProperty} that sets neither {@code access} nor
-     * {@code required}. {@code JsonAlias} gives false.
-     */
     private static boolean onlyRenames(Annotation annotation) {
         return annotation instanceof JsonTypeName || (annotation instanceof JsonProperty property
             && property.access() == JsonProperty.Access.AUTO && !property.required());

@@ -59,13 +59,11 @@ final class LossyAnnotations {
         return found;
     }
 
-    /** Returns {@code type} and all its direct and indirect interfaces. */
     private static Stream<Class<?>> withInterfaces(Class<?> type) {
         return Stream.concat(Stream.of(type),
             Stream.of(type.getInterfaces()).flatMap(LossyAnnotations::withInterfaces));
     }
 
-    /** Returns the annotations on {@code carrier}, with each Jackson bundle replaced by the annotations in it. */
     private static Stream<Annotation> annotationsOf(AnnotatedElement carrier) {
         return Stream.of(carrier.getAnnotations())
             .flatMap(annotation -> annotation.annotationType().isAnnotationPresent(JacksonAnnotationsInside.class)

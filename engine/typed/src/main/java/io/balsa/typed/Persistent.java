@@ -33,7 +33,6 @@ enum Persistent {
         this.plain = plain;
     }
 
-    /** Returns the kind whose class or interface of PCollections is exactly {@code type}, or null if there is none. */
     static @Nullable Persistent of(JavaType type) {
         for (final Persistent kind : values()) {
             if (type.hasRawClass(kind.tree) || type.hasRawClass(kind.contract)) {

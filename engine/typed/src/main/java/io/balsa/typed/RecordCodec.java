@@ -81,7 +81,6 @@ public final class RecordCodec<T> implements Codec<T> {
         }
     }
 
-    /** Analyses {@code type} and builds its shapes. It throws as {@code of} does if the type cannot be stored. */
     RecordCodec(JavaType type) {
         this.type = type;
         name = type.getRawClass().getSimpleName();
@@ -115,10 +114,7 @@ public final class RecordCodec<T> implements Codec<T> {
         return new MachineCodecs<>(new RecordCodec<C>(types[0]).exact(), new RecordCodec<R>(types[1]).exact());
     }
 
-    /**
-     * Returns the types of a state machine's commands, replies and state, in that order. Throws an
-     * {@code IllegalArgumentException} if one of them is missing or is {@code Object}.
-     */
+    /** Returns the types of a state machine's commands, replies and state, in that order. */
     static JavaType[] typesOf(Class<?> machine) {
         final TypeFactory factory = Jackson.types();
         final JavaType[] types = factory.findTypeParameters(factory.constructType(machine), TypedMachine.class);
@@ -179,7 +175,6 @@ public final class RecordCodec<T> implements Codec<T> {
         }
     }
 
-    /** Throws an {@code IllegalArgumentException} unless the input is exactly one well-formed CBOR item. */
     private void requireOneItem(byte[] bytes) {
         try {
             CborItems.depthOf(bytes);
@@ -188,7 +183,6 @@ public final class RecordCodec<T> implements Codec<T> {
         }
     }
 
-    /** Tells whether the first byte marks the exact form. The other bytes are not checked. */
     static boolean isExact(byte[] bytes) {
         return bytes.length > 0 && bytes[0] == (byte) Cbor.MAGIC;
     }
@@ -235,10 +229,6 @@ public final class RecordCodec<T> implements Codec<T> {
         return scratch.toByteArray();
     }
 
-    /**
-     * Uses the former form, verified by decoding, for a value that the exact form refused. Rethrows {@code refusal} if
-     * the type has no Jackson annotations, and otherwise fails as {@code encodeFormer} does.
-     */
     private byte[] fallBackToFormer(T value, IllegalArgumentException refusal) {
         if (!types.isAnnotated()) {
             throw refusal;
@@ -249,7 +239,6 @@ public final class RecordCodec<T> implements Codec<T> {
     /**
      * Encodes {@code value} in the former form. A type with Jackson annotations, or with {@code doubts()}, is always
      * verified by decoding. A value that the exact form refuses too throws a plain {@code IllegalArgumentException}.
-     * For a type with annotations, {@code plainFormer()} is tried if {@code former()} loses the value.
      *
      * @param readsBack whether to verify the bytes by decoding them, even if the declared types are known to be
      *     lossless
@@ -273,11 +262,6 @@ public final class RecordCodec<T> implements Codec<T> {
         }
     }
 
-    /**
-     * Encodes {@code value} with {@code codec}, and if {@code readsBack} is set, decodes and compares the result.
-     *
-     * @throws NeedsExactForm if a step fails or a component differs
-     */
     private byte[] encodeBy(FormerCodec codec, T value, boolean readsBack) {
         final byte[] bytes;
         final Object back;
@@ -374,7 +358,7 @@ public final class RecordCodec<T> implements Codec<T> {
         writeExact(value, nowhere);
     }
 
-    /** Writes the tag of the exact form and the value, and flushes. It never falls back to the former form. */
+    /** Unlike its overload, it never falls back to the former form. */
     private void writeExact(T value, CborOutput out) {
         try {
             out.put(Cbor.MAGIC);
@@ -385,10 +369,7 @@ public final class RecordCodec<T> implements Codec<T> {
         }
     }
 
-    /**
-     * Reads the value behind the tag of the exact form, which the caller has consumed, and requires the input to end
-     * there. Failures of the stream pass unchanged, and other exceptions become {@code IllegalArgumentException}.
-     */
+    /** The caller must have consumed the tag of the exact form. */
     private T readExact(CborInput in) {
         try {
             final Object value = shape.read(in);
@@ -403,10 +384,6 @@ public final class RecordCodec<T> implements Codec<T> {
         }
     }
 
-    /**
-     * Returns the usual codec of the former form, which has the Jackson module {@code FormerGaps} and so leaves out
-     * computed properties. The first call creates it.
-     */
     private FormerCodec former() {
         FormerCodec codec = former;
         if (codec == null) { // two threads may each make one, and either will do
@@ -416,10 +393,7 @@ public final class RecordCodec<T> implements Codec<T> {
         return codec;
     }
 
-    /**
-     * Returns a codec of the former form that lacks the Jackson module {@code FormerGaps}. So it writes computed
-     * properties, which a program's own deserializer may need. The first call creates it.
-     */
+    /** Returns a codec that writes computed properties, which a program's own deserializer may need. */
     private FormerCodec plainFormer() {
         FormerCodec codec = plainFormer;
         if (codec == null) {

@@ -25,9 +25,8 @@ final class RecordGuard<C> implements CommandGuard {
     }
 
     /**
-     * Returns the bytes to log for a command. Below {@code Levels.EXACT_RECORDS}, the exact form of {@link RecordCodec}
-     * is converted to the former form, which is Jackson's. From that level on, the former form is re-encoded by
-     * {@code encodeExact} if it nests deeper than {@code MAX_FORMER_DEPTH}. Otherwise {@code bytes} is returned.
+     * Returns the bytes to log for a command, in a {@linkplain RecordCodec form} that all members can read at
+     * {@code level}.
      *
      * @throws IllegalArgumentException if the bytes are not a command, or the conversion would lose a value
      */
@@ -41,7 +40,6 @@ final class RecordGuard<C> implements CommandGuard {
             : bytes;
     }
 
-    /** Decodes a command strictly. Throws {@code IllegalArgumentException} if that fails or gives null. */
     private C read(byte[] bytes) {
         final C command;
         try {
@@ -55,10 +53,6 @@ final class RecordGuard<C> implements CommandGuard {
         return command;
     }
 
-    /**
-     * Returns the one-line error message for bytes that are not a command. It quotes {@code reason}, shortened and
-     * without the codec's own advice.
-     */
     private String refusal(String reason) {
         final String line = reason.substring(0, Math.min(reason.length(), MAX_REASON_LENGTH))
             .replaceFirst("; run the version .*", "").replaceAll("\\R|\\p{Cntrl}", " ");

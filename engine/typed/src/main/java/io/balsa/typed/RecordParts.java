@@ -42,10 +42,6 @@ final class RecordParts {
         return new RecordParts(type);
     }
 
-    /**
-     * Returns a cache of the result of {@code reflection} for each class. A look-up in it throws
-     * {@code IllegalArgumentException} in place of a {@code ReflectiveOperationException}.
-     */
     private static <T> ClassValue<T> cached(Reflection<T> reflection) {
         return new ClassValue<>() {
             @Override
@@ -59,7 +55,6 @@ final class RecordParts {
         };
     }
 
-    /** Returns the canonical constructor, made accessible. */
     private static Constructor<?> constructorOf(Class<?> type) throws NoSuchMethodException {
         final Constructor<?> constructor = type.getDeclaredConstructor(
             Stream.of(COMPONENTS.get(type)).map(RecordComponent::getType).toArray(Class<?>[]::new));
@@ -68,7 +63,6 @@ final class RecordParts {
         return constructor;
     }
 
-    /** Returns the fields in the order of the components, made accessible. */
     private static Field[] fieldsOf(Class<?> type) throws NoSuchFieldException {
         final RecordComponent[] components = COMPONENTS.get(type);
         final Field[] fields = new Field[components.length];
@@ -100,10 +94,7 @@ final class RecordParts {
         return type.getSimpleName() + "." + components[place].getName();
     }
 
-    /**
-     * Returns the elements that may carry a component's annotations. They are its field, its accessor and its
-     * constructor parameter, in that order.
-     */
+    /** Returns the elements that may carry a component's annotations. */
     List<AnnotatedElement> carriers(int place) {
         return List.of(fields[place], components[place].getAccessor(), constructor.getParameters()[place]);
     }

@@ -43,15 +43,11 @@ final class RecordShape implements Shape {
             .toList());
     }
 
-    /** Sets the shape of the component at index {@code place}. */
     void define(int place, Shape shape) {
         shapes[place] = shape;
     }
 
-    /**
-     * Counts a use of reflection, and schedules {@link #compile} at the threshold. The caller may be a member's loop,
-     * so the common pool compiles.
-     */
+    /** The caller may be a member's loop, so the common pool compiles. */
     private void countUse() {
         if (uses.get() < USES_BEFORE_COMPILING && uses.incrementAndGet() == USES_BEFORE_COMPILING) {
             try {
@@ -88,11 +84,7 @@ final class RecordShape implements Shape {
         return compiled != null;
     }
 
-    /**
-     * Writes {@code record}, and checks that its constructor preserves it unless {@code out} has that check off. The
-     * check follows the write. It gives the constructor unmodifiable views of the components, and tries again with
-     * copies of them if that fails. If both fail, it throws {@code IllegalArgumentException}.
-     */
+    /** Writes {@code record}, and checks that its constructor preserves it unless {@code out} has that check off. */
     @Override
     public void writePresent(Object record, CborOutput out) {
         final CompiledRecord code = out.depth() < MAX_COMPILED_DEPTH && record.getClass() == type ? compiled : null;
@@ -108,7 +100,6 @@ final class RecordShape implements Shape {
         }
     }
 
-    /** Writes the name and value of each component that is neither null nor absent, and counts a use. */
     private void writeByReflection(Object record, CborOutput out) {
         for (int place = 0; place < shapes.length; place++) {
             final Object value = parts.get(record, place);
@@ -120,10 +111,7 @@ final class RecordShape implements Shape {
         countUse();
     }
 
-    /**
-     * Returns whether the constructor rebuilds an equal record from unmodifiable views of its components. It uses
-     * reflection if {@code code} is null. A refusal by the constructor gives false.
-     */
+    /** Returns whether the constructor rebuilds an equal record from unmodifiable views of its components. */
     private boolean comesBackFromViews(Object record, @Nullable CompiledRecord code) {
         try {
             if (code != null) {
@@ -190,7 +178,6 @@ final class RecordShape implements Shape {
         return parts.make(values);
     }
 
-    /** Returns a random record, or null if {@code room} is negative or the constructor refuses all {@code ATTEMPTS}. */
     @Override
     public @Nullable Object sample(RandomGenerator random, int room) {
         for (int attempt = 0; attempt < ATTEMPTS && room >= 0; attempt++) {

@@ -18,7 +18,6 @@ final class SampleMachine implements TypedMachine<SampleMachine.Command, Long, L
         return ExactlyOnce.of(encoded, encoded.replies());
     }
 
-    /** Returns an encoded command that contains {@code number}. */
     static byte[] command(int number) {
         return EncodedMachine.of(new SampleMachine(), false).commands()
             .encodeExact(new Sample(number, number, "a text whose length takes a byte of its own"), new CborOutput());

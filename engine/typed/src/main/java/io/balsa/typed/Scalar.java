@@ -42,15 +42,11 @@ record Scalar<T>(Class<T> type, BiConsumer<CborOutput, T> writer, Function<CborI
         return reader.apply(in);
     }
 
-    /** Clones a byte array, and returns any other value itself. */
     @Override
     public Object copy(Object value) {
         return value instanceof byte[] bytes ? bytes.clone() : value;
     }
 
-    /**
-     * Returns one of {@code edges}, or null if there are none. It ignores {@code room}, the remaining nesting depth.
-     */
     @Override
     public @Nullable Object sample(RandomGenerator random, int room) {
         final List<T> values = edges.get();

@@ -14,15 +14,10 @@ import java.util.stream.Stream;
 
 import org.jspecify.annotations.Nullable;
 
-/**
- * Holds the shapes of the JDK's plain values. Those of times are in {@link TimeScalars}.
- *
- * <p>A <i>shape</i> writes and reads the values of one type, and supplies random samples of it. The <i>former form</i>
- * is the encoding used below {@code Levels.EXACT_RECORDS}.
- */
+/** Holds the {@linkplain Shape shapes} of the JDK's plain values. Those of times are in {@link TimeScalars}. */
 final class Scalars {
     private static final Map<Class<?>, Scalar<?>> ALL = new HashMap<>();
-    /** The types of {@code ALL} that the former form, which is Jackson's, keeps without loss. */
+    /** The types of {@code ALL} that the {@linkplain RecordCodec former form} keeps without loss. */
     private static final Set<Class<?>> FORMER;
 
     static {
@@ -53,7 +48,6 @@ final class Scalars {
         return isTime(type) ? TimeScalars.isFormer(type) : FORMER.contains(type);
     }
 
-    /** Tells whether {@code type} is in the package {@code java.time}, whether or not it can be stored. */
     private static boolean isTime(Class<?> type) {
         return type.getPackageName().equals("java.time");
     }
@@ -85,7 +79,6 @@ final class Scalars {
                 Double.POSITIVE_INFINITY)));
     }
 
-    /** Registers {@code BigInteger}, stored as bytes, and {@code BigDecimal} and {@code UUID}, stored as text. */
     private static void addNumbers() {
         add(new Scalar<>(BigInteger.class, Scalars::writeBig, Scalars::readBig,
             () -> List.of(BigInteger.ZERO, BigInteger.ONE, BigInteger.valueOf(3), BigInteger.valueOf(-1),
@@ -118,7 +111,6 @@ final class Scalars {
             () -> Stream.of(edges).map(parser).toList());
     }
 
-    /** Reads an integer, and throws if it is outside the range of {@code int}. */
     static int integer(CborInput in) {
         return (int) in.readLong(Integer.MIN_VALUE, Integer.MAX_VALUE);
     }

@@ -19,15 +19,10 @@ final class SealedShape implements Shape {
             cases.stream().map(one -> new StoredNames.Member(one.getSimpleName(), List.of(one))).toList());
     }
 
-    /** Sets the shape of the permitted subtype at index {@code place} of {@code cases}. */
     void define(int place, Shape shape) {
         shapes[place] = shape;
     }
 
-    /**
-     * Writes a map with one entry, named after the case of {@code value}. Throws if {@code value} is of none of the
-     * {@code cases}.
-     */
     @Override
     public void writePresent(Object value, CborOutput out) {
         for (int place = 0; place < cases.length; place++) {
@@ -42,7 +37,6 @@ final class SealedShape implements Shape {
         throw new IllegalArgumentException(value.getClass().getName() + " is not of the declared type");
     }
 
-    /** Reads a map with exactly one entry, and returns its value. Throws if the entry names an unknown case. */
     @Override
     public Object readPresent(CborInput in) {
         in.begin(Cbor.OPEN_MAP);
@@ -51,7 +45,6 @@ final class SealedShape implements Shape {
         return value;
     }
 
-    /** Samples one random case. Returns null if that case finds no value, without trying another. */
     @Override
     public @Nullable Object sample(RandomGenerator random, int room) {
         return shapes[random.nextInt(shapes.length)].sample(random, room);

@@ -5,9 +5,9 @@ import java.util.random.RandomGenerator;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Writes and reads the values of one declared type in the exact form, the newer of {@code RecordCodec}'s two CBOR
- * encodings. {@link StorableTypes} makes the shapes once, so a value costs no look-up of types or annotations. What
- * cannot be written or read throws {@link IllegalArgumentException}.
+ * Writes and reads the values of one declared type in the {@linkplain RecordCodec exact form}. {@link StorableTypes}
+ * makes the shapes once, so a value costs no look-up of types or annotations. What cannot be written or read throws
+ * {@link IllegalArgumentException}.
  */
 interface Shape {
     /** Writes a value that is not null. */
@@ -25,7 +25,6 @@ interface Shape {
     @Nullable
     Object sample(RandomGenerator random, int room);
 
-    /** Writes a value, or CBOR's null in place of a null. */
     default void write(@Nullable Object value, CborOutput out) {
         if (value == null) {
             out.put(Cbor.NULL);
@@ -47,10 +46,7 @@ interface Shape {
         return null;
     }
 
-    /**
-     * Returns the value as reading would make it: a new collection or array, with the same elements. By default it
-     * returns the value itself.
-     */
+    /** Returns the value as reading would make it: a new collection or array, with the same elements. */
     default Object copy(Object value) {
         return value;
     }

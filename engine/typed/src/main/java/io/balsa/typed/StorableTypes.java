@@ -34,8 +34,8 @@ import org.pcollections.PCollection;
 import org.pcollections.PMap;
 
 /**
- * Checks that a type can be stored, makes its {@link Shape}, and notes where the former form may lose values. That form
- * is Jackson's encoding, used below {@code Levels.EXACT_RECORDS}.
+ * Checks that a type can be stored, makes its {@link Shape}, and notes where the {@linkplain RecordCodec former form}
+ * may lose values.
  *
  * <p>A parameter {@code place} names the component for messages, as in {@code Account.pin}. A <i>case</i> is a record
  * or enum that a sealed interface permits.
@@ -102,10 +102,6 @@ final class StorableTypes {
         return isAnnotated;
     }
 
-    /**
-     * Returns the shape of {@code type}, and records the possible losses within it in {@code doubts} and
-     * {@code losses}. Throws if the type or a part of it cannot be stored.
-     */
     private Shape shapeOf(JavaType type, String place) {
         final Class<?> raw = type.getRawClass();
         final Shape scalar = Scalars.of(raw);
@@ -138,10 +134,6 @@ final class StorableTypes {
         return named.containsKey(type) ? named.get(type) : declared(type, place);
     }
 
-    /**
-     * Makes the shape of an enum, a record or a sealed interface, and adds its {@link JsonAnnotations} to
-     * {@code doubts}. Throws for any other type.
-     */
     private Shape declared(JavaType type, String place) {
         final Class<?> raw = type.getRawClass();
         if (PMap.class.isAssignableFrom(raw) || PCollection.class.isAssignableFrom(raw)) {
@@ -156,7 +148,6 @@ final class StorableTypes {
         return raw.isEnum() ? new EnumShape(raw) : raw.isRecord() ? record(type) : choice(type, place);
     }
 
-    /** Makes the shape of a record and its components, and adds its {@link LossyAnnotations} to {@code losses}. */
     private Shape record(JavaType type) {
         final RecordShape shape = new RecordShape(type.getRawClass());
         named.put(type, shape);
@@ -170,10 +161,6 @@ final class StorableTypes {
         return shape;
     }
 
-    /**
-     * Makes the shape of a sealed interface and its cases, and enters them in {@code sealed}. A case that is an enum or
-     * generic is recorded in {@code doubts}.
-     */
     private Shape choice(JavaType type, String place) {
         final Map<String, Class<?>> byName = new TreeMap<>();
         collect(type.getRawClass(), byName);
@@ -206,10 +193,6 @@ final class StorableTypes {
         }
     }
 
-    /**
-     * Adds the cases of {@code parent} and of its sealed subinterfaces to {@code cases}, by their stored names. Throws
-     * if two share a name, or if any other kind of type is permitted.
-     */
     private static void collect(Class<?> parent, Map<String, Class<?>> cases) {
         for (final Class<?> child : parent.getPermittedSubclasses()) {
             if (child.isInterface() && child.isSealed()) {
@@ -228,10 +211,7 @@ final class StorableTypes {
         }
     }
 
-    /**
-     * Makes the shape of a collection. {@code isFormer} says whether the former form keeps this kind of collection;
-     * otherwise it is recorded in {@code doubts}.
-     */
+    /** {@code isFormer} says whether the former form keeps this kind of collection. */
     @SuppressWarnings({"unchecked", "rawtypes"}) // the shape of the elements makes only constants of this enum
     private Shape collection(JavaType type, String place, boolean isFormer) {
         final Class<?> raw = type.getRawClass();
@@ -242,10 +222,7 @@ final class StorableTypes {
             COLLECTIONS.getOrDefault(raw, () -> EnumSet.noneOf(element)));
     }
 
-    /**
-     * Makes the shape of a map. It is recorded in {@code doubts} unless the former form keeps both this kind of map,
-     * which {@code isFormer} says, and its type of key.
-     */
+    /** {@code isFormer} says whether the former form keeps this kind of map. */
     @SuppressWarnings({"unchecked", "rawtypes"}) // the shape of the keys makes only constants of this enum
     private Shape map(JavaType type, String place, boolean isFormer) {
         final Class<?> raw = type.getRawClass();
@@ -256,7 +233,6 @@ final class StorableTypes {
             MAPS.getOrDefault(raw, () -> new EnumMap(key)));
     }
 
-    /** Throws if {@code isSorted} is true and {@code key}, the type of the keys or elements, is not comparable. */
     private static void requireOrder(boolean isSorted, JavaType key, String place) {
         if (isSorted && !key.isTypeOrSubTypeOf(Comparable.class)) {
             throw new IllegalArgumentException(place + ": " + key.toCanonical() + " has no natural order, and a"
@@ -264,9 +240,6 @@ final class StorableTypes {
         }
     }
 
-    /**
-     * Adds {@code place} and its type to {@code doubts}, unless {@code isKept} says that the former form is lossless.
-     */
     private void doubtUnless(boolean isKept, JavaType type, String place) {
         if (!isKept) {
             doubts.add(place + " (" + type.getRawClass().getSimpleName() + ")");

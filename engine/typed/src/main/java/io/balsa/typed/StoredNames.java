@@ -38,21 +38,15 @@ final class StoredNames {
      * @param carriers where its annotations may stand
      */
     record Member(String declared, List<? extends AnnotatedElement> carriers) {
-        /**
-         * Returns the first name that {@code JsonTypeName} or {@code JsonProperty} gives on a carrier, or else
-         * {@code declared}.
-         */
         String stored() {
             return carriers.stream().map(StoredNames::nameOn).filter(name -> !name.isEmpty()).findFirst()
                 .orElse(declared);
         }
 
-        /** Returns the stored and the declared name, joined by a slash. */
         String qualified() {
             return stored() + "/" + declared;
         }
 
-        /** Returns the distinct names that {@code JsonAlias} gives on the carriers. */
         Stream<String> aliases() {
             return carriers.stream().flatMap(carrier -> Stream.ofNullable(carrier.getAnnotation(JsonAlias.class)))
                 .flatMap(alias -> Stream.of(alias.value())).distinct();
@@ -92,14 +86,10 @@ final class StoredNames {
         places = all.stream().mapToInt(Map.Entry::getValue).toArray();
     }
 
-    /** Returns the declared names of the members whose stored name is {@code name}; empty if there are none. */
     private List<String> declaredNamesOf(String name) {
         return declaredNames.getOrDefault(name, List.of());
     }
 
-    /**
-     * Returns the {@code JsonTypeName} of a class or the {@code JsonProperty} of another element; empty if it has none.
-     */
     private static String nameOn(AnnotatedElement carrier) {
         if (carrier instanceof Class) {
             final JsonTypeName named = carrier.getAnnotation(JsonTypeName.class);
@@ -109,10 +99,6 @@ final class StoredNames {
         return named == null ? "" : named.value();
     }
 
-    /**
-     * Writes the stored name of the member at index {@code place}. A name that several members share is written in its
-     * qualified form.
-     */
     void write(int place, CborOutput out) {
         out.string(Cbor.TEXT, names[place]);
     }

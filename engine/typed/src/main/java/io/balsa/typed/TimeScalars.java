@@ -32,7 +32,7 @@ import org.jspecify.annotations.Nullable;
  */
 final class TimeScalars {
     private static final Map<Class<?>, Scalar<?>> ALL = new HashMap<>();
-    /** The types of {@code ALL} that the former form, which is Jackson's, keeps without loss. */
+    /** The types of {@code ALL} that the {@linkplain RecordCodec former form} keeps without loss. */
     private static final Set<Class<?>> FORMER;
 
     static {
@@ -55,7 +55,6 @@ final class TimeScalars {
         return FORMER.contains(type);
     }
 
-    /** Registers {@code Instant}, {@code Duration} and the three local types, each stored as an array of numbers. */
     private static void addLocalTimes() {
         addSequence(Instant.class, (out, at) -> numbers(out, at.getEpochSecond(), at.getNano()),
             in -> Instant.ofEpochSecond(in.readLong(), in.readLong()),
@@ -73,7 +72,6 @@ final class TimeScalars {
             () -> List.of(LocalDateTime.of(2026, 1, 2, 3, 4, 56), LocalDateTime.MIN, LocalDateTime.MAX));
     }
 
-    /** Registers zones, offsets and the times that have one. */
     private static void addZonedTimes() {
         addText(ZoneOffset.class, ZoneOffset::of, "Z", "+05:45", "-18:00");
         addText(ZoneId.class, ZoneId::of, "Z", "UTC", "Europe/Berlin");
@@ -93,7 +91,6 @@ final class TimeScalars {
                 ZonedDateTime.parse("2025-10-26T02:30+01:00[Europe/Berlin]"), OffsetDateTime.MAX.toZonedDateTime()));
     }
 
-    /** Registers {@code Year}, {@code YearMonth}, {@code MonthDay} and {@code Period}. */
     private static void addCalendar() {
         add(new Scalar<>(Year.class, (out, year) -> out.writeLong(year.getValue()), in -> Year.of(integer(in)),
             () -> List.of(Year.of(2024), Year.of(Year.MIN_VALUE), Year.of(Year.MAX_VALUE))));
@@ -108,7 +105,6 @@ final class TimeScalars {
         ALL.put(scalar.type(), scalar);
     }
 
-    /** Registers a type that is stored as its text. {@code edges} are the texts of its sample values. */
     private static <T> void addText(Class<T> type, Function<String, T> parser, String... edges) {
         add(Scalars.text(type, parser, edges));
     }
@@ -131,13 +127,11 @@ final class TimeScalars {
         }, edges));
     }
 
-    /** Writes two integers, without an enclosing array. */
     private static void numbers(CborOutput out, long first, long second) {
         out.writeLong(first);
         out.writeLong(second);
     }
 
-    /** Writes year, month and day as three integers. */
     private static void writeDate(CborOutput out, LocalDate date) {
         out.writeLong(date.getYear());
         numbers(out, date.getMonthValue(), date.getDayOfMonth());
@@ -147,7 +141,6 @@ final class TimeScalars {
         return LocalDate.of(integer(in), integer(in), integer(in));
     }
 
-    /** Writes hour, minute, second and nanosecond as four integers. */
     private static void writeTime(CborOutput out, LocalTime time) {
         numbers(out, time.getHour(), time.getMinute());
         numbers(out, time.getSecond(), time.getNano());

@@ -31,9 +31,8 @@ import org.jspecify.annotations.Nullable;
  * {@link #look look} reads by lease or from an older state, and {@link #raft raft} has the status, the listeners and
  * the members. Any thread may call it.
  *
- * <p>{@code RecordCodec} has two encodings: the <i>former form</i>, which cannot hold every value, and the <i>exact
- * form</i>. The group's <i>level</i> is the version of the features that it has committed to use. An upgrade raises it,
- * and the exact form needs {@code Levels.EXACT_RECORDS}.
+ * <p>The group's {@linkplain io.balsa.raft.spi.Levels level} decides in which of the two forms of {@link RecordCodec}
+ * values are stored.
  *
  * @param <C> the commands
  * @param <R> the replies

@@ -21,14 +21,11 @@ import org.jspecify.annotations.NullMarked;
 public interface TypedOnDisk<C, R> extends TypedMachine<C, R, byte[]>, OnDisk {
     /**
      * Returns a view of the committed state that later commands leave unchanged; see {@link StateMachine#freeze}. The
-     * view must leave out the checkpoint mark, which belongs to one member.
+     * view must leave out the {@linkplain io.balsa.raft.spi.StateMark mark}, which belongs to one member.
      */
     StateMachine.View freeze();
 
-    /**
-     * Fills the cleared state with what a view wrote. It may commit parts of it, without a checkpoint mark, the token
-     * that identifies the last applied entry.
-     */
+    /** Fills the cleared state with what a view wrote. It may commit parts of it, without a mark. */
     void restore(InputStream state) throws IOException;
 
     /**

@@ -10,11 +10,9 @@ import java.util.function.LongSupplier;
  * others wait in line, while their commands gather in their own bounded queues. No timer of Raft changes.
  *
  * <p>The window is the number of places that may be held at once. It halves, down to {@code MIN_PLACES}, after a period
- * of {@code PERIOD_NS} in which a visit came late, or many leaders missed the answers to their heartbeats. The second
- * sign shows that the followers' hosts are short of CPU. Otherwise the window grows as needed. Only the host's own
- * threads take the monitor.
- *
- * <p>A host runs members of many groups. In a visit, one of its threads does one member's pending work.
+ * of {@code PERIOD_NS} in which a {@linkplain Visits visit} came late, or many leaders missed the answers to their
+ * heartbeats. The second sign shows that the followers' hosts are short of CPU. Otherwise the window grows as needed.
+ * Only the host's own threads take the monitor.
  */
 public final class CommandWindow {
     /** A host with no more busy leaders than this never holds a command back. */
@@ -134,10 +132,7 @@ public final class CommandWindow {
         unanswered += wasAnswered ? 0 : 1;
     }
 
-    /**
-     * Notes how long a member that was due has waited for its visit. A wait above {@code LATE_VISIT_NS} halves the
-     * window at the end of the period. Only the loop calls it.
-     */
+    /** Notes how long a member that was due has waited for its visit. Only the loop calls it. */
     void onVisit(long waitedNs) {
         wasLate |= waitedNs > LATE_VISIT_NS;
     }
@@ -150,10 +145,7 @@ public final class CommandWindow {
         return wasFull ? periodEndNs : Long.MAX_VALUE;
     }
 
-    /**
-     * Resizes the window at the end of each period. Only the loop calls it. It then also revokes overdue places and
-     * admits waiting leaders.
-     */
+    /** Resizes the window at the end of each period. Only the loop calls it. */
     void poll(long nowNs) {
         if (nowNs >= periodEndNs) {
             periodEndNs = nowNs + PERIOD_NS;
@@ -161,11 +153,6 @@ public final class CommandWindow {
         }
     }
 
-    /**
-     * Resizes the window, revokes the places that were held for {@code MAX_HOLD_NS}, and admits waiting leaders. After
-     * a sign of overload the size halves, down to {@code MIN_PLACES}. Otherwise it grows by an eighth, and beyond
-     * {@code USUAL_PLACES} only if a leader has waited. The period's counters then start anew.
-     */
     private synchronized void endPeriod(long nowNs) {
         if (wasLate || unanswered > heartbeats / HEARTBEATS_PER_MISS) {
             size = Math.max(MIN_PLACES, size / 2);
@@ -184,7 +171,6 @@ public final class CommandWindow {
         wasFull = !waiting.isEmpty();
     }
 
-    /** Grants the place if the window has room, and queues it otherwise. */
     private synchronized void enter(Place place) {
         if (holders.size() < size) {
             hold(place);
@@ -195,14 +181,12 @@ public final class CommandWindow {
         }
     }
 
-    /** Frees {@code place} or takes it out of the line, and admits waiting leaders. */
     private synchronized void leave(Place place) {
         (place.state == State.HELD ? holders : waiting).remove(place);
         place.state = State.FREE;
         admitWaiting();
     }
 
-    /** Grants places in the order of the line while the window has room, and wakes their members. */
     private void admitWaiting() {
         while (holders.size() < size && !waiting.isEmpty()) {
             final Place next = waiting.remove();
@@ -211,7 +195,6 @@ public final class CommandWindow {
         }
     }
 
-    /** Grants {@code place} from now on. It neither checks for room nor wakes the member. */
     private void hold(Place place) {
         place.heldSinceNs = clock.getAsLong();
         holders.add(place);

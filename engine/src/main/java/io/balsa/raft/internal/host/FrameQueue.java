@@ -18,8 +18,6 @@ import org.agrona.ExpandableRingBuffer;
  *
  * <p>The buffers grow within the host's budget, and further frames are lost. Whatever the budget says, there is room
  * for votes and heartbeats, and a member that reads its frames has room for its largest entry.
- *
- * <p>A host runs members of many groups. In a visit, one of its threads does one member's pending work.
  */
 final class FrameQueue {
     /** Frames beyond this many bytes are dropped. Only a stalled member gets so far behind. */
@@ -57,7 +55,6 @@ final class FrameQueue {
         return new ExpandableRingBuffer(FIRST_BYTES, ExpandableRingBuffer.MAX_CAPACITY, false);
     }
 
-    /** Shrinks {@code buffer} to {@code FIRST_BYTES} if it is empty. */
     private static void shrinkIfEmpty(ExpandableRingBuffer buffer) {
         if (buffer.isEmpty()) {
             buffer.reset(FIRST_BYTES);
@@ -99,10 +96,6 @@ final class FrameQueue {
         reportCapacity();
     }
 
-    /**
-     * Returns whether the frame is free of entries, forwarded commands and snapshot data. An empty AppendEntries is
-     * such a frame.
-     */
     private boolean isControl(DirectBuffer buffer, int offset, int length) {
         return switch (header.wrap(buffer, offset).templateId()) {
             case AppendEntriesDecoder.TEMPLATE_ID -> length <= HEARTBEAT_BYTES;
@@ -112,14 +105,13 @@ final class FrameQueue {
         };
     }
 
-    /** Tells the budget the capacity that the two buffers now have beyond their initial size. */
     private void reportCapacity() {
         share.hold(filled.capacity() + read.capacity() - 2L * FIRST_BYTES);
     }
 
     /**
-     * Passes up to {@code limit} frames to {@code consumer}. Only the thread that visits the member calls it. One call
-     * reads one buffer, so newer frames may have to wait for the next call.
+     * Passes up to {@code limit} frames to {@code consumer}. Only the thread that {@linkplain Visits visits} the member
+     * calls it. One call reads one buffer, so newer frames may have to wait for the next call.
      */
     void poll(ExpandableRingBuffer.MessageConsumer consumer, int limit) {
         if (read.isEmpty() && isFilled) {
@@ -128,9 +120,6 @@ final class FrameQueue {
         read.consume(consumer, limit);
     }
 
-    /**
-     * Exchanges {@code filled} with the empty {@code read}, which renews the room that is reserved for control frames.
-     */
     private synchronized void swap() {
         final ExpandableRingBuffer empty = read;
         empty.reset(empty.capacity());

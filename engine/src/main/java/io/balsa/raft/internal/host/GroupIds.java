@@ -12,9 +12,8 @@ import io.balsa.raft.spi.GroupId;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Knows which generation of each name runs on this host, and which were deleted here. Any thread may call it.
- *
- * <p>A generation is a number that tells apart the successive groups of one name.
+ * Knows which {@linkplain GroupId generation} of each name runs on this host, and which were deleted here. Any thread
+ * may call it.
  */
 public final class GroupIds {
     /** The host tells others of so many deleted names, the latest ones. Its tombstones on disk have no such bound. */
@@ -54,10 +53,7 @@ public final class GroupIds {
         }
     }
 
-    /**
-     * Notes that this generation and all earlier ones are deleted. Beyond {@code MAX_DELETED} names, the one that was
-     * noted longest ago is forgotten.
-     */
+    /** Notes that this generation and all earlier ones are deleted. */
     public synchronized void addDeleted(GroupId id) {
         final long nameId = idOf(id.name());
         deleted.putLast(nameId, Math.max(id.generation(), deletedUpTo(nameId)));
@@ -92,13 +88,11 @@ public final class GroupIds {
         };
     }
 
-    /** Returns what another host has reported against the member with this cluster id; empty if none runs here. */
     private Optional<Mismatch> mismatchOf(GroupId id) {
         final Running running = withClusterId(id.clusterId());
         return running == null ? Optional.empty() : running.member.transport().mismatch();
     }
 
-    /** Returns whether this host knows neither a running member nor a deleted name. */
     synchronized boolean isEmpty() {
         return byNameId.isEmpty() && deleted.isEmpty();
     }
@@ -108,12 +102,10 @@ public final class GroupIds {
         return deleted.getOrDefault(nameId, -1L);
     }
 
-    /** Returns the running member whose name has this id, or null. */
     synchronized @Nullable Running withNameId(long nameId) {
         return byNameId.get(nameId);
     }
 
-    /** Returns the running member with this cluster id, or null. */
     synchronized @Nullable Running withClusterId(long clusterId) {
         return byClusterId.get(clusterId);
     }

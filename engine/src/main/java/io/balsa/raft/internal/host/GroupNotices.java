@@ -19,24 +19,20 @@ import org.agrona.concurrent.UnsafeBuffer;
  *
  * <ol>
  * <li>The receiver says that the id is unknown, once a second.
- * <li>The sender answers with the id of the group's name, and its generation.
+ * <li>The sender answers with the id of the group's name, and its {@linkplain GroupId generation}.
  * <li>The receiver says what it has deleted or runs under that name. It stays silent if it knows no such name.
  * </ol>
  *
  * <p>Hosts that agree send none. A notice stops no member and deletes nothing.
- *
- * <p>A tick is a quarter of a second. A round is four ticks. A generation is a number that tells apart the successive
- * groups of one name. A member's ids are its cluster id, its generation, and the id of its group's name.
  */
 final class GroupNotices {
-    /** A mismatch is forgotten when no notice has repeated it for so many ticks. */
+    /** A mismatch is forgotten when no notice has repeated it for this many {@linkplain HostLoop ticks}. */
     static final int KEPT_TICKS = 20;
 
     private static final int TICKS_PER_ROUND = 4;
     private static final int MAX_QUESTIONS_PER_ROUND = 4096;
     private static final int FRAME_BYTES = MessageHeaderEncoder.ENCODED_LENGTH + GroupNoticeEncoder.BLOCK_LENGTH;
 
-    /** Lists the groups that run on this host, and the generations that were deleted here. */
     final GroupIds ids = new GroupIds();
 
     private final int selfId;
@@ -56,7 +52,7 @@ final class GroupNotices {
         this.hosts = hosts;
     }
 
-    /** Forgets old questions and mismatches. Called once in each tick. It acts only at the end of a round. */
+    /** Forgets old questions and mismatches. The loop calls it once in each tick. */
     void tick() {
         if (++tick % TICKS_PER_ROUND == 0) {
             asked.clear();
@@ -69,10 +65,7 @@ final class GroupNotices {
         }
     }
 
-    /**
-     * Asks the sender of a dropped frame which group has this {@code clusterId}. It asks once a round for each host and
-     * id, up to {@code MAX_QUESTIONS_PER_ROUND} in all, and never while {@code ids} is empty.
-     */
+    /** Asks the sender of a dropped frame which group has this {@code clusterId}. */
     void onUnknownId(int from, long clusterId) {
         if (asked.size() < MAX_QUESTIONS_PER_ROUND && asked.add(clusterId + from) && !ids.isEmpty()) {
             encoder.kind(NoticeKind.UNKNOWN).clusterId(clusterId).nameId(0).generation(0);
@@ -80,11 +73,6 @@ final class GroupNotices {
         }
     }
 
-    /**
-     * Handles another host's notice, unless it is malformed or misaddressed. {@code UNKNOWN} is answered with the ids
-     * of the member that has this cluster id, if one runs here. {@code DELETED} records a mismatch if that generation
-     * or an earlier one runs here. The other kinds go to {@code onMemberOf}.
-     */
     void onFrame(DirectBuffer buffer, int offset, int length) {
         decoder.wrap(buffer, offset + MessageHeaderEncoder.ENCODED_LENGTH, GroupNoticeDecoder.BLOCK_LENGTH,
             GroupNoticeDecoder.SCHEMA_VERSION);
@@ -108,11 +96,7 @@ final class GroupNotices {
         }
     }
 
-    /**
-     * Compares the ids that {@code host} has stated in {@code decoder} with the local ones. If that generation is
-     * deleted here, it answers so. Otherwise, if the name runs here under another cluster id, it records a mismatch,
-     * and answers with the local ids if the notice asks for them.
-     */
+    /** Handles the notice in {@code decoder}, in which {@code host} states the ids of its member. */
     private void onMemberOf(int host) {
         final GroupIds.Running running = ids.withNameId(decoder.nameId());
         if (decoder.generation() <= ids.deletedUpTo(decoder.nameId())) {
@@ -127,11 +111,7 @@ final class GroupNotices {
         }
     }
 
-    /**
-     * Records the mismatch in {@code decoder} for the member. Keeps the first of several of equal weight, so that the
-     * member's warning stays the same. Only a heavier mismatch replaces the known one, and an identical one renews its
-     * expiry. A deletion weighs most, followed by a group that has a leader.
-     */
+    /** Keeps the first of several mismatches of equal weight, so that the member's warning stays the same. */
     private void noteMismatch(GroupIds.Running running, int host) {
         final GroupTransport member = running.member().transport();
         final Mismatch known = member.mismatch;
@@ -143,20 +123,14 @@ final class GroupNotices {
         }
     }
 
-    /**
-     * Tells host {@code to} the member's ids and whether it knows a leader. {@code asks} requests that host's ids if
-     * they differ.
-     */
+    /** {@code asks} requests the other host's ids if they differ. */
     private void sendIdsOf(GroupIds.Running running, int to, BooleanType asks) {
         encoder.kind(running.member().leadership().hasLeader() ? NoticeKind.LED : NoticeKind.LEADERLESS)
             .clusterId(running.id().clusterId()).nameId(running.nameId()).generation(running.id().generation());
         send(to, asks);
     }
 
-    /**
-     * Queues the notice in {@code encoder} for host {@code to}. It is lost if that host is unknown or its queue
-     * refuses.
-     */
+    /** The notice is lost if the host is unknown or its queue is full. */
     private void send(int to, BooleanType asks) {
         encoder.asks(asks).envelope().from(selfId).to(to);
         for (final PeerHost host : hosts.all()) {

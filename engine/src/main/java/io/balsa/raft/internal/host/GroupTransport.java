@@ -16,11 +16,10 @@ import org.agrona.collections.IntHashSet;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Gives one group a view of the host's transport. The view only fills and drains queues. The thread that visits the
- * member calls it, unless a method says otherwise.
+ * Gives one group a view of the host's transport. The view only fills and drains queues. The thread that
+ * {@linkplain Visits visits} the member calls it, unless a method says otherwise.
  *
- * <p>A host runs members of many groups. In a visit, one of its threads does one member's pending work. The host's loop
- * drives the shared transport, and moves frames between it and these queues.
+ * <p>The host's loop drives the shared transport, and moves frames between it and these queues.
  */
 public final class GroupTransport implements Transport, MemoryShares.Source {
     final String group;
@@ -77,8 +76,8 @@ public final class GroupTransport implements Transport, MemoryShares.Source {
     }
 
     /**
-     * Queues a frame for the member, and wakes it. Only the loop calls it. It also updates {@code heard} and
-     * {@code hasElectionNews}, even if the queue is full and drops the frame.
+     * Queues a frame for the member, and wakes it. Only the loop calls it. The sender counts as heard even if a full
+     * queue drops the frame.
      */
     void receive(int from, DirectBuffer buffer, int offset, int length) {
         heard.add(from);
@@ -101,12 +100,7 @@ public final class GroupTransport implements Transport, MemoryShares.Source {
         return stream == CONTROL ? shared.controlBytes : stream == APPEND ? shared.appendBytes : shared.snapshotBytes;
     }
 
-    /**
-     * Queues a frame for the host's loop to send. Returns {@code NOT_CONNECTED} for an unknown host or after a close,
-     * and otherwise the answer of the queue. While the host is short of memory, all queues but that of {@code CONTROL}
-     * return {@code BACK_PRESSURED} once they hold {@code FrameQueue.FIRST_BYTES}. A frame that is too long for
-     * {@code stream} causes an exception.
-     */
+    /** Queues a frame for the host's loop to send; see {@link Lane.Queue}. */
     @Override
     public int offer(int to, int stream, DirectBuffer buffer, int offset, int length) {
         if (length > maxFrameLength(stream)) { // here it stops one member, and on the loop all of them
@@ -130,7 +124,7 @@ public final class GroupTransport implements Transport, MemoryShares.Source {
         return host == null ? route : addRoute(host);
     }
 
-    /** Makes and stores the route to {@code host}, which the caller has acquired. */
+    /** The caller must have acquired {@code host}. */
     private Route addRoute(PeerHost host) {
         final Route route = new Route(host);
         routes.put(host.id, route);
@@ -146,7 +140,6 @@ public final class GroupTransport implements Transport, MemoryShares.Source {
         return delivered;
     }
 
-    /** Passes one frame to {@code handler}, with {@code isInHandshake} set for {@code locate}. Always returns true. */
     private boolean deliver(DirectBuffer buffer, int offset, int length) {
         delivered++;
         isInHandshake = header.wrap(buffer, offset).templateId() == HelloDecoder.TEMPLATE_ID;
@@ -228,13 +221,11 @@ public final class GroupTransport implements Transport, MemoryShares.Source {
         return Optional.ofNullable(mismatch);
     }
 
-    /** Returns true, since all groups of the host use one transport. */
     @Override
     public boolean isShared() {
         return true;
     }
 
-    /** Returns this object, which holds the member's shares of the host's budgets. */
     @Override
     public Optional<MemoryShares.Source> hostMemory() {
         return Optional.of(this);
@@ -245,13 +236,11 @@ public final class GroupTransport implements Transport, MemoryShares.Source {
         return shares;
     }
 
-    /** Sets how many bytes of entries the queue of received frames accepts even when the host's budget is spent. */
     @Override
     public void reserveForEntry(int bytes) {
         received.reserveForEntry(bytes);
     }
 
-    /** Shrinks those buffers for received frames that are empty. */
     @Override
     public void shrinkReceived() {
         received.shrink();

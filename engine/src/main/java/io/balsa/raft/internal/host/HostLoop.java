@@ -12,9 +12,9 @@ import java.util.stream.Stream;
 import io.balsa.raft.spi.Transport;
 
 /**
- * Runs the turns of a host. A turn sends, receives, and then visits the members that are due. A visit does one member's
- * pending work. After a millisecond of visits a turn begins no further one, but it cuts none short. The member that has
- * been due longest comes first, so all get their share.
+ * Runs the turns of a host. A turn sends, receives, and then {@linkplain Visits visits} the members that are due. After
+ * a millisecond of visits a turn begins no further one, but it cuts none short. The member that has been due longest
+ * comes first, so all get their share. The host's periodic work runs once in each <i>tick</i>, a quarter of a second.
  */
 public final class HostLoop<M extends HostedMember> {
     /** {@link #turn} returns this when another thread has taken the loop over. The caller must then leave the loop. */
@@ -98,12 +98,10 @@ public final class HostLoop<M extends HostedMember> {
         members = members.stream().filter(other -> !other.equals(member)).toList();
     }
 
-    /** Returns the record of which generation of each group runs on this host, and which were deleted here. */
     public GroupIds groupIds() {
         return switchboard.notices.ids;
     }
 
-    /** Returns the limiter of how many of this host's leaders replicate commands at once. */
     public CommandWindow commandWindow() {
         return window;
     }
@@ -117,7 +115,6 @@ public final class HostLoop<M extends HostedMember> {
         return hosts;
     }
 
-    /** Returns whether any group of this host has a member on {@code host}. */
     private boolean hasMemberOn(int host) {
         return members.stream().anyMatch(member -> member.membership().find(host).isPresent());
     }
@@ -130,8 +127,7 @@ public final class HostLoop<M extends HostedMember> {
     // ---- the loop --------------------------------------------------------------------------------------------------
 
     /**
-     * Runs one turn. Once in {@code TICK_NS} it first does the host's periodic work: it polls the other hosts, suspends
-     * retired ones, spreads the leaderships, and attends to the notices about groups.
+     * Runs one turn.
      *
      * @param visitor runs a visit that has begun, or passes it to another thread; returns whether the calling thread is
      *     still the loop
@@ -171,11 +167,7 @@ public final class HostLoop<M extends HostedMember> {
         return work;
     }
 
-    /**
-     * Returns how long the loop may sleep after a turn that did nothing. That is until the next visit, tick or deadline
-     * of the command window. While frames wait for room in the transport, it is until the next visit and at most
-     * {@code TURN_NS}. The call first sorts the posted members into the queue.
-     */
+    /** Returns how long the loop may sleep after a turn that did nothing. */
     public long restNs() {
         final long nowNs = clock.getAsLong();
         queue.collect(nowNs);

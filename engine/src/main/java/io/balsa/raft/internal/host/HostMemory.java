@@ -10,9 +10,8 @@ import io.balsa.raft.spi.MemoryShares;
  * Holds the budgets of a host. Each kind of memory has its own, so frames that wait for a larger tail cannot take the
  * room of that tail. It is thread-safe.
  *
- * <p>A host runs members of many groups in one process. A tail is the newest part of a log, which is kept in memory.
- * The buffers are the members' tails and rings of proposals. Frames are messages that wait to be sent, read or
- * appended.
+ * <p>A tail is the newest part of a log, which is kept in memory. The buffers are the members' tails and rings of
+ * proposals. Frames are messages that wait to be sent, read or appended.
  */
 public final class HostMemory {
     /** One member with the default sizes can grow all its buffers within this. */
@@ -29,10 +28,7 @@ public final class HostMemory {
     private final MemoryBudget copies;
     private final MemoryBudget frames;
 
-    /**
-     * Makes budgets of {@code replyBytes} for replies, and of {@code bytes} each for buffers and for frames. Copies of
-     * long entries get a further quarter of {@code bytes}.
-     */
+    /** Makes budgets of {@code replyBytes} for replies, and of {@code bytes} each for buffers and for frames. */
     public HostMemory(long replyBytes, long bytes) {
         frameBytes = bytes;
         replies = new MemoryBudget(replyBytes, this::nowNs);
@@ -41,10 +37,7 @@ public final class HostMemory {
         frames = new MemoryBudget(bytes, this::nowNs);
     }
 
-    /**
-     * Returns the budgets that suit the heap of this JVM. Buffers and frames each get a sixteenth of it, and at least
-     * {@code MIN_BYTES}. Replies get the default of {@code SessionLimits}. {@link DirectMemory} resizes the buffers.
-     */
+    /** Returns the budgets that suit the heap of this JVM. {@link DirectMemory} resizes the buffers. */
     public static HostMemory ofHeap() {
         return new HostMemory(SessionLimits.DEFAULT.replyBytes(),
             Math.max(MIN_BYTES, Runtime.getRuntime().maxMemory() / PARTS));

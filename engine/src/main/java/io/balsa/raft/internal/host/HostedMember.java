@@ -7,12 +7,10 @@ import io.balsa.raft.Leadership;
 import io.balsa.raft.spi.Membership;
 
 /**
- * Gives the host's loop access to a member. The loop may call it while another thread visits the member.
- *
- * <p>A host runs members of many groups. In a visit, one of its threads does one member's pending work.
+ * Gives the host's loop access to a member. The loop may call it while another thread {@linkplain Visits visits} the
+ * member.
  */
 public interface HostedMember {
-    /** Returns the schedule of the member's visits. */
     Visits visits();
 
     GroupTransport transport();

@@ -10,8 +10,6 @@ import org.agrona.ExpandableRingBuffer;
 /**
  * Shares one transport stream to one host among the groups. Each group has a short queue, and the lane sends one frame
  * of each in turn, so a group that floods delays another by one frame. The lane's monitor guards all of its queues.
- *
- * <p>A host runs members of many groups. In a visit, one of its threads does one member's pending work.
  */
 final class Lane {
     /** A queue that holds this much takes no further frame. */
@@ -40,7 +38,7 @@ final class Lane {
     /** The part of {@code sentPosition} that has arrived, or was lost with a connection. */
     private long deliveredPosition;
 
-    /** Holds the frames of one group. Only the thread that visits its member calls it. */
+    /** Holds the frames of one group. Only the thread that {@linkplain Visits visits} its member calls it. */
     final class Queue {
         private final Runnable wakeMember;
         private ExpandableRingBuffer frames = FrameQueue.newBuffer();
@@ -53,7 +51,6 @@ final class Lane {
             this.wakeMember = wakeMember;
         }
 
-        /** Offers a frame as the other {@code offer} does, with {@code QUEUE_BYTES} as the limit. */
         int offer(DirectBuffer buffer, int offset, int length) {
             return offer(buffer, offset, length, QUEUE_BYTES);
         }
@@ -147,10 +144,6 @@ final class Lane {
         return isBusy ? sendInTurn(nowNs) : 0;
     }
 
-    /**
-     * Sends frames round-robin, and returns their number. Drops all after {@code CONNECT_NS} without a connection. It
-     * stops at the first refusal, and updates {@code deliveredPosition} and {@code isBusy}.
-     */
     private synchronized int sendInTurn(long nowNs) {
         int sent = 0;
         while (!turns.isEmpty() && sendFirstOf(turns.element())) {
@@ -173,10 +166,7 @@ final class Lane {
         return sent;
     }
 
-    /**
-     * Offers the queue's oldest frame. Returns true, and ends the queue's turn, if the transport accepts it. If that
-     * empties a queue that was full, its member is woken.
-     */
+    /** Returns whether the transport accepted the frame, which ends the queue's turn. */
     private boolean sendFirstOf(Queue queue) {
         queue.frames.consume(send, 1);
         if (answer != Transport.ACCEPTED) {
@@ -193,9 +183,6 @@ final class Lane {
         return true;
     }
 
-    /**
-     * Offers one frame, updates {@code answer} and {@code sentPosition}, and returns whether the transport accepted it.
-     */
     private boolean send(DirectBuffer buffer, int offset, int length) {
         final int code =
             transport.hasPeer(host) ? transport.offer(host, stream, buffer, offset, length) : Transport.NOT_CONNECTED;

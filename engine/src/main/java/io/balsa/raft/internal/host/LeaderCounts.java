@@ -13,15 +13,14 @@ import org.agrona.concurrent.UnsafeBuffer;
  * Tells the other hosts how many groups this one leads, and its surplus as {@link LeaderSpread} defines it. Keeps what
  * they tell. Belongs to the loop.
  *
- * <p>A tick is a quarter of a second. The surplus is how many more groups a host leads than a host to which one of them
- * could move. The reports also serve as heartbeats between hosts.
+ * <p>The reports also serve as heartbeats between hosts.
  */
 final class LeaderCounts {
     /** The count of a host that closes, and takes no leadership. */
     static final int CLOSING = -1;
 
     private static final int FRAME_BYTES = MessageHeaderEncoder.ENCODED_LENGTH + LeaderCountEncoder.BLOCK_LENGTH;
-    /** A host is forgotten when it was silent for so many ticks. */
+    /** A host is forgotten when it was silent for this many {@linkplain HostLoop ticks}. */
     private static final int SILENT_TICKS = 4;
     /** A host counts when it was heard for so many ticks, so one that keeps failing is given nothing. */
     private static final int STEADY_TICKS = 8;
@@ -47,9 +46,7 @@ final class LeaderCounts {
     /**
      * Sends this host's count of leaders and its surplus to all other hosts, and expires their old reports. The loop
      * calls it once in each tick. The first {@code SILENT_TICKS} calls send {@code CLOSING} in place of {@code count},
-     * so that the others notice even a quick restart. The call also advances each peer's {@code silentTicks} and
-     * updates its {@code isHeard}. The frame to a peer says whether that peer has been silent for over
-     * {@code STEADY_TICKS}.
+     * so that the others notice even a quick restart.
      */
     void tell(int count, int surplus) {
         tick++;
@@ -62,11 +59,7 @@ final class LeaderCounts {
         }
     }
 
-    /**
-     * Stores another host's report, or forgets that host's count if it is closing. Either way it resets the sender's
-     * {@code silentTicks} and updates its {@code hearsNothing}. A frame that is short, misaddressed or from an unknown
-     * host is ignored.
-     */
+    /** Stores another host's report, or forgets that host's count if it is closing. */
     void onFrame(DirectBuffer buffer, int offset, int length) {
         decoder.wrap(buffer, offset + MessageHeaderEncoder.ENCODED_LENGTH, LeaderCountDecoder.BLOCK_LENGTH,
             LeaderCountDecoder.SCHEMA_VERSION);
@@ -83,15 +76,11 @@ final class LeaderCounts {
         }
     }
 
-    /** Returns the largest surplus in the other hosts' current reports, or 0 without any. */
     long largestSurplus() {
         return reports.values().stream().mapToLong(Report::surplus).max().orElse(0);
     }
 
-    /**
-     * Returns a new map of the counts of those hosts that may be given leaderships. They have been reporting for
-     * {@code STEADY_TICKS}. The key is the host's id.
-     */
+    /** Returns a new map, by id, of the counts of those hosts that may be given leaderships. */
     Map<Integer, Integer> ofSteadyHosts() {
         final Map<Integer, Integer> steady = new TreeMap<>();
         reports.forEach((host, report) -> {

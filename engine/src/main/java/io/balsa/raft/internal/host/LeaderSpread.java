@@ -29,7 +29,7 @@ import io.balsa.raft.spi.Membership;
  * a stopped or wiped member lets the spread rest. It is offered the leadership also at rest, while that would make the
  * counts more even.
  *
- * <p>A tick is a quarter of a second, and a round is four ticks. The spread is <i>awake</i> unless it rests. A group's
+ * <p>A round is four {@linkplain HostLoop ticks}. The spread is <i>awake</i> unless it rests. A group's
  * <i>candidates</i> are the voters that {@code candidatesOf} returns. A member's id is also that of its host.
  */
 final class LeaderSpread {
@@ -74,10 +74,7 @@ final class LeaderSpread {
         isClosing = true;
     }
 
-    /**
-     * Counts the leaders, and moves some in each round. Called four times a second. Each call reports to the other
-     * hosts. Every fourth ends a round, and clears each member's set of heard hosts.
-     */
+    /** Counts the leaders, and moves some in each round. The loop calls it once in each tick. */
     void tick(List<? extends HostedMember> members) {
         updateLeaders(members);
         noteMoves();
@@ -96,7 +93,6 @@ final class LeaderSpread {
         }
     }
 
-    /** Makes {@code leaders} hold those of {@code members} that lead. One that led before keeps its attempts. */
     private void updateLeaders(List<? extends HostedMember> members) {
         int leading = 0;
         for (final HostedMember member : members) {
@@ -129,15 +125,11 @@ final class LeaderSpread {
         return surplus;
     }
 
-    /**
-     * Returns whether some group that is led here has {@code host} among its candidates and outside its {@code owed}.
-     */
     private boolean couldMoveTo(Integer host) {
         return leaders.entrySet().stream().anyMatch(
             leader -> !leader.getValue().owed.contains(host) && candidatesOf(leader.getKey()).anyMatch(host::equals));
     }
 
-    /** Forgets the transfers that have ended. After a successful one, makes all hosts resume balancing. */
     private void noteMoves() {
         for (final Iterator<CompletableFuture<Optional<String>>> each = handOvers.iterator(); each.hasNext();) {
             final CompletableFuture<Optional<String>> refusal = each.next();
@@ -151,10 +143,8 @@ final class LeaderSpread {
     }
 
     /**
-     * Updates the known groups and hosts and {@code evenRounds}, and returns whether this round should balance leaders.
-     * A new group with a leader, a change in {@code hosts}, or a {@code surplus} of at least {@code WAKING_SURPLUS}
-     * ends a rest. {@code hosts} are the ids of the hosts that may be given leaderships, and {@code surplus} is the
-     * largest of any host. Call it once in each round.
+     * Returns whether this round should balance leaders. {@code hosts} are the ids of the hosts that may be given
+     * leaderships, and {@code surplus} is the largest of any host. Call it once in each round.
      */
     private boolean updateAwake(List<? extends HostedMember> members, Set<Integer> hosts, long surplus) {
         boolean hasNewGroup = false;
@@ -173,15 +163,10 @@ final class LeaderSpread {
         return evenRounds < EVEN_ROUNDS;
     }
 
-    /** Returns whether some voter is owed one of this host's leaderships. */
     private boolean owesAny() {
         return leaders.values().stream().anyMatch(attempts -> !attempts.owed.isEmpty());
     }
 
-    /**
-     * Updates the voters that are owed this leadership. If {@code isAwake}, it adds the candidates that were silent in
-     * this round. It then keeps only those whose hosts are known to lead at least two groups fewer than this one.
-     */
     private void noteOwed(HostedMember leader, Set<Integer> owed, Map<Integer, Integer> others, boolean isAwake) {
         if (isAwake) {
             candidatesOf(leader).filter(id -> !leader.transport().heard.contains(id)).forEach(owed::add);
@@ -189,12 +174,7 @@ final class LeaderSpread {
         owed.removeIf(id -> !leadsFewer(id, others, leaders.size()));
     }
 
-    /**
-     * Requests up to {@code MOVES_PER_ROUND} leadership transfers, and adds them to the counts in {@code others}.
-     * {@code others} maps a host's id to the number of groups that it leads. Each successor is noted as owed, and its
-     * group's wait for another attempt doubles, up to {@code MAX_WAIT_ROUNDS}. A group whose wait has yet to end is
-     * skipped. Unless {@code isAwake}, leaderships go only to voters that are owed them.
-     */
+    /** Requests this round's transfers, and adds them to the counts in {@code others}. */
     private void move(Map<Integer, Integer> others, boolean isAwake) {
         int moves = 0;
         for (final Map.Entry<HostedMember, Attempts> leader : leaders.entrySet()) {
@@ -214,9 +194,7 @@ final class LeaderSpread {
     }
 
     /**
-     * Returns the candidate whose host leads the fewest groups, among those that were heard in this round and lead at
-     * least two fewer than {@code own}; empty if there is none. Voters that are owed the leadership come last, since
-     * they may be unable to take it. Unless {@code isAwake}, only they are considered. {@code own} is the number of
+     * Voters that are owed the leadership come last, since they may be unable to take it. {@code own} is the number of
      * groups that this host leads.
      */
     private static Optional<Integer> successorOf(HostedMember leader, Set<Integer> owed, Map<Integer, Integer> others,
@@ -228,7 +206,6 @@ final class LeaderSpread {
                 .thenComparingInt(id -> others.getOrDefault(id, own)));
     }
 
-    /** Returns whether {@code host} is known to lead at least two groups fewer than {@code own}. */
     private static boolean leadsFewer(int host, Map<Integer, Integer> others, int own) {
         return others.getOrDefault(host, own) <= own - 2;
     }

@@ -4,14 +4,14 @@ import io.balsa.raft.spi.GroupId;
 import io.balsa.raft.wire.NoticeKind;
 
 /**
- * Says why another host drops a member's frames. A generation is a number that tells apart the successive groups of one
- * name. {@code kind} says whether {@code host} has deleted the group, or runs it with or without a leader.
+ * Says why another host drops a member's frames. {@code kind} says whether {@code host} has deleted the group, or runs
+ * it with or without a leader.
  *
  * @param own   the member's group
  * @param other what {@code host} runs under that name, or has deleted
  */
 public record Mismatch(GroupId own, int host, NoticeKind kind, GroupId other) {
-    /** Returns whether the other host has deleted the member's generation. */
+    /** Returns whether the other host has deleted the member's {@linkplain GroupId generation}. */
     public boolean isDeleted() {
         return kind == NoticeKind.DELETED;
     }
@@ -21,10 +21,7 @@ public record Mismatch(GroupId own, int host, NoticeKind kind, GroupId other) {
         return kind == NoticeKind.LED;
     }
 
-    /**
-     * Returns a higher number for a mismatch that tells an operator more. A deletion has 2, a group with a leader 1,
-     * and any other 0.
-     */
+    /** Returns a higher number for a mismatch that tells an operator more. */
     int weight() {
         return isDeleted() ? 2 : isLed() ? 1 : 0;
     }

@@ -3,10 +3,8 @@ package io.balsa.raft.internal.host;
 import io.balsa.raft.spi.Transport;
 
 /**
- * Holds the lanes to another host, and its address. Members set fields here, and the loop applies them to the
- * transport.
- *
- * <p>A lane shares one transport stream among the groups. A tick is a quarter of a second.
+ * Holds the {@linkplain Lane lanes} to another host, and its address. Members set fields here, and the loop applies
+ * them to the transport.
  */
 final class PeerHost {
     final int id;
@@ -25,7 +23,7 @@ final class PeerHost {
     volatile boolean isMissed;
     /** Is true if the peer last reported that it hears nothing from here: its address may lead to another process. */
     volatile boolean hearsNothing;
-    /** Counts the ticks since the peer's last report. Only the loop uses it. */
+    /** Counts the {@linkplain HostLoop ticks} since the peer's last report. Only the loop uses it. */
     long silentTicks;
     /** Counts the groups that have acquired the peer. The monitor of {@link PeerHosts} guards it. */
     int users;
@@ -47,17 +45,11 @@ final class PeerHost {
         ownFrames = lanes[Transport.CONTROL].new Queue(() -> {});
     }
 
-    /**
-     * Returns whether the control lane is connected and the peer's last report, if any, says that it hears this host.
-     */
     boolean isReached() {
         return lanes[Transport.CONTROL].isConnected() && !hearsNothing;
     }
 
-    /**
-     * Sends what the groups have queued, and returns the number of frames. Only the loop calls it. It first gives the
-     * transport a changed {@code address}, unless the peer is suspended.
-     */
+    /** Sends what the groups have queued, and returns the number of frames. Only the loop calls it. */
     int flush(long nowNs) {
         final String wanted = address;
         if (!isSuspended && !wanted.equals(located)) {
@@ -71,11 +63,7 @@ final class PeerHost {
         return sent;
     }
 
-    /**
-     * Suspends a peer that is retired and silent, or resumes it. The caller decides which applies. Suspending makes the
-     * transport forget the peer at once. After resuming, the next {@code flush} gives the transport the address again.
-     * Only the loop calls it.
-     */
+    /** Suspends a peer that is retired and silent, or resumes it. Only the loop calls it. */
     void setSuspended(boolean suspended) {
         if (suspended && !isSuspended) {
             located = "";
@@ -84,7 +72,6 @@ final class PeerHost {
         isSuspended = suspended;
     }
 
-    /** Returns whether the frames of any lane wait for room in the transport. */
     boolean isBackPressured() {
         boolean any = false;
         for (final Lane lane : lanes) {
@@ -93,10 +80,7 @@ final class PeerHost {
         return any;
     }
 
-    /**
-     * Updates {@code roundTripNs}. If {@code isMissed} is set, it clears that and has the name resolved again. It does
-     * nothing while the transport lacks this peer. The loop calls it at intervals.
-     */
+    /** The loop calls it at intervals. */
     void poll() {
         if (transport.hasPeer(id)) {
             roundTripNs = transport.roundTripNs(id);

@@ -29,10 +29,10 @@ import org.jspecify.annotations.Nullable;
  * </ul>
  *
  * <p>A suspended host stays known here, but the transport forgets it. A host is named if the program has configured or
- * added it, and has not retired it since. A tick is a quarter of a second.
+ * added it, and has not retired it since.
  */
 public final class PeerHosts {
-    /** A retired host counts as closed after so many ticks of silence. */
+    /** A retired host counts as closed after this many {@linkplain HostLoop ticks} of silence. */
     private static final int RETIREMENT_TICKS = 4;
 
     private final Transport transport;
@@ -40,10 +40,7 @@ public final class PeerHosts {
     private final Runnable wakeLoop;
     private volatile List<PeerHost> all;
 
-    /**
-     * Begins with the {@code configured} hosts as named, at the addresses that {@code transport} has for them.
-     * {@code addressCheck} returns an address in the form to store, or throws if it is malformed.
-     */
+    /** {@code addressCheck} returns an address in the form to store, or throws if it is malformed. */
     PeerHosts(Transport transport, Collection<Integer> configured, UnaryOperator<String> addressCheck,
               Runnable wakeLoop) {
         this.transport = transport;
@@ -164,9 +161,8 @@ public final class PeerHosts {
     }
 
     /**
-     * Gives {@code host} this address if the rules allow it, and returns whether it is at this address now. A connected
-     * host keeps its address, unless it says that it hears nothing from here. One that the program has named moves only
-     * if {@code isFromHandshake}. Throws for a malformed address.
+     * Gives {@code host} this address if the rules allow it, and returns whether it is at this address now. Throws for
+     * a malformed address.
      */
     boolean move(PeerHost host, String address, boolean isFromHandshake) {
         final String checked = addressCheck.apply(address);
@@ -198,9 +194,8 @@ public final class PeerHosts {
     }
 
     /**
-     * Polls the hosts that the program has named or a group knows, and drops the others, from the transport too.
-     * Polling updates a host's round-trip time, and passes on a pending request to resolve its name again. The loop
-     * calls it at intervals.
+     * Polls the hosts that the program has named or a group knows, and drops the others, from the transport too. The
+     * loop calls it at intervals.
      */
     synchronized void poll() {
         for (final PeerHost host : all) {

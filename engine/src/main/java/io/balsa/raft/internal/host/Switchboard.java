@@ -45,7 +45,6 @@ final class Switchboard {
             frameLimit(Transport.APPEND), frameLimit(Transport.SNAPSHOT));
     }
 
-    /** Returns the maximum length of a group's frames on this stream. */
     private int frameLimit(int stream) {
         return Math.min(MAX_FRAME_BYTES, transport.maxFrameLength(stream));
     }
@@ -75,10 +74,7 @@ final class Switchboard {
         groups = fewer;
     }
 
-    /**
-     * Sends what the groups have queued, and hands them what has come. Returns how much was done. It also sets the
-     * clock of {@code memory} and drives the transport. One call polls with a limit of {@code FRAMES_PER_TURN}.
-     */
+    /** Sends what the groups have queued, and hands them what has come. Returns how much was done. */
     int doWork(long nowNs) {
         memory.setTime(nowNs);
         int work = 0;
@@ -99,10 +95,6 @@ final class Switchboard {
         return any;
     }
 
-    /**
-     * Dispatches a received frame to its group, or to {@code counts} or {@code notices}. Drops a malformed frame. A
-     * frame with an unknown cluster id is dropped too, and reported to {@code notices}.
-     */
     private void dispatch(DirectBuffer buffer, int offset, int length) {
         if (length < ENVELOPE_END || header.wrap(buffer, offset).schemaId() != MessageHeaderDecoder.SCHEMA_ID) {
             return;

@@ -7,13 +7,12 @@ import java.util.concurrent.atomic.AtomicReference;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Orders a host's members by when their next visit is due, so the loop never looks at one that rests. Any thread posts
- * a member whose time has changed, without a lock or an allocation. All else belongs to the loop.
+ * Orders a host's members by when their next {@linkplain Visits visit} is due, so the loop never looks at one that
+ * rests. Any thread posts a member whose time has changed, without a lock or an allocation. All else belongs to the
+ * loop.
  *
  * <p>A member is at most once in the stack {@code posted}, and at most once in the binary {@code heap}. A member that
  * is woken is due from the {@code collect} that finds it, so it stays behind all that have waited longer.
- *
- * <p>A host runs members of many groups. In a visit, one of its threads does one member's pending work.
  */
 final class VisitQueue {
     private static final int FIRST_CAPACITY = 16;
@@ -33,8 +32,7 @@ final class VisitQueue {
 
     /**
      * Sorts the posted members into the heap. It adds none that is due at {@code Long.MAX_VALUE}, as a member is during
-     * its visit; the end of the visit posts it again. A time in the past counts as {@code nowNs}. A member that is in
-     * the heap already only moves to an earlier time.
+     * its visit; the end of the visit posts it again.
      */
     void collect(long nowNs) {
         Visits next = posted.get() == null ? null : posted.getAndSet(null);
@@ -74,7 +72,6 @@ final class VisitQueue {
         return first;
     }
 
-    /** Stores {@code member} at index {@code from}, or nearer the root while its parent is due later. */
     private void siftUp(Visits member, int from) {
         int index = from;
         while (index > 0 && at((index - 1) / 2).queuedNs > member.queuedNs) {
@@ -84,7 +81,6 @@ final class VisitQueue {
         put(member, index);
     }
 
-    /** Stores {@code member} in place of the root, or further down while a child is due earlier. */
     private void siftDownFromTop(Visits member) {
         int index = 0;
         for (int left = 1; left < size; left = 2 * index + 1) {
@@ -102,7 +98,6 @@ final class VisitQueue {
         return Objects.requireNonNull(heap[index]);
     }
 
-    /** Stores {@code member} in the heap, and updates its {@code heapIndex}. */
     private void put(Visits member, int index) {
         heap[index] = member;
         member.heapIndex = index;

@@ -9,8 +9,7 @@ import org.jspecify.annotations.Nullable;
  * Says when one member is visited next, and whether it is too slow for the shared loop. One visit is under way at a
  * time. Its end publishes the member's state to the next one, whatever threads run them.
  *
- * <p>A host runs members of many groups. In a visit, one of its threads does one member's pending work. The watcher is
- * the host's thread that takes over during a slow call.
+ * <p>In a <i>visit</i>, one of the host's threads runs one duty cycle of one member.
  */
 public final class Visits {
     /** The {@code heapIndex} of a member that is not in the heap of the queue. */
@@ -63,8 +62,8 @@ public final class Visits {
     }
 
     /**
-     * Marks a visit as under way if one is due, and returns whether it did. Only the loop calls it, or the watcher once
-     * the loop has failed. Beginning a visit uses up a pending {@code wake}.
+     * Marks a visit as under way if one is due, and returns whether it did. Only the loop calls it, or the watcher of
+     * {@code LoopOwner} once the loop has failed. Beginning a visit uses up a pending {@code wake}.
      */
     public boolean begin(long nowNs) {
         if (dueNs() > nowNs) {

@@ -9,7 +9,7 @@
  * </pre>
  *
  * <p>Only the loop calls the shared transport. A member reaches it through the bounded queues of its
- * {@code GroupTransport}, so any thread can run a <i>visit</i>, which is one duty cycle of one member. A visit that
+ * {@code GroupTransport}, so any thread can run a {@linkplain io.balsa.raft.internal.host.Visits visit}. A visit that
  * waits keeps its thread and its member, and another thread goes on with the loop. So a member still forces its vote
  * within its cycle, before any message of that term. A member whose visits are slow again and again runs on other
  * threads until they are quick. Forces, snapshots and futures run on the {@code HostPools}, which grow while their
