@@ -10,7 +10,7 @@ import java.nio.charset.StandardCharsets;
 
 import io.balsa.node.ExitStatus;
 
-/** The end of {@link System#out} that remembers why something could not be written, which {@link PrintStream} hides. */
+/** Writes to standard output, and remembers the last write error, which {@link PrintStream} would swallow. */
 final class Stdout extends OutputStream {
     private static final int BUFFER_BYTES = 8 << 10;
 
@@ -21,7 +21,7 @@ final class Stdout extends OutputStream {
         this.descriptor = descriptor;
     }
 
-    /** Puts one behind {@link System#out}. */
+    /** Redirects {@link System#out} through a new instance, and returns that. */
     static Stdout install() {
         final Stdout stdout = new Stdout(new FileOutputStream(FileDescriptor.out));
         System.setOut(new PrintStream(new BufferedOutputStream(stdout, BUFFER_BYTES), false, StandardCharsets.UTF_8));
@@ -44,10 +44,8 @@ final class Stdout extends OutputStream {
     }
 
     /**
-     * Writes what is still in the buffer.
-     *
-     * @param status of the command
-     * @return the same, or {@link ExitStatus#FAILED} where its answer did not get out, which is said
+     * Flushes the output, and returns the exit status of the process. That is the command's {@code status}, unless its
+     * answer could not be written: then it prints an error and returns {@link ExitStatus#FAILED}.
      */
     int finish(int status) {
         System.out.flush();

@@ -18,11 +18,11 @@ final class DumpCommands {
     static final List<CommandSpec> ALL = List.of(
         ofKey("DUMP", STORE_TYPES, 2, DumpCommands::dump).costs(LISTS),
         ofKey("RESTORE", STORE_TYPES, -4, DumpCommands::restore, WRITES, GROWS, AMPLIFIES),
-        // What MIGRATE sends from a node of a Redis Cluster.
+        // MIGRATE sends this form from a node of a Redis Cluster.
         ofKey("RESTORE-ASKING", STORE_TYPES, -4, DumpCommands::restore, WRITES, GROWS, AMPLIFIES));
 
     private static final int HIGHEST_FREQUENCY = 255;
-    /** A buffer that has just doubled, and the payload. */
+    /** A dump needs up to three times its size: two for a buffer that has just doubled, and one for the payload. */
     private static final int COPIES_OF_A_DUMP = 3;
 
     private DumpCommands() {

@@ -18,9 +18,8 @@ import io.balsa.kv.store.Transaction;
 import io.balsa.kv.wire.OpCode;
 
 /**
- * Parses the requests about keys. A request in a form that level 1 has becomes the operation of level 1, so that it
- * works in every group. A level is the version of the features that all members of a group support. Lists of words
- * begin with the request's name.
+ * Parses the requests about keys. A request in a form that {@linkplain io.balsa.raft.spi.Levels level} 1 has becomes
+ * the operation of level 1, so that it works in every group. Lists of words begin with the request's name.
  */
 public final class StoreWords {
     /** Precedes a request that a node passes on, and asks for a {@link io.balsa.kv.store.PackedReply}. */

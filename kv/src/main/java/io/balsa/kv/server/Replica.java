@@ -67,8 +67,8 @@ public interface Replica {
 
     /**
      * Returns a future that completes empty when the group has reached {@code level}, or else with the obstacle. It
-     * does not wait for absent founders. By default it completes at once, from the known level. A level is the version
-     * of the features that all members support, and the founders are the group's first members.
+     * does not wait for absent founders. By default it completes at once, from the known
+     * {@linkplain io.balsa.raft.spi.Levels level}.
      */
     default CompletableFuture<Optional<SubmitOutcome.Reason>> awaitLevel(int level, Duration timeout) {
         return CompletableFuture.completedFuture(

@@ -12,11 +12,12 @@ import io.balsa.kv.wire.OpCode;
 import io.balsa.raft.spi.Levels;
 
 /**
- * Represents one operation on the store. A level is the version of the features that a group has committed to use; see
- * {@code Levels}. Effects are what a script has read, written and answered in its run at the leader.
+ * Represents one operation on the store. Effects are what a script has read, written and answered in its run at the
+ * leader.
  *
  * @param arguments keys and values as {@link OpCode} says; never changed
- * @param number    what INCRBY adds, or the {@link Needs} of a command above level 1; see also {@link #allowing}
+ * @param number what INCRBY adds, or the {@link Needs} of a command above {@linkplain Levels level} 1; see also
+ *     {@link #allowing}
  */
 public record Command(OpCode op, List<byte[]> arguments, long number) {
     public Command(OpCode op, List<byte[]> arguments) {

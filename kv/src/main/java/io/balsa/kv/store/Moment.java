@@ -7,10 +7,9 @@ import io.balsa.raft.spi.Timed;
 /**
  * Holds the store's two clocks, and reads expiries by them. A positive expiry is a value of {@code now}, and is what a
  * lifetime gives. A negative one is a date with the sign bit set, and is what EXAT gives once there is a date. Both
- * count milliseconds: TTLs run against {@code now}, and {@code date} is the wall clock. A level is the group-wide
- * version of the stored formats and features.
+ * count milliseconds: TTLs run against {@code now}, and {@code date} is the wall clock.
  *
- * @param now  see {@link Timed#now}; 0 until the store is told a time, which is at level 2
+ * @param now see {@link Timed#now}; 0 until the store is told a time, which is at {@linkplain Levels level} 2
  * @param date see {@link Timed#onDate}; 0 below {@link Levels#MONOTONIC_TIME}, where {@code now} serves as both
  */
 public record Moment(long now, long date) {

@@ -15,8 +15,8 @@ import io.balsa.kv.data.Limits;
 import io.balsa.raft.spi.Levels;
 
 /**
- * Computes the flags that say what a command above level 1 needs to run. They are stored in its log entry. A level is
- * the version of the features that a group has committed to use.
+ * Computes the flags that say what a command above {@linkplain Levels level} 1 needs to run. They are stored in its log
+ * entry.
  */
 public final class Needs {
     public static final long READ_RIGHT = 1;

@@ -29,9 +29,9 @@ import org.jspecify.annotations.Nullable;
  */
 @NullMarked
 public final class Downloads<K> {
-    /** Each holds a chunk, and a file that keeps its room on the disk after newer snapshots have replaced it. */
+    /** The number of slots. Each download holds a chunk in memory, and keeps its snapshot's disk space in use. */
     public static final int MAX_OPEN = 4;
-    /** A snapshot is closed once its client has asked for nothing for so long. */
+    /** A snapshot is closed once its client has asked for nothing for this long. */
     public static final Duration IDLE = Duration.ofMinutes(1);
     private static final int IDLE_POLLS = 12;
 
@@ -45,7 +45,7 @@ public final class Downloads<K> {
 
     /** Runs work off the caller's thread. */
     public interface Scheduler {
-        /** Runs work that may wait, or throws {@link RaftException} when too much waits already. */
+        /** Runs work that may block, or throws {@link RaftException} if too much work is queued. */
         <T> CompletableFuture<T> aside(Supplier<T> work);
 
         /** Runs a short task later. */
@@ -55,18 +55,18 @@ public final class Downloads<K> {
     /**
      * Holds what differs between the protocols: the size of a chunk, and the messages of failures.
      *
-     * @param noPlace    when {@link #MAX_OPEN} are under way
-     * @param closed     when the snapshot is open no more
+     * @param noSlot the message when {@link #MAX_OPEN} downloads are under way
+     * @param closed the message when the snapshot is no longer open
      * @param unreadable makes a message of the disk's error
      */
-    public record Protocol(int chunkBytes, String noPlace, String closed, UnaryOperator<String> unreadable) {
+    public record Protocol(int chunkBytes, String noSlot, String closed, UnaryOperator<String> unreadable) {
     }
 
     private static final class Download {
         private final InputStream state;
         /** The last chunk is kept, since its answer may be lost. */
         private CompletableFuture<byte[]> chunk = completedFuture(new byte[0]);
-        private long chunkPlace;
+        private long chunkOffset;
         private int idlePolls;
 
         Download(InputStream state) {
@@ -88,10 +88,12 @@ public final class Downloads<K> {
         this.protocol = protocol;
     }
 
-    /** Has a snapshot taken and opened, unless there is no place for it. */
+    /**
+     * Reserves a slot, then takes a snapshot and opens it. The future fails if no slot is free, or {@code key} has one.
+     */
     public <S> CompletableFuture<S> begin(K key, Supplier<CompletableFuture<S>> take, Function<S, InputStream> state) {
         if (!reserve(key)) {
-            return failedFuture(new RaftException(protocol.noPlace()));
+            return failedFuture(new RaftException(protocol.noSlot()));
         }
         return completedFuture(take).thenCompose(Supplier::get)
             .whenComplete((taken, thrown) -> onTaken(key, thrown == null ? new Download(state.apply(taken)) : null));
@@ -124,27 +126,27 @@ public final class Downloads<K> {
     private synchronized void closeIdle() {
         isPolling = false;
         Map.copyOf(open).forEach((key, download) -> {
-            if (download.chunk.isDone() && ++download.idlePolls > IDLE_POLLS) { // a slow disk is no silent client
+            if (download.chunk.isDone() && ++download.idlePolls > IDLE_POLLS) { // disk waits do not count
                 close(key);
             }
         });
         pollLater();
     }
 
-    /** Returns the chunk that begins here: the last one again, or the one after it. An empty chunk is the end. */
-    public synchronized CompletableFuture<byte[]> chunk(K key, long place) {
+    /** Returns the chunk at {@code offset}, which must be the last one or the next. An empty chunk is the end. */
+    public synchronized CompletableFuture<byte[]> chunk(K key, long offset) {
         final Download download = open.get(key);
         if (download == null) {
             return failedFuture(new RaftException(protocol.closed()));
         }
         download.idlePolls = 0;
         if (download.chunk.state() == CompletableFuture.State.SUCCESS
-            && place == download.chunkPlace + download.chunk.resultNow().length) {
+            && offset == download.chunkOffset + download.chunk.resultNow().length) {
             download.chunk = scheduler.aside(() -> read(download.state)); // first, since it may throw
-            download.chunkPlace = place;
+            download.chunkOffset = offset;
         }
-        return place == download.chunkPlace ? download.chunk
-            : failedFuture(new RaftException("byte " + place + " is out of turn; begin again"));
+        return offset == download.chunkOffset ? download.chunk
+            : failedFuture(new RaftException("byte " + offset + " is out of turn; begin again"));
     }
 
     private byte[] read(InputStream state) {
@@ -155,7 +157,7 @@ public final class Downloads<K> {
         }
     }
 
-    /** Frees a place at once, and closes its snapshot when the chunk under way is read. */
+    /** Frees the slot at once, and closes its snapshot when the chunk under way is read. */
     @SuppressWarnings("FutureReturnValueIgnored") // closing cannot fail
     public synchronized void close(K key) {
         final Download download = open.remove(key);

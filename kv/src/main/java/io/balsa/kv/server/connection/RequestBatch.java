@@ -29,8 +29,8 @@ import io.balsa.kv.store.Caller;
 import io.balsa.kv.store.PackedReply;
 
 /**
- * Parses a connection's requests into a batch, holds them until they are answered, and writes their replies in order.
- * The class is not thread-safe. A slot is one request of the batch, with its call to the store or its ready reply.
+ * Parses a connection's requests into a batch of {@linkplain Slot slots}, holds them until they are answered, and
+ * writes their replies in order. The class is not thread-safe.
  */
 final class RequestBatch {
     private static final int MAX_REQUESTS = 1_024;

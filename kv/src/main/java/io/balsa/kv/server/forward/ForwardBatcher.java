@@ -18,9 +18,9 @@ import io.balsa.kv.server.route.Route.Attempt;
 import io.balsa.kv.store.Caller;
 
 /**
- * Sends the short rounds of many clients to the leader together. A round is the calls that one client submits together.
- * A sender thread writes the waiting rounds to one connection, as one shared batch of up to about {@code BATCH_CALLS}
- * calls, and hands out the answers. Rounds that come meanwhile go with the next shared batch.
+ * Sends the short {@linkplain io.balsa.kv.server.route rounds} of many clients to the leader together. A sender thread
+ * writes the waiting rounds to one connection, as one shared batch of up to about {@code BATCH_CALLS} calls, and hands
+ * out the answers. Rounds that come meanwhile go with the next shared batch.
  *
  * <p>Each call keeps its client's session and number, and a shared batch serves one user. Read-only rounds are sent
  * apart from those that write, so they wait for no commit. Retries are left to the client's pipeline, on a connection

@@ -24,8 +24,8 @@ public final class Forwarder {
     private static final long CONNECT_NS = TimeUnit.MILLISECONDS.toNanos(500);
 
     /**
-     * Says how the last round of a batch ended. A round is one attempt to send the batch's unanswered calls to the
-     * leader. A receipt is an OK that the leader sends at once, however long the calls take.
+     * Says how the last {@linkplain io.balsa.kv.server.route round} of a batch ended. {@code RemoteRoute} explains
+     * receipts.
      */
     public enum LastRound {
         /** This is the first round, or the last one succeeded. */

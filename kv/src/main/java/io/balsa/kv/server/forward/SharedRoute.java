@@ -16,8 +16,8 @@ import io.balsa.kv.store.Needs;
 import io.balsa.kv.wire.OpCode;
 
 /**
- * Hands one round of a connection to the {@link ForwardBatcher}, and accounts for the memory of its replies until it is
- * closed. Nothing here waits. A round is the calls that are submitted before the one {@code flush}.
+ * Hands one {@linkplain io.balsa.kv.server.route round} of a connection to the {@link ForwardBatcher}, and accounts for
+ * the memory of its replies until it is closed. Nothing here waits. It takes only one {@code flush}.
  */
 final class SharedRoute implements Route, ForwardedCall.Round {
     private static final int MAX_CALLS = 64;

@@ -22,11 +22,11 @@ import io.balsa.kv.store.Caller;
 import io.balsa.kv.store.Effects;
 
 /**
- * Brings one connection's requests to the leader and its answers back, in order, whoever leads meanwhile. A slot holds
- * one request, a batch is the list of slots that are served together, and a round is one try at its unanswered slots. A
- * follower serves a batch of reads itself if their consistency allows that. This member <i>numbers</i> a slot, by
- * giving it a session and a sequence number, if its command goes through the log and the client has no session of its
- * own. A read that goes through the log counts as a write here.
+ * Brings one connection's requests to the leader and its answers back, in order, whoever leads meanwhile. It serves
+ * each batch of {@linkplain Slot slots} in {@linkplain io.balsa.kv.server.route rounds}. A follower serves a batch of
+ * reads itself if their consistency allows that. This member <i>numbers</i> a slot, by giving it a session and a
+ * sequence number, if its command goes through the log and the client has no session of its own. A read that goes
+ * through the log counts as a write here.
  *
  * <p>All requests of a batch are submitted before the first answer is awaited, as far as their order allows. When one
  * must be retried, it and all later ones are submitted again, under the same session and sequence numbers. A command

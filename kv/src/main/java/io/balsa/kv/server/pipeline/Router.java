@@ -31,10 +31,7 @@ import io.balsa.raft.Leadership;
 import io.balsa.raft.Reading;
 import io.balsa.raft.spi.Levels;
 
-/**
- * Chooses the route to the member that serves a batch. For any thread. A level is the version of the features that the
- * group has committed to use; see {@code Levels}.
- */
+/** Chooses the route to the member that serves a batch. For any thread. */
 public final class Router {
     private final Replica replica;
     private final KvStateMachine machine;
@@ -107,8 +104,8 @@ public final class Router {
     }
 
     /**
-     * Tells whether the group's level lets entries bound their own memory. Below that level, a write on large values
-     * gets a dry run before it is proposed.
+     * Tells whether the group's {@linkplain Levels level} lets entries bound their own memory. Below that level, a
+     * write on large values gets a dry run before it is proposed.
      */
     boolean countsWork() {
         return replica.leadership().level() >= Levels.COUNTED_WORK;

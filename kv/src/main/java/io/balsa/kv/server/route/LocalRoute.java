@@ -24,8 +24,7 @@ import io.balsa.raft.Reading;
 import io.balsa.raft.spi.Levels;
 
 /**
- * Hands calls to the replica in this process. A look is a read that bypasses the log, and a level is the version of the
- * features that the group has committed to use. A round consists of the calls up to the next {@code close}. A command's
+ * Hands calls to the replica in this process. A round consists of the calls up to the next {@code close}. A command's
  * growth is the bytes that it may add to the state, and its allowance is the memory that it may take beside the state.
  */
 public final class LocalRoute implements Route {
@@ -119,7 +118,8 @@ public final class LocalRoute implements Route {
     }
 
     /**
-     * Returns {@code command} as it is logged: with the current memory allowance, if the group's level supports that.
+     * Returns {@code command} as it is logged: with the current memory allowance, if the group's
+     * {@linkplain io.balsa.raft.spi.Levels level} supports that.
      */
     public Command withAllowance(Command command) {
         return replica.leadership().level() >= Levels.COUNTED_WORK ? command.allowing(gate.allowance()) : command;

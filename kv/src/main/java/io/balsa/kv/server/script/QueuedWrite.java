@@ -11,8 +11,8 @@ import io.balsa.kv.store.Effects;
 import io.balsa.raft.Outcome;
 
 /**
- * Holds a script or a plain write on its way through the {@link WriteOrder}. A round is the writes that one connection
- * submits together. A script's run is outdated if its effects no longer hold when their entry is applied.
+ * Holds a script or a plain write on its way through the {@link WriteOrder}. A script's run is outdated if its effects
+ * no longer hold when their entry is applied.
  */
 final class QueuedWrite extends ReplicaCall {
     static final Result BUSY = Result.Refused.because(Outcome.Reason.OVERLOADED);

@@ -18,8 +18,8 @@ import org.agrona.concurrent.NanoClock;
 
 /**
  * Holds the {@link RunWriter}s of one driver, which send several datagrams by one system call, and flushes them after
- * each batch of driver turns. Only the loop thread uses it. A run is the datagrams of one such call, and a turn is one
- * duty cycle of the driver.
+ * each {@linkplain EmbeddedAeron batch of driver turns}. Only the loop thread uses it. A run is the datagrams of one
+ * such call.
  */
 public final class UdpOffload {
     /** The interval between retries on a full socket, which does not wake the loop when it has room again. */

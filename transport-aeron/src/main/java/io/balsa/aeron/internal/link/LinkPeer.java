@@ -14,8 +14,8 @@ import io.balsa.raft.spi.Transport;
 import org.agrona.concurrent.UnsafeBuffer;
 
 /**
- * Sends the messages of a {@code RequestLink} to one other link, and queues them until Aeron accepts their parts. A
- * <i>long</i> message has more than one part. Only the link's thread uses this class.
+ * Sends the messages of a {@code RequestLink} to one other link, and {@linkplain LinkQueue queues} them until Aeron
+ * accepts their parts. Only the link's thread uses this class.
  */
 public final class LinkPeer {
     private final AddressLookup lookup;
