@@ -1,12 +1,13 @@
 package io.balsa.manual;
 
+import static io.balsa.manual.Reflection.call;
+import static io.balsa.manual.Reflection.type;
 import static org.junit.jupiter.api.Assertions.assertAll;
 import static org.junit.jupiter.api.Assertions.assertDoesNotThrow;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import java.lang.reflect.Method;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -78,9 +79,9 @@ final class CommandsTest {
         switch (command.program()) {
             case "balsa" -> parseOptions(balsa(arguments), arguments, whole);
             case "mr" -> parseOptions(mr(), arguments, whole);
-            case "rig" -> method("benchmarks.rig.RigCommands", "parse", List.class).invoke(null, arguments);
-            case "drill" -> method("benchmarks.drill.Options", "parse", List.class).invoke(null, arguments);
-            case "jmh" -> method("benchmarks.Arguments", "parse", List.class).invoke(null, arguments);
+            case "rig" -> call(type("benchmarks.rig.RigCommands"), "parse", arguments);
+            case "drill" -> call(type("benchmarks.drill.Options"), "parse", arguments);
+            case "jmh" -> call(type("benchmarks.Arguments"), "parse", arguments);
             case "mvn" -> parseMaven(arguments.iterator());
             case "see-raft" -> runSeeRaft(arguments);
             default -> {
@@ -130,19 +131,11 @@ final class CommandsTest {
     }
 
     private static CommandLine balsa(List<String> arguments) throws Exception {
-        return (CommandLine) method("kv.cli.Main", "commandLine", String[].class)
-            .invoke(null, (Object) arguments.toArray(String[]::new));
+        return (CommandLine) call(type("kv.cli.Main"), "commandLine", (Object) arguments.toArray(String[]::new));
     }
 
     private static CommandLine mr() throws Exception {
-        return (CommandLine) method("mapreduce.cli.Main", "commandLine").invoke(null);
-    }
-
-    /** Reaches a parser by reflection, so that it can stay out of the public API. */
-    private static Method method(String type, String name, Class<?>... parameters) throws Exception {
-        final Method method = Class.forName("io.balsa." + type).getDeclaredMethod(name, parameters);
-        method.setAccessible(true);
-        return method;
+        return (CommandLine) call(type("mapreduce.cli.Main"), "commandLine");
     }
 
     private static Stream<CommandLine> tree(CommandLine command) {
