@@ -16,7 +16,10 @@ import io.balsa.raft.Outcome;
  */
 final class QueuedWrite extends ReplicaCall {
     static final Result BUSY = Result.Refused.because(Outcome.Reason.OVERLOADED);
-    /** Bounds the scripts' entries of one round, since their replies wait in memory until the client reads them. */
+    /**
+     * Bounds the scripts' entries of one {@linkplain WriteOrder round}, since their replies wait in memory until the
+     * client reads them.
+     */
     private static final long ROUND_BYTES = 256 << 10;
 
     final Caller caller;
