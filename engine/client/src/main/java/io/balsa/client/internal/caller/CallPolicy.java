@@ -64,7 +64,10 @@ enum CallPolicy {
         }
     };
 
-    /** A batch goes to one more member after this many election timeouts. */
+    /**
+     * A batch goes to one more member after this many election timeouts, even if its port is working on it. Other
+     * requests have a timeout, and go after three quarters of what their wait for the window has left of it.
+     */
     static final int TIMEOUTS_OF_A_BATCH = 20;
     /** A longer batch may be late because the path is narrow. */
     private static final int SHORT_BYTES = 256 << 10;

@@ -18,11 +18,17 @@ import org.jspecify.annotations.Nullable;
  * lengthens no failover, and makes no command unknown. For one thread at a time.
  */
 final class CandidateSearch {
-    /** A candidate counts as silent after this long, which includes making its connection. */
+    /**
+     * A candidate counts as silent after this long, which includes making its connection. So a request that all own
+     * ports have refused waits this long at most before it fails.
+     */
     static final long PATIENCE_NS = 3 * PortAnswer.DEFAULT_TIMEOUT_NS;
     /** A probe stays open this long, and an outage causes one search in this time. */
     static final long INTERVAL_NS = 3_000_000_000L;
-    /** A group that the client has reached before gets this many election timeouts to elect a leader. */
+    /**
+     * A group that the client has reached before gets this many election timeouts to elect a leader before a search
+     * begins. At its first use it gets one, or none if the port that is asked is known to be silent.
+     */
     private static final int ELECTION_TIMEOUTS = 4;
     private static final long NEVER = Long.MAX_VALUE;
 

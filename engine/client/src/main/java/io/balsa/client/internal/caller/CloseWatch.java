@@ -17,7 +17,10 @@ import io.balsa.client.internal.message.Result;
 final class CloseWatch {
     /** A question may be lost, and a port that was killed has forgotten it. */
     private static final long RENEW_NS = 5_000_000_000L;
-    /** An open question keeps its connection, which an idle client should give back. */
+    /**
+     * An open question keeps its connection, which an idle client should give back. So the client hears of a close for
+     * at least {@code KEPT_NS - RENEW_NS} after the port last served it.
+     */
     private static final long KEPT_NS = 30_000_000_000L;
 
     private final Timers timers;

@@ -7,6 +7,7 @@ import io.balsa.client.internal.message.FeedMessages;
  * at a time.
  */
 final class FeedPace {
+    /** Short, since the path's speed is still unknown. Later batches settle at about half a second of the path. */
     private static final int FIRST_BYTES = 32 << 10;
     private static final int MIN_BYTES = 4 << 10;
     /** Batches grow while they take less than this beyond a round trip, and shrink above three times as much. */

@@ -23,7 +23,10 @@ final class QueryWindow {
     private static final int MAX_BYTES = 8 << 20;
     /** The client's other requests wait as long behind its queries. */
     private static final long MAX_QUEUEING_NS = 200_000_000;
-    /** A full window delays a failover to so many election timeouts at most. */
+    /**
+     * While queries wait, a port may be silent for one election timeout and twice their recent delay before another
+     * member is asked, but for this many election timeouts at most.
+     */
     static final int MAX_SILENT_TIMEOUTS = 4;
     private static final int MAX_DOUBLINGS = 4;
 

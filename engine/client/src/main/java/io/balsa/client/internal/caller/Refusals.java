@@ -12,7 +12,10 @@ import org.jspecify.annotations.Nullable;
 
 /** Collects the refusals of one request, decides when no port is left to ask, and words the call's failure. */
 final class Refusals {
-    /** A port of the wrong group proves little, so the others get this many further turns, of up to three timeouts. */
+    /**
+     * A port of the wrong group proves little, so the silent ones get this many further turns, of up to three election
+     * timeouts. Then the request fails, which ends a stream.
+     */
     private static final int SILENCES_BESIDE_STRANGERS = 30;
 
     private final CallContext context;

@@ -21,6 +21,7 @@ import org.jspecify.annotations.Nullable;
 final class Retries {
     /** A transfer prolongs one turn by this many election timeouts at most. */
     private static final int MAX_TRANSFER_WAITS = 100;
+    /** Bounds the waits that double. A port that answers only other requests gets eight election timeouts at most. */
     private static final int MAX_DOUBLINGS = 3;
 
     private final CallContext context;

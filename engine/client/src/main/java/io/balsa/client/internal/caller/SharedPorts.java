@@ -13,7 +13,7 @@ import io.balsa.aeron.Endpoint;
 final class SharedPorts {
     /** A search connects to each of these ports, and a connection takes buffers. */
     static final int MAX_PORTS = 128;
-    /** The host may have returned while no group asked it. */
+    /** No request waits for a candidate that was silent within this time. After it, the host may have returned. */
     static final long SILENCE_KEPT_NS = 30_000_000_000L;
 
     private final LongSupplier clock;
