@@ -291,7 +291,8 @@ final class Group {
 
     /**
      * Returns whether this directory was removed, replaced or founded a second time, by a member's notice or by its own
-     * log. The older configurations that a new directory replays while it catches up prove nothing.
+     * log. The older configurations that a new directory replays while it catches up prove nothing, and the newest
+     * counts only once it is committed.
      */
     boolean isOut() {
         return removed || (isCommitted()

@@ -229,7 +229,8 @@ final class LeaderReplication {
 
     /**
      * Sends a heartbeat, and to a non-voter also its readmission once that is due. The heartbeat's {@code prevLogIndex}
-     * is {@code matchIndex}, or 0 if that entry was compacted away, so entries in flight cannot cause a rejection.
+     * is {@code matchIndex}, or 0 if that entry was compacted away, so entries in flight cannot cause a rejection. The
+     * readmission is due once a majority without the follower stores all that it may have lost.
      */
     private void heartbeat(int row, long round, long nowNs) {
         final long prevLogIndex = heartbeatIndex(row);

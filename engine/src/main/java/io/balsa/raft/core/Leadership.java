@@ -206,8 +206,9 @@ final class Leadership {
     }
 
     /**
-     * Handles a follower's rejection of {@code prevLogIndex}. {@code lastLogIndex} and {@code runs} describe the
-     * follower's log, so that the leader finds where to resume.
+     * Handles a follower's rejection of {@code prevLogIndex}. It counts as an echo of {@code round}, but extends no
+     * lease. {@code lastLogIndex} and {@code runs} describe the follower's log, so that the leader finds where to
+     * resume.
      */
     void onAppendRejection(int row, long round, long prevLogIndex, long lastLogIndex, TermRuns runs, boolean voter,
                            long nowNs) {

@@ -98,7 +98,7 @@ final class Lease implements Rows.Table {
         droppedRound = rounds.current();
     }
 
-    /** Returns when the lease ends, which may be in the past, or {@code NONE} if there is no lease. */
+    /** Returns when the lease ends, which may be in the past, or {@code NONE} if no majority's promises count. */
     long endNs() {
         final boolean isCurrent = configurationIndex == group.newestIndex() || electorate.others() == 0;
         if (group.leaseNs() == 0 || !isCurrent || state.commitIndex <= lastIndexAtTimeoutNow) {

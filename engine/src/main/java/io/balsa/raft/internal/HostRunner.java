@@ -35,9 +35,10 @@ import org.jspecify.annotations.NullMarked;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Runs a {@link HostLoop} on a pooled thread, and monitors it from a watcher thread. A <i>visit</i> is one duty cycle
- * of one member. A visit that blocks or runs long keeps its thread, and the loop is <i>passed on</i> to another thread.
- * A failure in a visit stops that member; a failure of the transport stops all members.
+ * Runs a {@link HostLoop} on a pooled thread, and monitors it from a watcher thread. A
+ * {@linkplain io.balsa.raft.internal.host.Visits visit} that blocks or runs long keeps its thread, and the loop is
+ * <i>passed on</i> to another thread. A failure in a visit stops that member; a failure of the transport stops all
+ * members.
  *
  * <p>A <i>turn</i> is one pass of the loop over the transport and the members that are due.
  */

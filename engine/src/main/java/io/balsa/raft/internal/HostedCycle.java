@@ -7,9 +7,9 @@ import io.balsa.raft.internal.host.HostLoop;
 import io.balsa.raft.internal.host.Visits;
 
 /**
- * Fits a member's duty cycle to its host: commands need a place in the {@link CommandWindow}, and heartbeats go in step
- * with those of other groups. Belongs to the thread that {@linkplain HostRunner visits} the member. A <i>rest</i> is
- * the time until the next visit.
+ * Fits a member's duty cycle to its host: commands need a permit, called a place, from the {@link CommandWindow}, and
+ * heartbeats go in step with those of other groups. Belongs to the thread that {@linkplain Visits visits} the member. A
+ * <i>rest</i> is the time until the next visit.
  *
  * <p>A <i>beat</i> is a multiple of the heartbeat interval on the host's clock. The first cycle after it sends the
  * heartbeats and does the periodic checks, so idle groups share one wake-up and a few datagrams. A beat only brings

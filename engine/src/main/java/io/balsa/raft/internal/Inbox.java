@@ -308,7 +308,7 @@ public final class Inbox implements Transport.FrameHandler {
 
     /**
      * Hands the current frame, which has passed {@code wrapAndCheck}, to its part. {@code end} is the offset just past
-     * the frame.
+     * the frame. A granted vote counts only if {@code credentials} accepts its sender.
      */
     private void dispatch(DirectBuffer buffer, int offset, int end) {
         switch (header.templateId()) {
@@ -505,6 +505,7 @@ public final class Inbox implements Transport.FrameHandler {
         return heartbeats;
     }
 
+    /** Drops an answer with a newer term if its sender claims to vote with an unlisted storage id. */
     private void onAppendResult(int end) {
         final boolean isForeignTerm = appendResult.term() > core.currentTerm()
             && appendResult.voter() == BooleanType.YES && credentials.isUnnamed(row);

@@ -106,7 +106,10 @@ record ComponentHandles(byte[] name, Shape shape, Field field, Class<?> type) {
         }
     }
 
-    /** Tests the bits for zero, so that a negative zero is written. */
+    /**
+     * Tests the bits for zero, so that a negative zero is written. {@code first} is the value's initial byte in CBOR,
+     * and {@code count} is the width of {@code bits} in bytes.
+     */
     private void writeBits(int first, long bits, int count, CborOutput out) {
         if (bits != 0) {
             out.putAll(name);

@@ -6,15 +6,14 @@ import io.balsa.raft.internal.thread.LoopOwner;
 
 /**
  * Times the calls of the state machine in laps, since a reading of the clock costs more than a short command. A batch
- * begins with a lap of one call, and each quick lap doubles the next. A poll of the watcher ends a lap early, which
- * bounds the lap when commands turn slow. Without such a thread each call is a lap.
+ * begins with a lap of one call, and each quick lap doubles the next. A poll of the {@linkplain LoopOwner watcher} ends
+ * a lap early, which bounds the lap when commands turn slow. Without such a thread each call is a lap.
  *
  * <p>The budget can stretch while entries are left over. In a young JVM or on a busy processor the rest of a cycle
  * takes many budgets, and accepts more commands than one budget applies.
  *
  * <p>A batch is the calls of one cycle of the loop, and {@code budgetNs} is its usual time limit. A lap is up to
- * {@code MAX_CALLS} calls that are timed together. The watcher is the thread that takes the loop over during a slow
- * call.
+ * {@code MAX_CALLS} calls that are timed together.
  */
 final class Stopwatch {
     private static final int MAX_CALLS = 16;

@@ -26,7 +26,7 @@ public final class TimedCall<R> extends ApplyCall<R> {
         cacheTimes();
     }
 
-    /** The time lags while a new timer could fire over an election timeout early. */
+    /** Reports a change of lag. The time lags while a new timer could fire over an election timeout early. */
     void tellLag(boolean lagsNow) {
         if (lags != lagsNow) {
             lags = lagsNow;

@@ -79,8 +79,9 @@ public final class Backlog {
     }
 
     /**
-     * Widens a full {@code window} towards this member's share. Under a steady load the state machine seldom catches
-     * up, and the window would otherwise stay as it is for two laps.
+     * Widens a full {@code window} towards this member's share: an election timeout of work, divided by the voters.
+     * Under a steady load the state machine seldom catches up, and the window would otherwise stay as it is for two
+     * laps.
      */
     private void widenAtPace(long nowNs, long applied) {
         final long paceNs = Math.max(1, Math.ceilDiv(nowNs - lapStartNs, applied - lapStartIndex));

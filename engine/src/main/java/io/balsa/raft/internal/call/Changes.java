@@ -246,7 +246,10 @@ public final class Changes {
         return answered;
     }
 
-    /** A deposed leader would answer from a membership that its successor has changed since. */
+    /**
+     * Returns whether a majority has confirmed this leader. A deposed one would answer from a membership that its
+     * successor has changed since.
+     */
     private boolean stillLeads(Asked one) {
         if (one.ticket == 0) {
             one.ticket = core.requestRead();

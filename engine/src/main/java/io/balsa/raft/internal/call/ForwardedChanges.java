@@ -98,7 +98,10 @@ public final class ForwardedChanges {
         });
     }
 
-    /** Completes {@code request} and returns true if its leader or term is no longer current. */
+    /**
+     * Completes {@code request} and returns true if its leader or term is no longer current. A request whose turn is
+     * still 0 cannot have begun.
+     */
     private boolean endsWithItsLeader(Request request) {
         if (request.term == core.currentTerm() && request.leader == core.leaderId() && leaderRow() >= 0) {
             return false;

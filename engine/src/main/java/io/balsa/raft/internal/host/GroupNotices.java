@@ -29,6 +29,7 @@ final class GroupNotices {
     /** A mismatch is forgotten when no notice has repeated it for this many {@linkplain HostLoop ticks}. */
     static final int KEPT_TICKS = 20;
 
+    /** A round lasts a second, in which each host is asked about each id at most once. */
     private static final int TICKS_PER_ROUND = 4;
     private static final int MAX_QUESTIONS_PER_ROUND = 4096;
     private static final int FRAME_BYTES = MessageHeaderEncoder.ENCODED_LENGTH + GroupNoticeEncoder.BLOCK_LENGTH;

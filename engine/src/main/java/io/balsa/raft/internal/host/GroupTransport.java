@@ -100,7 +100,10 @@ public final class GroupTransport implements Transport, MemoryShares.Source {
         return stream == CONTROL ? shared.controlBytes : stream == APPEND ? shared.appendBytes : shared.snapshotBytes;
     }
 
-    /** Queues a frame for the host's loop to send; see {@link Lane.Queue}. */
+    /**
+     * Queues a frame for the host's loop to send; see {@link Lane.Queue}. A frame that is too long for {@code stream}
+     * causes an exception.
+     */
     @Override
     public int offer(int to, int stream, DirectBuffer buffer, int offset, int length) {
         if (length > maxFrameLength(stream)) { // here it stops one member, and on the loop all of them

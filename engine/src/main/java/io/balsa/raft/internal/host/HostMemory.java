@@ -10,8 +10,8 @@ import io.balsa.raft.spi.MemoryShares;
  * Holds the budgets of a host. Each kind of memory has its own, so frames that wait for a larger tail cannot take the
  * room of that tail. It is thread-safe.
  *
- * <p>A tail is the newest part of a log, which is kept in memory. The buffers are the members' tails and rings of
- * proposals. Frames are messages that wait to be sent, read or appended.
+ * <p>The buffers are the members' tails (see {@code MemberMemory}) and rings of proposals. Frames are messages that
+ * wait to be sent, read or appended.
  */
 public final class HostMemory {
     /** One member with the default sizes can grow all its buffers within this. */

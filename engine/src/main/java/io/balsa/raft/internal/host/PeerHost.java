@@ -80,7 +80,7 @@ final class PeerHost {
         return any;
     }
 
-    /** The loop calls it at intervals. */
+    /** Refreshes the round trip, and resolves a missed peer's name again. The loop calls it at intervals. */
     void poll() {
         if (transport.hasPeer(id)) {
             roundTripNs = transport.roundTripNs(id);

@@ -50,7 +50,7 @@ public final class Credentials implements Rows.Table {
     private int level = Levels.FIRST;
     private boolean hasChanged = true;
 
-    /** Takes as {@code ownLevel} the newest level that this member's program and storage know. */
+    /** {@code ownLevel} is the newest level that this member's program and storage know. */
     public Credentials(Links links, Configurations configurations, int ownLevel) {
         this.ownLevel = ownLevel;
         this.links = links;
@@ -104,7 +104,10 @@ public final class Credentials implements Rows.Table {
         }
     }
 
-    /** Returns whether to believe the level that this peer reports. An unlisted one may be of a second founding. */
+    /**
+     * Returns whether to believe the level that this peer reports. An unlisted directory may belong to a second
+     * founding.
+     */
     private boolean isLevelCredible(int row) {
         final Members newest = (Members) configurations.newest();
         return newest.isEmpty()

@@ -48,7 +48,7 @@ public final class Reinstatement {
     private Standing standing;
     /** The commit index when this member had last caught up with a leader, in any run; 0 if unknown. */
     private long confirmedIndex;
-    /** What the newest membership says of this directory, confirmed or not. */
+    /** Whether this directory is stranded under the newest membership, which may be unconfirmed. */
     private Stranding stranding = Stranding.NONE;
 
     /** Judges the recovered directory, and cures it if {@code rebuilds}. It may wait for the disk. */

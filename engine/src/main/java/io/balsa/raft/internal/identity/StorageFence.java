@@ -95,7 +95,7 @@ public final class StorageFence implements Rows.Table {
         }
     }
 
-    /** Takes {@link io.balsa.raft.spi.Storage#upgradesByItself} of this member as {@code isFounder}. */
+    /** {@code isFounder} is this member's {@link io.balsa.raft.spi.Storage#upgradesByItself}. */
     public StorageFence(RaftCore core, Configurations configurations, Links links, Credentials credentials,
                         long electionTimeoutNs, boolean isFounder) {
         this.electionTimeoutNs = electionTimeoutNs;

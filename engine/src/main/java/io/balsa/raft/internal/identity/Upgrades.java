@@ -35,7 +35,7 @@ public final class Upgrades {
     /** A member that was silent for this long may have been replaced by an older program. */
     private final long silenceNs;
 
-    /** Takes {@link io.balsa.raft.spi.Storage#upgradesByItself} of this node as {@code isFounder}. */
+    /** {@code isFounder} is this member's {@link io.balsa.raft.spi.Storage#upgradesByItself}. */
     public Upgrades(RaftConfig config, RaftCore core, RaftLog log, Links links, Credentials credentials,
                     QuorumTrouble trouble, boolean isFounder) {
         this.trouble = trouble;

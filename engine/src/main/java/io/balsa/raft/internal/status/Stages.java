@@ -84,7 +84,7 @@ public final class Stages {
         Arrays.setAll(totals, stage -> new DurationRecorder());
     }
 
-    /** Measures nothing, for a node that has no clock to read within a cycle. */
+    /** Returns an instance that measures nothing, for a node that has no clock to read within a cycle. */
     public static Stages withoutClock() {
         return new Stages(() -> 0, 0, DIGITS);
     }

@@ -132,7 +132,7 @@ public final class StateChecks implements Rows.Table {
         }
     }
 
-    /** Records the agreed hash that a leader announces. It throws as {@link #computed} does. */
+    /** Records the agreed hash that a leader announces, and throws if this member's hash differs. */
     public void agreed(long index, long hash) {
         if (index > agreedIndex) {
             final int slot = slotOf(index, hash);

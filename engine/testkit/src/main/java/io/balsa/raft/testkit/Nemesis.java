@@ -245,7 +245,7 @@ final class Nemesis<R> {
         }
     }
 
-    /** Under {@code MEMORY_QUORUM} a crash loses acknowledged entries, so it is limited as the loss of a disk is. */
+    /** Under {@code MEMORY_QUORUM} a crash loses acknowledged entries, so it counts as the loss of a disk. */
     boolean mayDie(SimNode<R> node) {
         return !node.disk().countsInMemory() || mayLose(node);
     }

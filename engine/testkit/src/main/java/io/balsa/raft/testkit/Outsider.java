@@ -52,7 +52,7 @@ final class Outsider<R> {
         return disk.storeId();
     }
 
-    /** Whether it has ended, or knows that it is out. */
+    /** Returns whether the outsider has ended, or has learnt that it is out of the group. */
     boolean hasStoppedServing() {
         return gone || agent.status().removed();
     }

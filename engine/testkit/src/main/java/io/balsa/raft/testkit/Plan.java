@@ -31,7 +31,7 @@ record Plan(long seed, List<Integer> members, Duration electionTimeout, Duration
             double readShare, int burst, long snapshotEveryBytes, long keepLogBytes, long chaosNs,
             Faults faults, Durability durability, int newcomers, long meanChangeNs, Optional<SimLink> link) {
 
-    /** Often enough that most runs compare their states many times. */
+    /** The entries between two state hashes: so few that most runs compare their states many times. */
     private static final int STATE_HASH_EVERY = 8;
     private static final int[] APPEND_FRAMES = {192, 1376, 1376, 8 << 10, 64 << 10};
 

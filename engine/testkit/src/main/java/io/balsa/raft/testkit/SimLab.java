@@ -43,7 +43,7 @@ import org.agrona.concurrent.UnsafeBuffer;
  */
 public final class SimLab<R> implements LabGroup, SimWorld.Story<R>, AutoCloseable {
     private static final int FRAME = 64 << 10;
-    /** Wide enough that no lab fills it, even where replies are seconds late. */
+    /** A window so wide that no lab fills it, even where replies are seconds late. */
     private static final int WINDOW = 64 << 20;
     private static final long TICK_NS = 4_000_000;
     private static final long START_WITHIN_NS = 1_000_000;

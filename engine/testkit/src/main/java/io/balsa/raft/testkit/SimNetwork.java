@@ -117,7 +117,7 @@ public final class SimNetwork {
     private final int[][] inFlight;
     private Faults.Network faults;
     private Rule rule;
-    /** By node; empty until {@link #setLink}. */
+    /** Each node's outgoing link; empty until {@link #setLink}. */
     private final List<SimUplink> uplinks = new ArrayList<>();
     private long sent;
     private long bytesOverLinks;

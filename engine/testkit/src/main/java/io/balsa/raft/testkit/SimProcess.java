@@ -108,7 +108,7 @@ final class SimProcess<R> implements StateMachine<R> {
         return Math.max(0, busyUntil - world.schedule().now());
     }
 
-    /** Whether it has a thread of its own, which sleeps between the cycles. */
+    /** Returns whether this process models a thread of its own that sleeps until work is due. */
     private boolean sleeps() {
         return world.setup().tickNs() == 0 && hosting.isEmpty();
     }

@@ -15,7 +15,7 @@ final class SimState {
         static final Commit EMPTY = new Commit(Optional.empty(), Optional.empty());
     }
 
-    /** The first is forced, the others are in the page cache. */
+    /** The commits, oldest first. The first is forced, and the others are only in the page cache. */
     private final List<Commit> commits = new ArrayList<>(List.of(Commit.EMPTY));
     private Optional<Snapshot> forced = Optional.empty();
     private boolean hasFailed;

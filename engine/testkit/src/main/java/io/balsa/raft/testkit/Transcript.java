@@ -6,7 +6,7 @@ import java.util.Queue;
 
 /** Keeps a run's last events, one line each. It is on only in replays, since formatting costs more than the run. */
 final class Transcript {
-    /** {@code -Dtranscript=N} keeps more. */
+    /** The number of lines kept, which {@code -Dtranscript=N} sets. */
     private static final int LINES = Integer.getInteger("transcript", 400);
 
     private final boolean on;

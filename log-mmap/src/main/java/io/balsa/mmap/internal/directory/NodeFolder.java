@@ -42,7 +42,10 @@ public final class NodeFolder {
         }
     }
 
-    /** Whether it is a stranger, or a directory, such as one on a volume of its own, that holds no others. */
+    /**
+     * Returns whether {@code file} is one of the {@link Strangers}, or a directory that holds only such files, as the
+     * root of a volume may.
+     */
     private static boolean isNothing(Path file) throws IOException {
         return Strangers.isStranger(file)
             || Presence.isDirectory(file) && RealDisk.REAL.list(file, "*").stream().allMatch(Strangers::isStranger);

@@ -304,7 +304,7 @@ public final class MmapRaftLog implements RaftLog, MemoryBudget.Borrower {
         }
     }
 
-    /** In a batch, the request waits for its end. */
+    /** Requests a force without the usual pause. Within a batch, it takes effect when the batch ends. */
     @Override
     public void forceSoon() {
         urgent = appended;
@@ -428,7 +428,7 @@ public final class MmapRaftLog implements RaftLog, MemoryBudget.Borrower {
         return true;
     }
 
-    /** The tail is not counted. */
+    /** Returns the growth of the buffers for writing and for cold reads. The tail is not counted. */
     @Override
     public long grownBytes() {
         return writer.grownBytes() + coldReader.grownBytes();

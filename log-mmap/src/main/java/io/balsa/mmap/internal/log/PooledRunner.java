@@ -8,8 +8,8 @@ import io.balsa.mmap.internal.writer.PooledTask;
 import io.balsa.mmap.internal.writer.SegmentPreparer;
 
 /**
- * Runs the writer as a task on a pool. A {@linkplain PooledTask pooled} log has no thread that could wait for a time,
- * so the loop's calls start the work that has become due.
+ * Runs the writer as a task on a pool. A {@linkplain PooledTask pooled} log has no thread that could sleep until a
+ * deadline, so the loop's calls start the work that has become due.
  */
 final class PooledRunner implements WriterRunner {
     private final PooledTask task;

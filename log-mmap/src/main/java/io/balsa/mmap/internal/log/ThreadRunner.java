@@ -11,8 +11,8 @@ import io.balsa.raft.spi.Durability;
 import io.balsa.raft.spi.Threads;
 
 /**
- * Runs the writer on the log thread. The {@linkplain SegmentPreparer preparer} then has a thread too, which keeps its
- * own time.
+ * Runs the writer on the log thread. The {@linkplain SegmentPreparer preparer} then has a thread too, which wakes
+ * itself when its work is due.
  */
 final class ThreadRunner implements WriterRunner {
     private final LogWriter writer;

@@ -3,7 +3,10 @@ package io.balsa.mmap.internal.log;
 import io.balsa.mmap.internal.tail.Progress;
 import io.balsa.mmap.internal.writer.LogWriter;
 
-/** Runs the {@link LogWriter}, on a thread of its own or on a pool. The loop thread calls it. */
+/**
+ * Runs the {@link LogWriter}, on a thread of its own or on a pool. After {@link #start}, the loop thread calls it,
+ * unless a method says otherwise.
+ */
 interface WriterRunner {
     /** Lets the writer run. It must precede every other call. */
     void start();

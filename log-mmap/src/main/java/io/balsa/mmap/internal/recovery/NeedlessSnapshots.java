@@ -30,7 +30,7 @@ final class NeedlessSnapshots {
         }
     }
 
-    /** Reads as much as a start does. */
+    /** Returns whether the snapshot is sound as far as a start reads it. An unreadable one is set aside. */
     private static boolean stays(Path file, boolean toItsEnd, Disk disk) throws IOException {
         try (SnapshotReader reader = SnapshotReader.open(file, disk)) {
             if (toItsEnd) {

@@ -480,7 +480,7 @@ public final class Recovery {
             replay.neededFrom()), ends, obsolete, unproven(), endsWithCleanStop);
     }
 
-    /** What the disk may lack: everything, unless the last run noted how much it has; then what came after that. */
+    /** Returns the ranges that may be only in the page cache: all after the records that were noted as durable. */
     private List<Unproven> unproven() {
         final List<Unproven> found = new ArrayList<>();
         final Iterator<Extent> newestFirst = extents.descendingIterator();

@@ -101,7 +101,7 @@ public final class SnapshotReader extends InputStream {
         return found;
     }
 
-    /** Before anything is taken for damage: of another version, nothing else need be where it is expected. */
+    /** Must precede the checks for damage, since another version may have another layout. */
     private void requireKnownVersion(ByteBuffer prefix) throws IOException, Damage {
         final int version = SnapshotFormat.version(prefix);
         if (SnapshotFormat.isKnown(version)) {
@@ -117,7 +117,7 @@ public final class SnapshotReader extends InputStream {
                 + SnapshotFormat.NEWEST_VERSION + "; start the program that wrote it, or one that is newer");
     }
 
-    /** Whether nothing but the version itself is damaged: the checksum says so. */
+    /** Returns whether the header's checksum holds with {@code version}, so that only the version field is damaged. */
     private boolean isOfVersion(int version, ByteBuffer prefix) throws IOException {
         try {
             final int headerLength = SnapshotFormat.headerLength(SnapshotFormat.asOfVersion(version, prefix));

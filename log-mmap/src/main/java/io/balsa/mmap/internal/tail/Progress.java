@@ -59,7 +59,8 @@ public final class Progress {
     }
 
     /**
-     * Publishes that all items before {@code position} are durable. The writer calls it.
+     * Publishes that all items before {@code position} are durable, and runs the listener on this thread. The writer
+     * calls it.
      *
      * @param lastEntry the position of the last of those items that holds entries, or {@link #NO_ENTRY}
      */

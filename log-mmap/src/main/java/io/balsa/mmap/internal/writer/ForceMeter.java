@@ -43,7 +43,7 @@ final class ForceMeter {
         }
     }
 
-    /** Takes the log's last written index, and the number of records in this force. */
+    /** Ends the timing of a force of {@code records} records. {@code lastIndex} is the log's last written index. */
     void end(long lastIndex, long records, long nowNs) {
         forces.record(nowNs - beganNs);
         if (event != null) {

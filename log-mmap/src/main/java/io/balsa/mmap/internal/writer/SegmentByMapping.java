@@ -95,7 +95,10 @@ final class SegmentByMapping implements ActiveSegment {
         pages.check(journal.address(), lastWord, storedTo);
     }
 
-    /** Takes only whole framed records. It may wait for {@code zeros}. */
+    /**
+     * Takes only whole framed records. It may wait for {@code zeros}. If storing them fails, {@code close} truncates
+     * the file.
+     */
     @Override
     public void write(ByteBuffer bytes, int position) throws IOException {
         if (!bytes.hasRemaining()) {

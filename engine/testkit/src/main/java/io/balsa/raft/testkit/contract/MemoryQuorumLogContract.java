@@ -14,7 +14,7 @@ import org.agrona.concurrent.UnsafeBuffer;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
-/** What every {@link RaftLog} must do beside the rest under {@link Durability#MEMORY_QUORUM}. */
+/** Specifies the additional duties of a {@link RaftLog} under {@link Durability#MEMORY_QUORUM}. */
 public abstract class MemoryQuorumLogContract {
     private RaftLog log;
 
@@ -24,13 +24,13 @@ public abstract class MemoryQuorumLogContract {
     /** Ends the open log as a crash would. */
     protected abstract void crash() throws Exception;
 
-    /** Lets the disk go on; called again and again while a test waits for it. */
+    /** Lets the disk make progress. A test calls it repeatedly while it waits for the disk. */
     protected abstract void work();
 
-    /** From now on forces do not end, until {@link #letForcesEnd()}. */
+    /** Blocks all later forces until {@link #letForcesEnd()}. */
     protected abstract void holdForcesBack() throws Exception;
 
-    /** Forces end by themselves again. */
+    /** Stops blocking forces. */
     protected abstract void letForcesEnd() throws Exception;
 
     @BeforeEach

@@ -17,7 +17,7 @@ public abstract class RaftLogCompactionContract extends RaftLogFaultContract {
     private static final int PER_TERM = 500;
     private static final int MANY = 3_000;
 
-    /** A durable snapshot covers everything up to this entry now. */
+    /** Notes that a durable snapshot now covers the log up to this entry. */
     protected abstract void snapshot(long index, long term) throws Exception;
 
     @Test

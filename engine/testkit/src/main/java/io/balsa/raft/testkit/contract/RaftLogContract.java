@@ -35,18 +35,15 @@ public abstract class RaftLogContract {
     /** Opens the log: a new one at first, then what the last close or crash left. */
     protected abstract RaftLog open() throws Exception;
 
-    /**
-     * Ends the open log as a crash would: what was not reported durable may or may not be there when it is opened
-     * again, what was must be.
-     */
+    /** Ends the open log as a crash would. Entries that were reported as durable must survive, and others may. */
     protected abstract void crash() throws Exception;
 
-    /** Lets the disk go on; called again and again while a test waits for it. */
+    /** Lets the disk make progress. A test calls it repeatedly while it waits for the disk. */
     protected void work() {
         LockSupport.parkNanos(5_000);
     }
 
-    /** From now on forces do not end, until {@link #endHeldForce()} and {@link #letForcesEnd()}. */
+    /** Blocks all later forces; see {@link #endHeldForce()} and {@link #letForcesEnd()}. */
     protected abstract void holdForcesBack() throws Exception;
 
     /** Waits until a force is under way and held back: it covers what was appended so far and nothing else. */
@@ -55,7 +52,7 @@ public abstract class RaftLogContract {
     /** Lets the force that is held back end. What was appended since is forced next, and held back again. */
     protected abstract void endHeldForce() throws Exception;
 
-    /** Forces end by themselves again. */
+    /** Stops blocking forces. */
     protected abstract void letForcesEnd() throws Exception;
 
     @BeforeEach
@@ -522,7 +519,7 @@ public abstract class RaftLogContract {
         }
     }
 
-    /** Appends what a new leader opens its term with. */
+    /** Appends a no-op, as a new leader does. */
     protected final long appendNoOp(long term) {
         return log.append(term, RaftLog.NO_OP, new UnsafeBuffer(new byte[0]), 0, 0);
     }

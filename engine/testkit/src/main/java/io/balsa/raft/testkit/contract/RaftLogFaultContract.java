@@ -13,13 +13,13 @@ import org.junit.jupiter.api.Test;
 
 /** What every {@link RaftLog} must do when its disk fails or is full. */
 public abstract class RaftLogFaultContract extends RaftLogContract {
-    /** From now on every force fails. */
+    /** Makes every later force fail. */
     protected abstract void failForces() throws Exception;
 
-    /** The disk would force again, if it were asked. */
+    /** Lets later forces succeed again. */
     protected abstract void mendForces() throws Exception;
 
-    /** Whether there is no more space on the disk. */
+    /** Sets whether the disk is full. */
     protected abstract void setDiskFull(boolean full) throws Exception;
 
     @Test

@@ -57,10 +57,10 @@ public abstract class SnapshotStoreContract {
     /** Ends the open store of member 0 as a crash would. */
     protected abstract void crash() throws Exception;
 
-    /** A bit in the state of member 0's newest snapshot flips. */
+    /** Flips a bit in the state of member 0's newest snapshot. */
     protected abstract void damageNewest() throws Exception;
 
-    /** Whether from now on the disk of member 0 refuses what is written to it. */
+    /** Sets whether writes to the disk of member 0 fail. */
     protected abstract void setDiskBroken(boolean broken) throws Exception;
 
     @BeforeEach
@@ -381,7 +381,7 @@ public abstract class SnapshotStoreContract {
         assertHolds(store, newer, SMALL);
     }
 
-    /** So that one which cannot be read any more is written anew, though nothing has been applied since. */
+    /** An unreadable snapshot must be replaceable, even if nothing has been applied since. */
     @Test
     void aSnapshotOfTheSameEntryTakesThePlaceOfTheFormerOneAlone() throws Exception {
         final Snapshot before = save(store, 5, SMALL);
@@ -477,7 +477,7 @@ public abstract class SnapshotStoreContract {
         store = open(HERE);
     }
 
-    /** Leaves the store with newer snapshots only than those a test looked at. */
+    /** Displaces the snapshots that the test has used by newer ones. */
     private void discardAll() {
         final long index = store.newest().orElseThrow().index();
         assertNotNull(store.save(index + 1, 3, 77, MEMBERS, view(1)));
@@ -529,7 +529,7 @@ public abstract class SnapshotStoreContract {
         }
     }
 
-    /** All that is to be sent. */
+    /** Returns all bytes that a transfer of the snapshot sends. */
     private static byte[] bytes(SnapshotStore store, Snapshot snapshot) {
         final byte[] bytes = new byte[(int) snapshot.length()];
         store.read(snapshot, 0, new UnsafeBuffer(bytes), 0, bytes.length);

@@ -34,8 +34,8 @@ import org.junit.jupiter.api.Test;
 
 /**
  * What every {@link StateMachine} must do. A machine's own test extends this and says how one is made and what its
- * commands look like. Replies are compared by equals, states by their digest where there is one. What is asked of views
- * is skipped where the machine offers none.
+ * commands look like. Replies are compared by equals, states by their digest where there is one. The tests of views are
+ * skipped if the machine offers none.
  *
  * @param <R> the machine's result
  */
@@ -238,7 +238,7 @@ public abstract class StateMachineContract<R> {
         assertArrayEquals(written(viewOf(one.machine)), written(viewOf(other.machine)));
     }
 
-    /** Whoever writes stands still in the midst of it, time and again, while commands are applied. */
+    /** The writing thread pauses repeatedly within the view, while commands are applied. */
     @Test
     void aViewIsWrittenByAnotherThreadWhileCommandsAreApplied() throws Exception {
         final Life life = new Life(newMachine());

@@ -34,7 +34,7 @@ public abstract class TransportContract {
     private static final int A = 0;
     private static final int B = 1;
     private static final int C = 2;
-    /** Nobody's id. */
+    /** An id that no node has. */
     private static final int STRANGER = 40_000;
     private static final int POLL_LIMIT = 16;
     /** The longest that a call which does not block may take on a busy computer. */
@@ -44,7 +44,7 @@ public abstract class TransportContract {
 
     private final Map<Integer, Node> running = new TreeMap<>();
     private Network network;
-    /** Of frames that must be told from all before. */
+    /** The next sequence number for frames that must differ from all earlier ones. */
     private int nextSequence = 1_000;
 
     /** A network of three nodes, 0 to 2, none started. */
@@ -425,7 +425,7 @@ public abstract class TransportContract {
         assumeTrue(node.transport.locate(B, node.transport.addressOf(B)), "peers neither come nor move here");
     }
 
-    /** On each stream; offers new frames all the time, since one that is accepted for a former address never comes. */
+    /** Waits for frames on each stream. It keeps offering new ones, since those for a former address are lost. */
     private void hearEachOther(Node one, Node other) {
         for (int stream = 0; stream < Transport.STREAMS; stream++) {
             final int tried = stream;

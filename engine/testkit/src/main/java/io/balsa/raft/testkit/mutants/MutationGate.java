@@ -115,7 +115,7 @@ public final class MutationGate {
             entry -> String.join("\n", entry.getValue())));
     }
 
-    /** In this module or in the one around it, whose tests these may be. */
+    /** Finds the source in this module, or in the enclosing module that this one tests. */
     private Path sourceOf(String file) {
         final Path own = SOURCES.resolve(basePackage.replace('.', '/')).resolve(file);
         return Files.exists(own) ? own : Path.of("..").resolve(own);
