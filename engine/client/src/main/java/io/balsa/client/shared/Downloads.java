@@ -55,11 +55,11 @@ public final class Downloads<K> {
     /**
      * Holds what differs between the protocols: the size of a chunk, and the messages of failures.
      *
-     * @param noSlot the message when {@link #MAX_OPEN} downloads are under way
+     * @param noPlace the message when {@link #MAX_OPEN} downloads are under way
      * @param closed the message when the snapshot is no longer open
      * @param unreadable makes a message of the disk's error
      */
-    public record Protocol(int chunkBytes, String noSlot, String closed, UnaryOperator<String> unreadable) {
+    public record Protocol(int chunkBytes, String noPlace, String closed, UnaryOperator<String> unreadable) {
     }
 
     private static final class Download {
@@ -93,7 +93,7 @@ public final class Downloads<K> {
      */
     public <S> CompletableFuture<S> begin(K key, Supplier<CompletableFuture<S>> take, Function<S, InputStream> state) {
         if (!reserve(key)) {
-            return failedFuture(new RaftException(protocol.noSlot()));
+            return failedFuture(new RaftException(protocol.noPlace()));
         }
         return completedFuture(take).thenCompose(Supplier::get)
             .whenComplete((taken, thrown) -> onTaken(key, thrown == null ? new Download(state.apply(taken)) : null));
