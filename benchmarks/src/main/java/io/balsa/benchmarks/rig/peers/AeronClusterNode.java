@@ -54,6 +54,8 @@ final class AeronClusterNode implements Closeable {
     private static final int WINDOW_BYTES = granted(2 << 20);
     /** Holds commands of up to 1 MiB. A driver stalls while it allocates the default terms of up to 64 MiB. */
     private static final int TERM_BYTES = 8 << 20;
+    /** The slower follower sets the pace. Otherwise a flood can leave it too far behind for retransmission. */
+    private static final String LOG_CHANNEL = "aeron:udp?fc=min|term-length=" + TERM_BYTES;
     private static final int LOG_SEGMENT_BYTES = 64 << 20;
     /** Each snapshot gets new terms, and the cluster waits while they are allocated. */
     private static final String SNAPSHOT_CHANNEL = "aeron:ipc?alias=snapshot|term-length=64k";
@@ -93,7 +95,7 @@ final class AeronClusterNode implements Closeable {
             .ingressChannel("aeron:udp?term-length=64k")
             .snapshotChannel(SNAPSHOT_CHANNEL)
             .isIpcIngressAllowed(true)
-            .logChannel("aeron:udp?term-length=" + TERM_BYTES)
+            .logChannel(LOG_CHANNEL)
             .replicationChannel(ANY_PORT)
             .archiveContext(ownArchive.clone())
             .idleStrategySupplier(() -> idle(setting))
