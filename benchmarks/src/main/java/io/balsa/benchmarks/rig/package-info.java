@@ -194,7 +194,7 @@
  * reads shows it, and never takes it for the best peer.
  * <li>Aeron Cluster 1.51.0, {@code AeronCluster.offer}: file sync level 1; shared threading;
  * sleeps of 1 us for all agents and the caller; MTU of 8 KiB; window and socket buffers of 2 MiB,
- * or what the kernel grants; terms of 8 MiB; flow control by the slower follower, which a flood otherwise loses.
+ * or what the kernel grants; terms of 8 MiB; {@code fc=min}, without which a follower can drop out under a flood.
  * Backing off and a dedicated archive are slower on two cores; with a core for each agent, spinning
  * may be faster. In one JVM node 0 is the appointed leader and the caller uses IPC; between processes it uses UDP.
  * <li>SOFAJRaft 1.4.1, {@code Node.apply} and {@code readIndex}: RocksDB log, {@code sync} and {@code syncMeta},
