@@ -45,6 +45,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /**
@@ -134,16 +135,17 @@ class MixedVersionsIT {
     }
 
     @ParameterizedTest
-    @ValueSource(strings = {"fcb8a450", "b8e52cdb"})
+    @ValueSource(strings = {"fcb8a450", "25bf9b79"})
     @DisplayName("former links, also those that connect back, and today's links answer each other")
     void linksAnswerEachOther(String commit) throws Exception {
         assertLinksAnswerEachOther(commit);
     }
 
     /** Stands apart so that {@code .ci/run} builds only two former versions. */
-    @Test
-    void theFirstReleasesLinksAnswerToo() throws Exception {
-        assertLinksAnswerEachOther("5df88623");
+    @ParameterizedTest
+    @ValueSource(strings = {"5df88623", "b8e52cdb"})
+    void theLinksOfOlderReleasesAnswerToo(String commit) throws Exception {
+        assertLinksAnswerEachOther(commit);
     }
 
     private void assertLinksAnswerEachOther(String commit) throws Exception {
@@ -193,18 +195,18 @@ class MixedVersionsIT {
         assertServesTogetherAndUpgraded("fcb8a450", 5, sealed);
     }
 
-    @ParameterizedTest(name = "with a cluster key: {0}")
-    @ValueSource(booleans = {false, true})
-    @DisplayName("5df88623 and today's version exchange large values, snapshots, leadership and directories")
-    void theFirstReleaseServesInOneGroup(boolean sealed) throws Exception {
-        assertServesTogetherAndUpgraded("5df88623", 8, sealed);
+    @ParameterizedTest(name = "{0}, with a cluster key: {1}")
+    @CsvSource({"5df88623, false", "5df88623, true", "b8e52cdb, false", "b8e52cdb, true"})
+    @DisplayName("releases of level 8 and today's version exchange large values, snapshots, leadership and directories")
+    void levelEightServesInOneGroup(String commit, boolean sealed) throws Exception {
+        assertServesTogetherAndUpgraded(commit, 8, sealed);
     }
 
     @ParameterizedTest(name = "with a cluster key: {0}")
     @ValueSource(booleans = {false, true})
-    @DisplayName("b8e52cdb and today's version exchange large values, snapshots, leadership and directories")
+    @DisplayName("25bf9b79 and today's version exchange large values, snapshots, leadership and directories")
     void theLastReleaseServesInOneGroup(boolean sealed) throws Exception {
-        assertServesTogetherAndUpgraded("b8e52cdb", 8, sealed);
+        assertServesTogetherAndUpgraded("25bf9b79", 9, sealed);
     }
 
     private void assertServesTogetherAndUpgraded(String commit, int level, boolean sealed) throws Exception {
@@ -224,10 +226,10 @@ class MixedVersionsIT {
     }
 
     @ParameterizedTest
-    @ValueSource(strings = {"5df88623", "b8e52cdb"})
-    @DisplayName("at level 8, a release finds all data in directories in which today's version was killed under load")
-    void aKilledGroupReturnsToARelease(String commit) throws Exception {
-        assertKilledGroupReturns(commit, 8);
+    @CsvSource({"5df88623, 8", "b8e52cdb, 8", "25bf9b79, 9"})
+    @DisplayName("at its level, a release finds all data in directories in which today's version was killed under load")
+    void aKilledGroupReturnsToARelease(String commit, int level) throws Exception {
+        assertKilledGroupReturns(commit, level);
     }
 
     private void assertKilledGroupReturns(String commit, int level) throws Exception {

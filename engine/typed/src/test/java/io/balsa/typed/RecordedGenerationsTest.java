@@ -20,16 +20,23 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.Parameter;
+import org.junit.jupiter.params.ParameterizedClass;
+import org.junit.jupiter.params.provider.ValueSource;
 
-/** Opens the tombstones, the second generation and the lists of founders that hosts of commit b8e52cdb wrote. */
+/** Opens the tombstones, the second generation and the lists of founders that hosts of former versions wrote. */
+@ParameterizedClass
+@ValueSource(strings = {"b8e52cdb", "25bf9b79"})
 @Tag("system")
 final class RecordedGenerationsTest {
+    @Parameter
+    private String commit;
     @TempDir
     private Path dir;
 
     @BeforeEach
     void unpack() throws IOException {
-        try (InputStream archive = Files.newInputStream(Path.of("src/test/resources/b8e52cdb/generations"))) {
+        try (InputStream archive = Files.newInputStream(Path.of("src/test/resources", commit, "generations"))) {
             DirectoryArchive.unpack(archive, dir);
         }
     }

@@ -13,7 +13,6 @@ import java.util.stream.Collectors;
 import io.balsa.node.StoredGroup;
 import io.balsa.raft.testkit.DirectoryArchive;
 import org.junit.jupiter.api.Tag;
-import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -25,15 +24,16 @@ final class RecordedStoredGroupsTest {
     private Path dir;
 
     @ParameterizedTest
-    @ValueSource(strings = {"5df88623/hosts", "b8e52cdb/hosts"})
+    @ValueSource(strings = {"5df88623/hosts", "b8e52cdb/hosts", "25bf9b79/hosts"})
     void everyMemberIsListedAndHasItsState(String recording) throws IOException {
         assertRestarts(recording, Map.of("group snapshot, generation 0", 3L, "group log.only_0-2, generation 0", 2L),
             Loans.ALL);
     }
 
-    @Test
-    void deletedGenerationsAreLeftOut() throws IOException {
-        assertRestarts("b8e52cdb/generations", Map.of("group again, generation 1", 3L), 1);
+    @ParameterizedTest
+    @ValueSource(strings = {"b8e52cdb/generations", "25bf9b79/generations"})
+    void deletedGenerationsAreLeftOut(String recording) throws IOException {
+        assertRestarts(recording, Map.of("group again, generation 1", 3L), 1);
     }
 
     private void assertRestarts(String recording, Map<String, Long> memberCounts, int lent) throws IOException {

@@ -21,7 +21,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** Cuts runs of the datagrams that version 1.1.0 has sent, and of made ones. */
+/** Cuts runs of the datagrams that former versions have sent, and of made ones. */
 class RunReaderTest {
     private static final int SEEDS = Integer.getInteger("seeds", 500);
     private static final InetSocketAddress SOURCE = new InetSocketAddress(InetAddress.getLoopbackAddress(), 1);
@@ -35,9 +35,9 @@ class RunReaderTest {
     });
 
     @ParameterizedTest
-    @ValueSource(strings = {"unsealed", "sealed"})
-    void intactDatagramsComeOutAsSentInAnyOrder(String kind) throws IOException {
-        final List<byte[]> datagrams = new ArrayList<>(recorded(kind));
+    @ValueSource(strings = {"b8e52cdb/unsealed", "b8e52cdb/sealed", "25bf9b79/unsealed", "25bf9b79/sealed"})
+    void intactDatagramsComeOutAsSentInAnyOrder(String name) throws IOException {
+        final List<byte[]> datagrams = new ArrayList<>(recorded(name));
         for (int seed = 0; seed < SEEDS; seed++) {
             for (final List<byte[]> run : JoiningCard.runs(datagrams)) {
                 assertEquals(wrapped(run), cut(run), "seed " + seed);
@@ -49,8 +49,8 @@ class RunReaderTest {
     /** The tag guards sealed pieces, so only unsealed data could mislead Aeron. */
     @Test
     void amongForeignAndDamagedDatagramsOnlySentDataComesOut() throws IOException {
-        final List<byte[]> unsealed = recorded("unsealed");
-        final List<byte[]> sealed = recorded("sealed");
+        final List<byte[]> unsealed = recorded("b8e52cdb/unsealed");
+        final List<byte[]> sealed = recorded("b8e52cdb/sealed");
         final List<ByteBuffer> sent = wrapped(unsealed);
         long delivered = 0;
         for (int seed = 0; seed < SEEDS; seed++) {
@@ -87,7 +87,7 @@ class RunReaderTest {
     @Test
     void aPayloadThatLooksLikeDatagramsStaysWhole() throws IOException {
         final byte[] outer = frame(0, 224, 1);
-        ByteBuffer.wrap(outer).position(64).put(frame(64, 64, 2)).put(recorded("sealed").getFirst());
+        ByteBuffer.wrap(outer).position(64).put(frame(64, 64, 2)).put(recorded("b8e52cdb/sealed").getFirst());
         assertEquals(List.of(ByteBuffer.wrap(outer)), cut(List.of(outer)));
     }
 
@@ -137,8 +137,8 @@ class RunReaderTest {
         return datagrams.stream().map(ByteBuffer::wrap).toList();
     }
 
-    private static List<byte[]> recorded(String kind) throws IOException {
-        return Files.readAllLines(Path.of("src/test/resources/b8e52cdb", kind + ".txt")).stream()
+    private static List<byte[]> recorded(String name) throws IOException {
+        return Files.readAllLines(Path.of("src/test/resources", name + ".txt")).stream()
             .map(HexFormat.of()::parseHex).toList();
     }
 }
