@@ -6,8 +6,10 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import java.lang.management.ManagementFactory;
 import java.lang.management.ThreadMXBean;
 import java.util.EnumMap;
+import java.util.EnumSet;
 import java.util.Locale;
 import java.util.Map;
+import java.util.Set;
 import java.util.TreeMap;
 import java.util.random.RandomGenerator;
 
@@ -17,6 +19,8 @@ import io.balsa.raft.testkit.Simulation.Feature;
 import io.balsa.raft.testkit.checks.Violation;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /**
  * Runs all services of a group together under all the simulator's faults: streams at members and from remote clients,
@@ -84,6 +88,22 @@ class AllServicesSeedsTest {
         } else {
             Seeds.playOrReplay(simulationOf(seed), 1);
         }
+    }
+
+    @ParameterizedTest(name = "2^{0}")
+    @ValueSource(ints = {31, 32})
+    @Tag("slow")
+    void indexesTermsAndSequencesCrossTheLimitsOfAnInt(int bits) {
+        final Set<OldAge.Counter> crossed = EnumSet.noneOf(OldAge.Counter.class);
+        final long first = Long.getLong("seeds.first", 100L * bits);
+        for (long seed = first; seed < first + Integer.getInteger("seeds", 6); seed++) {
+            final SimCluster<Long> cluster = new SimCluster<>(simulationOf(seed).withReplay(one -> "mvn -q -pl"
+                + " engine/client -am verify -Dtest='AllServicesSeedsTest#indexes*' -Dseeds=1 -Dseeds.first=" + one),
+                seed, false);
+            cluster.add(new OldAge<>(cluster, simulationOf(seed).machine().get(), 1L << bits, crossed::add));
+            cluster.run();
+        }
+        assertEquals(EnumSet.allOf(OldAge.Counter.class), crossed);
     }
 
     @Test

@@ -179,7 +179,8 @@ final class Crowd<R> {
     /** Returns the committed entries after {@code afterIndex} that carry one of these commands. */
     List<LogEntry> entriesOf(List<Command<R>> sought, long afterIndex) {
         final List<LogEntry> entries = new ArrayList<>();
-        for (long index = afterIndex + 1; index <= world.committed().lastIndex(); index++) {
+        final long firstIndex = Math.max(afterIndex + 1, world.committed().firstIndex());
+        for (long index = firstIndex; index <= world.committed().lastIndex(); index++) {
             final LogEntry entry = world.committed().get(index);
             if (sought.stream().anyMatch(command -> command.bytes.length >= Long.BYTES && command.isIn(entry))) {
                 entries.add(entry);

@@ -8,6 +8,7 @@ import io.balsa.raft.spi.RaftLog;
  */
 public final class LogEntry {
     private final long index;
+    private final long firstKnownIndex;
     private final long term;
     private final byte kind;
     private final byte[] command;
@@ -24,6 +25,7 @@ public final class LogEntry {
     public LogEntry(LogEntry previous, long term, byte kind, byte[] command, long content) {
         this.previous = previous;
         this.index = previous == null ? 1 : previous.index + 1;
+        this.firstKnownIndex = previous == null ? 1 : previous.firstKnownIndex;
         this.term = term;
         this.kind = kind;
         this.command = command;
@@ -37,6 +39,7 @@ public final class LogEntry {
         this.previous = null;
         this.configuration = null;
         this.index = index;
+        this.firstKnownIndex = index;
         this.term = term;
         this.kind = RaftLog.NO_OP;
         this.command = new byte[0];
@@ -46,6 +49,11 @@ public final class LogEntry {
 
     public long index() {
         return index;
+    }
+
+    /** Returns the lowest index that {@link #previous} leads to, which is 1 or that of a placeholder. */
+    long firstKnownIndex() {
+        return firstKnownIndex;
     }
 
     public long term() {

@@ -8,6 +8,8 @@ import java.util.Arrays;
  */
 public final class LogImage {
     private LogEntry[] entries = new LogEntry[64];
+    /** The number of entries before {@code entries[0]}. It is 0 unless the log begins with a placeholder. */
+    private long unknown;
     private int size;
     private long firstIndex = 1;
 
@@ -16,7 +18,7 @@ public final class LogImage {
     }
 
     public long lastIndex() {
-        return size;
+        return unknown + size;
     }
 
     /** The last entry, null when empty. */
@@ -26,7 +28,7 @@ public final class LogImage {
 
     /** The entry at {@code index}, null when there is none. */
     public LogEntry get(long index) {
-        return index < 1 || index > size ? null : entries[(int) index - 1];
+        return index <= unknown || index > lastIndex() ? null : entries[(int) (index - unknown) - 1];
     }
 
     /** Whether this log has the entry, and all before it. */
@@ -36,8 +38,8 @@ public final class LogImage {
     }
 
     void append(LogEntry entry) {
-        if (entry.index() != size + 1) {
-            throw new IllegalArgumentException("entry " + entry + " after index " + size);
+        if (entry.index() != lastIndex() + 1) {
+            throw new IllegalArgumentException("entry " + entry + " after index " + lastIndex());
         }
         if (size == entries.length) {
             entries = Arrays.copyOf(entries, 2 * size);
@@ -46,13 +48,14 @@ public final class LogImage {
     }
 
     void truncateFrom(long index) {
-        while (size >= index) {
+        while (size > 0 && lastIndex() >= index) {
             entries[--size] = null;
         }
     }
 
     void clear() {
         truncateFrom(1);
+        unknown = 0;
         firstIndex = 1;
     }
 
@@ -63,16 +66,17 @@ public final class LogImage {
 
     /** Replaces the log by {@code base} and its predecessors, all covered by a snapshot. */
     void resetTo(LogEntry base) {
-        truncateFrom(base.index() + 1);
-        size = (int) base.index();
+        truncateFrom(unknown == base.firstKnownIndex() - 1 ? base.index() + 1 : 1);
+        unknown = base.firstKnownIndex() - 1;
+        size = Math.toIntExact(base.index() - unknown);
         if (size > entries.length) {
             entries = Arrays.copyOf(entries, 2 * size);
         }
         // If an entry is already in place, so are its predecessors. Stopping there copies only the new entries.
         LogEntry entry = base;
-        for (int at = size - 1; at >= 0 && (entry == null || entries[at] != entry); at--) {
+        for (int at = size - 1; at >= 0 && entries[at] != entry; at--) {
             entries[at] = entry;
-            entry = entry == null ? null : entry.previous();
+            entry = entry.previous();
         }
         firstIndex = base.index() + 1;
     }
@@ -80,6 +84,7 @@ public final class LogImage {
     LogImage copy() {
         final LogImage copy = new LogImage();
         copy.entries = entries.clone();
+        copy.unknown = unknown;
         copy.size = size;
         copy.firstIndex = firstIndex;
         return copy;

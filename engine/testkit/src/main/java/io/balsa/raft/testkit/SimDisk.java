@@ -416,7 +416,6 @@ public final class SimDisk implements CommittedLog.Disk {
             }
         });
         other.putBack(new Copy(image, currentTerm, votedFor, boots, standing));
-        other.image.compactTo(image.firstIndex());
         other.snapshots.copyFrom(snapshots);
         other.state.copyFrom(state);
         other.committed = committed;
@@ -442,7 +441,11 @@ public final class SimDisk implements CommittedLog.Disk {
     void putBack(Copy copy) {
         loseLog();
         state.clear();
-        for (long index = 1; index <= copy.log().lastIndex(); index++) {
+        final long first = copy.log().firstIndex();
+        if (first > 1) {
+            image.resetTo(copy.log().get(first - 1));
+        }
+        for (long index = first; index <= copy.log().lastIndex(); index++) {
             image.append(copy.log().get(index));
         }
         currentTerm = copy.currentTerm();

@@ -32,6 +32,7 @@ public final class CommittedLog {
     private final List<? extends Disk> disks;
     private final Deciders deciders;
     private LogImage shownBy;
+    private long firstIndex = 1;
     private final List<LogEntry> entries = new ArrayList<>();
     private final List<Long> terms = new ArrayList<>();
 
@@ -55,11 +56,16 @@ public final class CommittedLog {
     }
 
     public long lastIndex() {
-        return entries.size();
+        return firstIndex - 1 + entries.size();
+    }
+
+    /** Returns the lowest index that {@link #get} takes. It is above 1 in a group that begins with a snapshot. */
+    public long firstIndex() {
+        return firstIndex;
     }
 
     public LogEntry get(long index) {
-        return entries.get((int) index - 1);
+        return entries.get(Math.toIntExact(index - firstIndex));
     }
 
     /**
@@ -67,7 +73,7 @@ public final class CommittedLog {
      * observed. This one is equal or later, so a check that uses it raises no false alarm.
      */
     public long termWhenShown(long index) {
-        return terms.get((int) index - 1);
+        return terms.get(Math.toIntExact(index - firstIndex));
     }
 
     /** Checks a commit index that the node may have learnt from another node. */
@@ -101,6 +107,9 @@ public final class CommittedLog {
                 : !deciders.mayDecide(entry, log.last(), id -> disks.get(id).votesFor(entry))) {
                 throw notOnMajority(node, entry, "commits", configuration);
             }
+            if (entries.isEmpty() && entry.previous() == null) {
+                firstIndex = index;
+            }
             for (long i = lastIndex() + 1; i <= index; i++) {
                 entries.add(log.get(i));
                 terms.add(term);
@@ -124,7 +133,7 @@ public final class CommittedLog {
 
     /** Where the logs first differ, for the message. */
     private String difference(LogImage log, long upTo) {
-        for (long i = 1; i <= upTo; i++) {
+        for (long i = firstIndex; i <= upTo; i++) {
             if (!log.holds(get(i))) {
                 return "has " + log.get(i) + " where " + get(i) + " is committed";
             }

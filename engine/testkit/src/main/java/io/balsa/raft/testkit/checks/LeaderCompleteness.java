@@ -26,7 +26,7 @@ public final class LeaderCompleteness {
     public void onElected(int node, long term, LogImage log) {
         final Elected leader = new Elected(node, term, log.last());
         leaders.add(leader);
-        for (long index = committed.lastIndex(); index > 0; index--) {
+        for (long index = committed.lastIndex(); index >= committed.firstIndex(); index--) {
             if (committed.termWhenShown(index) < term) {
                 requireHolds(leader, log.get(index), index);
                 // one chain covers all before it
@@ -37,6 +37,7 @@ public final class LeaderCompleteness {
 
     /** Something was committed: leaders of later terms that were elected already must have it too. */
     public void onCommitted() {
+        checkedCommits = Math.max(checkedCommits, committed.firstIndex() - 1);
         for (; checkedCommits < committed.lastIndex(); checkedCommits++) {
             final long index = checkedCommits + 1;
             final long term = committed.termWhenShown(index);

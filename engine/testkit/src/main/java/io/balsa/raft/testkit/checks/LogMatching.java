@@ -1,7 +1,9 @@
 package io.balsa.raft.testkit.checks;
 
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 
 import io.balsa.raft.testkit.LogEntry;
 
@@ -10,19 +12,16 @@ import io.balsa.raft.testkit.LogEntry;
  * entry ever appended anywhere is remembered by index and term; a second one of that name must have the same chain.
  */
 public final class LogMatching {
-    private final List<List<LogEntry>> entriesAt = new ArrayList<>();
+    private final Map<Long, List<LogEntry>> entriesAt = new HashMap<>();
 
     /** The entry of this index and term, null if there never was one. */
     public LogEntry find(long index, long term) {
-        return index >= entriesAt.size() ? null
-            : entriesAt.get((int) index).stream().filter(entry -> entry.term() == term).findFirst().orElse(null);
+        return entriesAt.getOrDefault(index, List.of()).stream().filter(entry -> entry.term() == term).findFirst()
+            .orElse(null);
     }
 
     public void onAppend(int node, LogEntry entry) {
-        while (entriesAt.size() <= entry.index()) {
-            entriesAt.add(new ArrayList<>(1));
-        }
-        final List<LogEntry> namesakes = entriesAt.get((int) entry.index());
+        final List<LogEntry> namesakes = entriesAt.computeIfAbsent(entry.index(), index -> new ArrayList<>(1));
         for (final LogEntry other : namesakes) {
             if (other.term() == entry.term()) {
                 if (other.chain() != entry.chain()) {

@@ -53,7 +53,7 @@ public final class ReadSafety {
             throw new Violation("n" + node + " answers a read with index " + readIndex + ", committed is "
                 + committed.lastIndex());
         }
-        for (long index = readIndex; index > appliedCommand; index--) {
+        for (long index = readIndex; index > appliedCommand && index >= committed.firstIndex(); index--) {
             if (log.get(index).isCommand()) {
                 throw new Violation("n" + node + " answers a read with index " + readIndex
                     + " but its state machine has only applied " + appliedCommand);

@@ -1,8 +1,9 @@
 package io.balsa.raft.testkit.checks;
 
-import java.util.ArrayList;
-import java.util.List;
+import java.util.Map;
+import java.util.NavigableMap;
 import java.util.Objects;
+import java.util.TreeMap;
 
 import io.balsa.raft.spi.RaftLog;
 import io.balsa.raft.testkit.LogEntry;
@@ -16,7 +17,7 @@ public final class StateMachineSafety {
     private record Applied(long content, long term, long stateHash, Object reply) {
     }
 
-    private final List<Applied> applied = new ArrayList<>();
+    private final NavigableMap<Long, Applied> applied = new TreeMap<>();
 
     /**
      * Checks a command that a state machine is about to apply.
@@ -51,13 +52,9 @@ public final class StateMachineSafety {
      * @return true when this index was applied for the first time in the group
      */
     public boolean afterApply(int node, long index, long term, long content, long stateHash, Object reply) {
-        while (applied.size() <= index) {
-            applied.add(null);
-        }
         final Applied now = new Applied(content, term, stateHash, reply);
-        final Applied first = applied.get((int) index);
+        final Applied first = applied.putIfAbsent(index, now);
         if (first == null) {
-            applied.set((int) index, now);
             return true;
         }
         if (first.content != content || first.term != term) {
@@ -73,30 +70,26 @@ public final class StateMachineSafety {
 
     /** Checks that a saved or restored snapshot has the hash of the state after {@code index}. */
     public void holdsState(int node, long index, long stateHash) {
-        long last = Math.min(index, applied.size() - 1);
-        while (last > 0 && applied.get((int) last) == null) {
-            last--;
-        }
-        if (last > 0 && applied.get((int) last).stateHash != stateHash) {
+        final Map.Entry<Long, Applied> last = applied.floorEntry(index);
+        if (last != null && last.getValue().stateHash != stateHash) {
             throw new Violation("State Machine Safety: n" + node + " has a snapshot with hash " + stateHash
                 + " of the state after index " + index + ", where those who applied all of it have "
-                + applied.get((int) last));
+                + last.getValue());
         }
     }
 
     /** Whether a state machine was given a command or a time at {@code index}. */
     public boolean hasCallAt(long index) {
-        return index < applied.size() && applied.get((int) index) != null;
+        return applied.containsKey(index);
     }
 
     /** Whether the command with this digest was applied at {@code index}. */
     public boolean wasAppliedAt(long index, long content) {
-        return index < applied.size() && applied.get((int) index) != null
-            && applied.get((int) index).content == content;
+        return applied.containsKey(index) && applied.get(index).content == content;
     }
 
     /** Returns the machine's reply at {@code index}, or null if nothing was applied there. */
     public Object replyAt(long index) {
-        return index < applied.size() && applied.get((int) index) != null ? applied.get((int) index).reply : null;
+        return applied.containsKey(index) ? applied.get(index).reply : null;
     }
 }
