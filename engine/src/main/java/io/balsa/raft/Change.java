@@ -184,6 +184,8 @@ public sealed interface Change {
         if (before.find(id).isPresent()) {
             return changed(before, member -> member.id() == id ? member.withAddress(address) : member);
         }
+        require(before.members().size() < Membership.MOST_MEMBERS, "node " + id + " does not fit: a group has at most "
+            + Membership.MOST_MEMBERS + " members, also during a replacement; remove a member or a learner first");
         final List<Member> members = new ArrayList<>(before.members());
         members.add(new Member(id, false, false, false, Membership.ANY_STORE, address));
         return now.withMembers(members);

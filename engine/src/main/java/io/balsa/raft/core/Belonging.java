@@ -40,6 +40,11 @@ public final class Belonging {
         return state.is(Role.FOLLOWER) && election.leaderIsAliveNow() ? state.leaderId : RaftState.NOBODY;
     }
 
+    /** Returns whether {@code peer} must keep its row: it leads, is a member, or a truncation could make it one. */
+    public boolean needs(int peer) {
+        return group.needs(peer);
+    }
+
     /** Returns whether this server neither leads nor has heard a leader within an election timeout. */
     public boolean lacksLeader() {
         return !election.leaderIsAliveNow();

@@ -120,7 +120,12 @@ public final class Configurations {
 
     /** Returns whether any configuration lists {@code server}. */
     public boolean name(int server) {
-        for (int i = 0; i < entries.size(); i++) { // an iterator would be garbage in every heartbeat interval
+        return nameFrom(0, server);
+    }
+
+    /** Returns whether the configuration in force at {@code index}, or a later one, lists {@code server}. */
+    boolean nameFrom(long index, int server) {
+        for (int i = positionOf(index); i < entries.size(); i++) { // no iterator: it runs in every heartbeat interval
             if (names(entries.get(i).configuration, server)) {
                 return true;
             }

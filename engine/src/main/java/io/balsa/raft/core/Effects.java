@@ -50,7 +50,7 @@ public interface Effects {
 
     /**
      * Reports that {@code configuration} is now in force, after an append, a truncation or a snapshot. Each peer that
-     * it lists already has a {@linkplain Rows row}.
+     * it lists already has a {@linkplain Rows row}, except in the case that {@code Group.maskOf} describes.
      *
      * @param index the index of its entry, or 0 for the founding configuration
      */

@@ -126,19 +126,33 @@ final class Group {
     private long rowsOf(int... servers) {
         long those = 0;
         for (final int server : servers) {
-            those |= server == state.selfId ? Electorate.SELF : 1L << rowOf(server);
+            those |= server == state.selfId ? Electorate.SELF : maskOf(server);
         }
         return those;
     }
 
-    /** Returns the row of {@code server}, and assigns one if it has none. */
-    private int rowOf(int server) {
+    /**
+     * Returns the mask of one peer, and assigns it a row if it has none. A step of a change either adds servers or
+     * removes some, so two successive configurations list at most {@link Rows#MAX} together. The rows therefore suffice
+     * if this server or its leader is among those. A newcomer that replays a full group from before the time of both
+     * lacks one row. It has no say in that group, and leaves the peer out.
+     */
+    private long maskOf(int server) {
         final int row = rows.rowOf(server);
-        return row >= 0 ? row : rows.give(server, this::isStranger);
+        if (row >= 0) {
+            return 1L << row;
+        }
+        final boolean hasRoom = rows.makeRoom(peer -> !needs(peer));
+        return hasRoom || needs(state.selfId) ? 1L << rows.give(server) : 0;
     }
 
-    private boolean isStranger(int server) {
-        return !configurations.name(server);
+    /**
+     * Returns whether {@code server} leads, or is listed from the last committed configuration on. A truncation can
+     * bring that configuration back, but no older one. A follower answers its leader even if its log does not list it.
+     */
+    boolean needs(int server) {
+        return server == state.leaderId
+            || configurations.nameFrom(configurations.committedIndex(state.commitIndex), server);
     }
 
     Configuration newest() {

@@ -3,6 +3,7 @@ package io.balsa.raft.core;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
+import java.util.function.IntConsumer;
 import java.util.function.IntPredicate;
 
 /**
@@ -29,6 +30,7 @@ public final class Rows {
     private final List<Table> tables = new ArrayList<>();
     /** The peer's id in each row. The array is kept short, since it is searched for the sender of every message. */
     private int[] id = {};
+    private IntConsumer release = peer -> {};
 
     /** @param ids the peers that have rows from the start, in this order */
     public Rows(int... ids) {
@@ -45,6 +47,11 @@ public final class Rows {
                 table.clear(row);
             }
         }
+    }
+
+    /** Sets the listener that is given the id of each peer that has lost its row. */
+    public void onRelease(IntConsumer listener) {
+        release = listener;
     }
 
     /** Returns one more than the highest row in use. Lower rows may be free. */
@@ -86,17 +93,14 @@ public final class Rows {
         return row;
     }
 
-    /**
-     * Assigns a row to {@code serverId} and returns it. If none is free, first evicts a peer whose id {@code mayGo}
-     * accepts. Throws if there is still no room, or that server has a row already.
-     */
-    int give(int serverId, IntPredicate mayGo) {
+    /** Evicts a peer whose id {@code mayGo} accepts if all rows are in use, and returns whether one is free now. */
+    boolean makeRoom(IntPredicate mayGo) {
         for (int row = 0; row < id.length && !haveRoom(); row++) {
             if (mayGo.test(id[row])) {
                 takeBack(id[row]);
             }
         }
-        return give(serverId);
+        return haveRoom();
     }
 
     /**
@@ -131,5 +135,6 @@ public final class Rows {
             count--;
         }
         id = Arrays.copyOf(id, count);
+        release.accept(serverId);
     }
 }

@@ -68,7 +68,7 @@ final class CallParts<R> {
         handOvers = new HandOvers(core);
         passedOn = new ForwardedChanges(core, peers.links, peers.credentials, peers.outbox, heartbeatNs);
         changes = new Changes(core, configurations, identity.registrar, identity.upgrades, identity.missingVotes,
-            transport, log.maxCommandLength(), config.electionTimeout(), reads, passedOn,
+            transport, peers.addresses, log.maxCommandLength(), config.electionTimeout(), reads, passedOn,
             waitedNs -> time.isEmpty() || time.get().precedeUpgrade(waitedNs));
         peerChanges = new PeerChanges(core, peers.links, peers.outbox, changes);
     }

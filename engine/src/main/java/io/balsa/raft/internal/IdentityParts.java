@@ -60,6 +60,6 @@ final class IdentityParts {
         peers.outbox.introduceItself(new Introduction(core, configurations, peers.credentials, fence, founding,
             peers.addresses, reinstatement, startup.recovers(), address), core::persistedIndex);
         timers = new HandshakeTimers(core, configurations, peers.links, peers.outbox, peers.trouble, peers.addresses,
-            transport, electionTimeoutNs);
+            peers.replay, transport, electionTimeoutNs);
     }
 }

@@ -1,6 +1,5 @@
 package io.balsa.raft.internal;
 
-import io.balsa.raft.Outcome;
 import io.balsa.raft.core.Configuration;
 import io.balsa.raft.core.Effects;
 import io.balsa.raft.core.EntryBatch;
@@ -12,7 +11,7 @@ import io.balsa.raft.internal.call.AppendCheck;
 import io.balsa.raft.internal.call.Proposals;
 import io.balsa.raft.internal.call.Reads;
 import io.balsa.raft.internal.identity.Credentials;
-import io.balsa.raft.internal.identity.PeerAddresses;
+import io.balsa.raft.internal.identity.MembershipReplay;
 import io.balsa.raft.internal.peer.Attendance;
 import io.balsa.raft.internal.peer.Links;
 import io.balsa.raft.internal.peer.Outbox;
@@ -47,7 +46,7 @@ final class NodeEffects implements Effects, Rows.Table {
     private final ElectionMeters meters = new ElectionMeters();
     private final UnsafeBuffer nothing = new UnsafeBuffer(new byte[0]);
     private final Credentials credentials;
-    private final PeerAddresses addresses;
+    private final MembershipReplay replay;
     private final NodeEvents events;
     private final Attendance attendance;
     private final PublishedLeadership leadership;
@@ -55,7 +54,6 @@ final class NodeEffects implements Effects, Rows.Table {
     private Proposals<?> proposals;
     private Reads reads;
     private long elections;
-    private int leader = Outcome.Rejected.NO_LEADER;
     /** The latest configuration in the log, which may be uncommitted. */
     private Members newest;
 
@@ -71,7 +69,7 @@ final class NodeEffects implements Effects, Rows.Table {
         outbox = peers.outbox;
         checks = peers.checks;
         credentials = peers.credentials;
-        addresses = peers.addresses;
+        replay = peers.replay;
         attendance = peers.attendance;
         applier = state.applier;
         sender = state.sender;
@@ -144,10 +142,9 @@ final class NodeEffects implements Effects, Rows.Table {
 
     @Override
     public void configured(long index, Configuration configuration) {
-        final Members before = newest;
         newest = (Members) configuration;
         credentials.configured(newest);
-        addresses.configured(before, newest, leader);
+        replay.configured(index, newest);
     }
 
     @Override
@@ -277,7 +274,6 @@ final class NodeEffects implements Effects, Rows.Table {
     @Override
     public void roleChanged(Role role, long term, int leaderId) {
         meters.roleChanged(role, term, leaderId);
-        leader = leaderId;
         leadership.onLeader(term, leaderId);
         events.role(role, term, leaderId);
         checks.setLeading(role == Role.LEADER);

@@ -8,11 +8,13 @@ import io.balsa.raft.RaftConfig;
 import io.balsa.raft.core.RaftCore;
 import io.balsa.raft.core.Rows;
 import io.balsa.raft.internal.identity.Credentials;
+import io.balsa.raft.internal.identity.MembershipReplay;
 import io.balsa.raft.internal.identity.PeerAddresses;
 import io.balsa.raft.internal.peer.Attendance;
 import io.balsa.raft.internal.peer.DeferredAppends;
 import io.balsa.raft.internal.peer.Links;
 import io.balsa.raft.internal.peer.Outbox;
+import io.balsa.raft.internal.status.Members;
 import io.balsa.raft.internal.status.NodeEvents;
 import io.balsa.raft.internal.status.QuorumTrouble;
 import io.balsa.raft.internal.status.StateChecks;
@@ -35,6 +37,7 @@ final class PeerParts {
     final StateChecks checks;
     final Credentials credentials;
     final PeerAddresses addresses;
+    final MembershipReplay replay;
     final Outbox outbox;
     final DeferredAppends deferred;
     final Attendance attendance;
@@ -57,7 +60,8 @@ final class PeerParts {
         links = new Links(rows, storage.boot(), config.heartbeatInterval().toNanos(), nowNs);
         checks = new StateChecks(config.nodeId(), rows, config.stateHashEvery(), voterRows, isMajority, events);
         credentials = new Credentials(links, startup.configurations, Math.min(storage.newestLevel(), Levels.newest()));
-        addresses = new PeerAddresses(transport, rows, config.nodeId());
+        addresses = new PeerAddresses(transport, links, config.nodeId());
+        replay = new MembershipReplay(core, links, addresses, (Members) startup.configurations.newest());
         outbox = new Outbox(transport, log, links, checks, identity.clusterId(), config.nodeId(), storage.boot(),
             identity.storeId(), identity.voter(), config.advertise());
         final long bufferBytes = Math.min(heapBytes / HEAP_SHARE, Credentials.MAX_BUFFERED);

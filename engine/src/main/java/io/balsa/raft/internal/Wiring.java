@@ -112,7 +112,7 @@ public final class Wiring<R> {
         effects = new NodeEffects(log, votes, peers, state, config.windowBytes(), newestMembers(), events, leadership);
         core = startup.newCore(peers.rows, effects, random, nowNs);
         peers.credentials.configured(newestMembers());
-        peers.addresses.begin(newestMembers());
+        peers.addresses.fillIn(newestMembers());
         Startup.requirePeers(config, newestMembers(), transport);
 
         identity = new IdentityParts(config, storage, transport, startup, core, peers, nowNs);

@@ -96,28 +96,42 @@ class GroupTest {
     }
 
     @Test
-    @DisplayName("when rows run out, one is taken from a server that no configuration of the log names")
-    void onlyAStrangerLosesItsRow() {
+    @DisplayName("a removed server is needed until its removal is known to be committed, and while it leads")
+    void aRemovedServerIsNeededWhileATruncationCanBringItBack() {
         final Group group = group(NAMES_THIS);
         group.append(1, Roster.of(1, 3));
-        IntStream.range(100, 100 + Rows.MAX - 2).forEach(rows::give);
+        assertTrue(group.needs(2));
+        state.commitIndex = 1;
+        assertFalse(group.needs(2));
+        state.leaderId = 2;
+        assertTrue(group.needs(2));
+    }
+
+    @Test
+    @DisplayName("when rows run out, a former member loses its row, but neither the leader nor a member does")
+    void aFormerMemberLosesItsRow() {
+        final Group group = group(NAMES_THIS.with(5));
+        state.leaderId = 2;
+        group.append(1, Roster.of(1, 3));
+        IntStream.range(100, 100 + Rows.MAX - 3).forEach(rows::give);
         group.append(2, Roster.of(1, 3).with(4));
-        assertEquals(-1, rows.rowOf(100));
-        assertEquals(0, rows.rowOf(2), "an older configuration names it");
+        assertEquals(-1, rows.rowOf(5));
+        assertEquals(0, rows.rowOf(2));
         assertEquals(1, rows.rowOf(3));
         assertTrue(group.isMember(rows.rowOf(4)));
     }
 
     @Test
-    @DisplayName("a server that only compacted configurations name is a stranger")
-    void compactionMakesStrangers() {
-        final Group group = group(NAMES_THIS);
-        group.append(1, Roster.of(1, 3));
-        IntStream.range(100, 100 + Rows.MAX - 2).forEach(rows::give);
-        group.compactTo(1);
-        group.append(2, Roster.of(1, 3).with(4));
-        assertEquals(-1, rows.rowOf(2));
-        assertEquals(2, rows.rowOf(100));
+    @DisplayName("a newcomer replays a full group that lacks its leader, and then has rows for all members")
+    void aNewcomerReplaysAFullGroup() {
+        final Group group = group(Roster.of());
+        state.leaderId = 9;
+        rows.give(9);
+        group.append(1, LACKS_SELF.with(IntStream.rangeClosed(100, 160).toArray()));
+        group.append(2, LACKS_SELF.with(160));
+        group.append(3, LACKS_SELF.with(SELF, 9, 160));
+        assertEquals(0, rows.rowOf(9));
+        assertEquals(4, Long.bitCount(group.memberRows()));
     }
 
     @Test

@@ -36,7 +36,7 @@ class RowsRoomTest {
     @DisplayName("no peer loses its row while one is free")
     void nobodyLosesARowWhileOneIsFree() {
         final Rows rows = new Rows(7, 5);
-        assertEquals(2, rows.give(9, peer -> true));
+        assertTrue(rows.makeRoom(peer -> true));
         assertEquals(0, rows.rowOf(7));
         assertEquals(1, rows.rowOf(5));
     }
@@ -45,19 +45,25 @@ class RowsRoomTest {
     @DisplayName("where no row is free, the first peer that may be passed over loses its row, and no other")
     void onePeerThatMayGoLosesItsRow() {
         final Rows rows = allInUse();
-        assertEquals(10, rows.give(1, peer -> peer >= 110));
+        final List<Integer> released = new ArrayList<>();
+        rows.onRelease(released::add);
+        assertTrue(rows.makeRoom(peer -> peer >= 110));
+        assertEquals(10, rows.give(1));
         assertEquals(-1, rows.rowOf(110));
         assertEquals(9, rows.rowOf(109));
         assertEquals(11, rows.rowOf(111));
-        assertEquals(62, rows.give(2, peer -> peer == 162));
+        assertTrue(rows.makeRoom(peer -> peer == 162));
+        assertEquals(62, rows.give(2));
+        assertEquals(List.of(110, 162), released);
     }
 
     @Test
     @DisplayName("a peer that is refused a row is told why: all are needed, or it has one")
     void aRefusalSaysWhy() {
         final Rows rows = allInUse();
+        assertFalse(rows.makeRoom(peer -> false));
         assertEquals("no row for server 1: all 63 are in use",
-            assertThrows(IllegalStateException.class, () -> rows.give(1, peer -> false)).getMessage());
+            assertThrows(IllegalStateException.class, () -> rows.give(1)).getMessage());
         rows.takeBack(105);
         assertEquals("no row for server 100: it has one",
             assertThrows(IllegalStateException.class, () -> rows.give(100)).getMessage());

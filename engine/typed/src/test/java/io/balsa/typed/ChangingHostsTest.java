@@ -2,16 +2,21 @@ package io.balsa.typed;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertInstanceOf;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
+import java.util.List;
 import java.util.Map;
 import java.util.Set;
 
 import io.balsa.harness.Poll;
 import io.balsa.node.BalsaHost;
+import io.balsa.raft.Change;
+import io.balsa.raft.ChangeOutcome;
 import io.balsa.typed.Hosts.Member;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -44,6 +49,29 @@ class ChangingHostsTest {
             first.retireHost(3);
             assertEquals(2, Member.of(first.group("new", Set.of(0, 3)).raft(Hosts::quick)).addOne());
             assertEquals(Set.of(0, 1, 2), Member.of(first.group("waiting")).node().raft().config().members());
+        }
+    }
+
+    @Test
+    void aRetiredHostIsDroppedWhileTheLogStillListsIt(@TempDir Path dir) {
+        try (Hosts hosts = new Hosts(dir)) {
+            final BalsaHost host = hosts.host(0);
+            final String address = hosts.addresses.get(1);
+            final Member member = Member.of(host.group("quiet", Set.of(0)).bootstrap(true)
+                .raft(raft -> raft.electionTimeout(Duration.ofMillis(60)).heartbeatInterval(Duration.ofMillis(10))));
+            member.addOne();
+            for (final Change change : List.of(Change.addLearner(1, address), Change.remove(1))) {
+                assertInstanceOf(ChangeOutcome.Done.class, member.node().raft().change(change, Hosts.TIMEOUT));
+            }
+            host.retireHost(1);
+            Poll.await("host 1 is unknown", () -> {
+                try {
+                    host.moveHost(1, address);
+                    return false;
+                } catch (IllegalArgumentException e) {
+                    return e.getMessage().contains("host 1 is unknown here");
+                }
+            });
         }
     }
 

@@ -22,6 +22,7 @@ import io.balsa.raft.core.Configurations;
 import io.balsa.raft.core.RaftCore;
 import io.balsa.raft.core.Role;
 import io.balsa.raft.internal.identity.MissingVotes;
+import io.balsa.raft.internal.identity.PeerAddresses;
 import io.balsa.raft.internal.identity.Registrar;
 import io.balsa.raft.internal.identity.Upgrades;
 import io.balsa.raft.internal.peer.ChangeFields;
@@ -53,6 +54,7 @@ public final class Changes {
     private final MissingVotes missingVotes;
     private final LongPredicate precedeUpgrade;
     private final Transport transport;
+    private final PeerAddresses addresses;
     private final int longestEntry;
     private final Duration electionTimeout;
     private final Reads reads;
@@ -100,8 +102,8 @@ public final class Changes {
      *     precede the upgrade's entry; it returns false if the upgrade is to wait longer
      */
     public Changes(RaftCore core, Configurations configurations, Registrar registrar, Upgrades upgrades,
-                   MissingVotes missingVotes, Transport transport, int longestEntry, Duration electionTimeout,
-                   Reads reads, ForwardedChanges forwarded, LongPredicate precedeUpgrade) {
+                   MissingVotes missingVotes, Transport transport, PeerAddresses addresses, int longestEntry,
+                   Duration electionTimeout, Reads reads, ForwardedChanges forwarded, LongPredicate precedeUpgrade) {
         this.electionTimeout = electionTimeout;
         this.reads = reads;
         this.forwarded = forwarded;
@@ -112,6 +114,7 @@ public final class Changes {
         this.missingVotes = missingVotes;
         this.precedeUpgrade = precedeUpgrade;
         this.transport = transport;
+        this.addresses = addresses;
         this.longestEntry = longestEntry;
     }
 
@@ -216,6 +219,9 @@ public final class Changes {
             } else {
                 waiting.forEach(this::passOn);
                 waiting.clear();
+            }
+            if (waiting.isEmpty()) {
+                addresses.dropProposed();
             }
         }
         forwarded.poll(nowNs);
@@ -416,7 +422,7 @@ public final class Changes {
         for (final Member member : wanted.membership().members()) {
             final boolean isNew = member.id() != core.leaderId() && ((Members) configurations.newest()).membership()
                 .find(member.id()).filter(before -> before.address().equals(member.address())).isEmpty();
-            refuseIf(isNew && !transport.locate(member.id(), member.address()), // throws at what is no address
+            refuseIf(isNew && !addresses.propose(member.id(), member.address()), // throws at what is no address
                 "the transport here takes no new members or addresses");
         }
         final long index = core.administration().change(wanted, nowNs);

@@ -31,7 +31,7 @@ final class PeerHost {
     private final Transport transport;
     /** Is the address that the transport was last given, or empty. */
     private String located;
-    private boolean isSuspended;
+    private volatile boolean isSuspended;
 
     PeerHost(Transport transport, int id, String address, boolean isConfigured, Runnable wakeLoop) {
         this.transport = transport;
@@ -70,6 +70,10 @@ final class PeerHost {
             transport.forget(id);
         }
         isSuspended = suspended;
+    }
+
+    boolean isSuspended() {
+        return isSuspended;
     }
 
     boolean isBackPressured() {

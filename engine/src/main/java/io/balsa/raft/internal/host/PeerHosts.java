@@ -129,7 +129,7 @@ public final class PeerHosts {
 
     /**
      * Acquires host {@code id}, and adds it at this address if it is unknown. A known host keeps its address. There may
-     * be {@code Membership.MOST_MEMBERS} hosts in all, including the local one.
+     * be {@code Membership.MOST_MEMBERS} hosts in all, including the local one. Suspended hosts do not count.
      *
      * @throws IllegalArgumentException when the host is new, and its address is malformed or it is one too many
      */
@@ -138,9 +138,9 @@ public final class PeerHosts {
         if (known != null) {
             return known;
         }
-        if (all.size() + 1 >= Membership.MOST_MEMBERS) {
+        if (all.stream().filter(other -> !other.isSuspended()).count() + 1 >= Membership.MOST_MEMBERS) {
             throw new IllegalArgumentException("host " + id + " is one too many: the groups of a host may use "
-                + Membership.MOST_MEMBERS + " hosts in all; remove the members on another host first");
+                + Membership.MOST_MEMBERS + " hosts in all; remove the members on another host first, and retire it");
         }
         final PeerHost host = new PeerHost(transport, id, addressCheck.apply(address), false, wakeLoop);
         host.users = 1;
@@ -184,7 +184,7 @@ public final class PeerHosts {
 
     /**
      * Suspends the retired hosts that are silent and have no member, and resumes all others. {@code poll} alone might
-     * never drop them: a group knows such a host until its log is compacted, which an idle group never does.
+     * never drop them: a member that waits for its first membership knows all the hosts that it was started with.
      * {@code hasMember} tells whether a group has a member on the host with that id. The loop calls it at intervals.
      */
     void suspendRetired(IntPredicate hasMember) {

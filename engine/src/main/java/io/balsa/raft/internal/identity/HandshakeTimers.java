@@ -22,6 +22,7 @@ public final class HandshakeTimers implements Rows.Table {
     private final Outbox outbox;
     private final QuorumTrouble trouble;
     private final PeerAddresses addresses;
+    private final MembershipReplay replay;
     private final Transport transport;
     private final long electionTimeoutNs;
     /** When this member next asks its peers for the leader; 0 while it has a leader. */
@@ -31,7 +32,7 @@ public final class HandshakeTimers implements Rows.Table {
     private final long[] firstSeenNs = new long[Rows.MAX];
 
     public HandshakeTimers(RaftCore core, Configurations configurations, Links links, Outbox outbox,
-                           QuorumTrouble trouble, PeerAddresses addresses, Transport transport,
+                           QuorumTrouble trouble, PeerAddresses addresses, MembershipReplay replay, Transport transport,
                            long electionTimeoutNs) {
         this.core = core;
         this.configurations = configurations;
@@ -39,6 +40,7 @@ public final class HandshakeTimers implements Rows.Table {
         this.outbox = outbox;
         this.trouble = trouble;
         this.addresses = addresses;
+        this.replay = replay;
         this.transport = transport;
         this.electionTimeoutNs = electionTimeoutNs;
         links.rows().register(this);
@@ -51,6 +53,7 @@ public final class HandshakeTimers implements Rows.Table {
 
     /** Sends the handshakes that are due. Called in every cycle. */
     public void sendDue(long nowNs) {
+        replay.poll();
         for (int row = 0; row < links.rows().count(); row++) {
             if (!links.isFree(row) && (links.claimDueHandshake(row, nowNs)
                 || ((core.awaitsWordOf(links.id(row)) || core.belonging().asksToBeNamed() || trouble.isSuspected())
@@ -113,15 +116,27 @@ public final class HandshakeTimers implements Rows.Table {
         }
     }
 
-    /** Forgets a silent server that no membership in the log lists. */
+    /**
+     * Forgets a silent server that the core no longer needs. If that server returns, its handshake gets it a row again,
+     * and the answer tells it that it is out. That fails on a transport with fixed peers, so there it stays while the
+     * log lists it.
+     */
     private void forgetStranger(int row, long nowNs) {
         final long timeoutNs = STRANGER_TIMEOUTS * electionTimeoutNs;
-        if (links.id(row) == core.leaderId() || nowNs - firstSeenNs[row] < timeoutNs) {
-            return; // a follower answers its leader, also one that its log does not name yet
+        final int peer = links.id(row);
+        final boolean isGone = nowNs - firstSeenNs[row] >= timeoutNs && links.isSilent(row, timeoutNs, nowNs);
+        if (isGone && knowsMembers() && !core.belonging().needs(peer)
+            && !(configurations.name(peer) && addresses.isFixed(row))) {
+            links.rows().takeBack(peer);
         }
-        if (links.isSilent(row, timeoutNs, nowNs) && !configurations.name(links.id(row))
-            && !core.belonging().asksToJoin() && configurations.newestIndex() > 0) {
-            addresses.forget(links.id(row));
-        }
+    }
+
+    /**
+     * Returns whether the log tells who the members are. Until then, the servers from the options are this member's way
+     * to the group. A learner asks to join for as long as it is one.
+     */
+    private boolean knowsMembers() {
+        return configurations.newestIndex() > 0 && !replay.isWithholding()
+            && (!core.belonging().asksToJoin() || core.belonging().wasNamed());
     }
 }

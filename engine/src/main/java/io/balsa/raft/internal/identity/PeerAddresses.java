@@ -4,23 +4,30 @@ import java.util.Map;
 import java.util.TreeMap;
 
 import io.balsa.raft.core.Rows;
+import io.balsa.raft.internal.peer.Links;
 import io.balsa.raft.internal.status.Members;
 import io.balsa.raft.spi.Membership.Member;
 import io.balsa.raft.spi.Transport;
+import org.agrona.collections.IntHashSet;
 
 /**
  * Chooses each peer's address: from its newest handshake, else from the options at the start, else from the membership.
- * A new address in a membership takes effect at once. It may be older than the address that it replaces, so a member
- * that lacks a leader tries both in turn.
+ * A new address in a membership takes effect when {@link MembershipReplay} passes it on. It may be older than the
+ * address that it replaces, so a member that lacks a leader tries both in turn.
+ *
+ * <p>The transport forgets each peer that loses its {@linkplain Rows row}.
  */
 public final class PeerAddresses {
     private static final int NONE = -1;
 
     private final Transport transport;
+    private final Links links;
     private final Rows rows;
     private final int selfId;
     /** The peers whose address a membership has changed, and that have sent no handshake since. */
     private final Map<Integer, Move> unconfirmed = new TreeMap<>();
+    /** The servers that were located for changes which may yet be refused. */
+    private final IntHashSet proposed = new IntHashSet();
     /** The last server that asked for a vote, and the one that handshakes name in place of a leader. */
     private int lastCandidate = NONE;
     private int contact = NONE;
@@ -33,28 +40,49 @@ public final class PeerAddresses {
     private record Move(String from, String to) {
     }
 
-    public PeerAddresses(Transport transport, Rows rows, int selfId) {
+    public PeerAddresses(Transport transport, Links links, int selfId) {
         this.transport = transport;
-        this.rows = rows;
+        this.links = links;
         this.selfId = selfId;
+        rows = links.rows();
+        rows.onRelease(this::forget);
     }
 
-    /** Fills in the addresses that the options at the start left out. */
-    public void begin(Members members) {
+    /** Fills in the addresses that the transport lacks, such as those that the options at the start left out. */
+    public void fillIn(Members members) {
         for (final Member member : members.membership().members()) {
-            if (transport.addressOf(member.id()).isEmpty()) {
+            if (rows.rowOf(member.id()) >= 0 && transport.addressOf(member.id()).isEmpty()) {
                 locate(member);
             }
         }
     }
 
     /** Adopts a new membership's changed addresses. They may be outdated, so the leader keeps its working one. */
-    public void configured(Members before, Members now, int leader) {
+    void configured(Members before, Members now, int leader) {
         for (final Member member : now.membership().members()) {
-            if (member.id() != leader && before.membership().find(member.id())
+            if (member.id() != leader && rows.rowOf(member.id()) >= 0 && before.membership().find(member.id())
                 .filter(one -> one.address().equals(member.address())).isEmpty()) {
                 move(member);
             }
+        }
+        fillIn(now); // a member of both may have left and returned in between
+    }
+
+    /** Sets the address that a change asks for. It returns and throws as {@link Transport#locate} does. */
+    public boolean propose(int peer, String address) {
+        proposed.add(peer);
+        return transport.locate(peer, address);
+    }
+
+    /** Forgets the proposed servers that did not become peers. Call it while no change waits. */
+    public void dropProposed() {
+        if (!proposed.isEmpty()) {
+            proposed.forEachInt(peer -> {
+                if (rows.rowOf(peer) < 0 && !transport.addressOf(peer).isEmpty()) {
+                    forget(peer);
+                }
+            });
+            proposed.clear();
         }
     }
 
@@ -80,7 +108,7 @@ public final class PeerAddresses {
     }
 
     private void locate(Member member) {
-        if (member.id() != selfId && !member.address().isEmpty()) {
+        if (!member.address().isEmpty()) {
             trySetAddress(member.id(), member.address());
         }
     }
@@ -88,7 +116,9 @@ public final class PeerAddresses {
     /** Sets a peer's address, and returns whether that worked. A peer may have sent a malformed one. */
     private boolean trySetAddress(int peer, String address) {
         try {
-            return transport.locate(peer, address);
+            final boolean isLocated = transport.locate(peer, address);
+            links.setAddressWithheld(peer, false);
+            return isLocated;
         } catch (IllegalArgumentException noAddress) {
             return false;
         }
@@ -97,7 +127,8 @@ public final class PeerAddresses {
     /** Adopts the address in a peer's handshake, which overrides all others. */
     void onHello(int peer, String address) {
         unconfirmed.remove(peer);
-        if (!address.isEmpty() && !address.equals(transport.addressOf(peer))) {
+        if (!address.isEmpty()
+            && (links.isAddressWithheld(rows.rowOf(peer)) || !address.equals(transport.addressOf(peer)))) {
             trySetAddress(peer, address);
         }
     }
@@ -184,10 +215,19 @@ public final class PeerAddresses {
         return can;
     }
 
-    /** Frees the row and the address of a silent server that is not a member. */
-    void forget(int peer) {
+    /** Returns whether the transport has this peer, and would be unable to add it again from its handshake. */
+    boolean isFixed(int row) {
+        final int peer = rows.id(row);
+        final String address = transport.addressOf(peer);
+        return address.isEmpty() ? !links.isAddressWithheld(row) && transport.hasPeer(peer)
+            : !trySetAddress(peer, address);
+    }
+
+    private void forget(int peer) {
         unconfirmed.remove(peer);
-        rows.takeBack(peer);
+        // On a host, asking for the contact's address would make this group hold that host again.
+        lastCandidate = lastCandidate == peer ? NONE : lastCandidate;
+        contact = contact == peer ? NONE : contact;
         transport.forget(peer);
     }
 }

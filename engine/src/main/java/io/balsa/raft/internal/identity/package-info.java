@@ -5,6 +5,7 @@
  * them. {@code PeerAddresses} keeps each peer's address, and {@code Credentials} decides whether its votes and
  * acknowledgements count. {@code StorageFence} fences storage that was removed or replaced. On the leader,
  * {@code Registrar} records storage ids and addresses in the membership, and {@code Upgrades} decides on the level.
+ * {@code MembershipReplay} keeps a follower that catches up from connecting to former members.
  * {@code MissingVotes} reports voters that never vote, and {@code Reinstatement} restores their right to vote.
  *
  * <h2>Reasons</h2>

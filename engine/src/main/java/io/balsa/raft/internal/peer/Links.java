@@ -43,6 +43,7 @@ public final class Links implements Rows.Table {
     private final long[] handshakeSentNs = new long[Rows.MAX];
     private final long[] heardNs = new long[Rows.MAX];
     private final long[] roundTripNs = new long[Rows.MAX];
+    private final boolean[] addressWithheld = new boolean[Rows.MAX];
     private final long ownBoot;
     private final long handshakeIntervalNs;
     private final long startNs;
@@ -67,6 +68,7 @@ public final class Links implements Rows.Table {
         handshakeSentNs[row] = startNs - handshakeIntervalNs;
         heardNs[row] = startNs;
         roundTripNs[row] = 0;
+        addressWithheld[row] = false;
     }
 
     /** Returns the id of this member's present incarnation. */
@@ -112,6 +114,19 @@ public final class Links implements Rows.Table {
     /** Returns whether this peer has recovered less than it once promised. */
     public boolean isOlderCopy(int row) {
         return olderCopy[row];
+    }
+
+    /** Returns whether the transport has yet to be told of this peer, so that it takes no frames for it. */
+    public boolean isAddressWithheld(int row) {
+        return addressWithheld[row];
+    }
+
+    /** Sets {@link #isAddressWithheld} for the peer with this id, if it has a row. */
+    public void setAddressWithheld(int nodeId, boolean isWithheld) {
+        final int row = rowOf(nodeId);
+        if (row >= 0) {
+            addressWithheld[row] = isWithheld;
+        }
     }
 
     /** Returns the round trip to this peer; 0 if unknown. */

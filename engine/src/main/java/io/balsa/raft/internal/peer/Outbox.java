@@ -648,7 +648,8 @@ public final class Outbox implements Rows.Table, Shrinkable {
 
     private int send(int row, int stream, int length) {
         packedTerm = 0;
-        final int code = transport.offer(links.id(row), stream, frame, 0, length);
+        final int code = links.isAddressWithheld(row) ? Transport.NOT_CONNECTED
+            : transport.offer(links.id(row), stream, frame, 0, length);
         if (code == Transport.ACCEPTED) {
             sentFlag = true;
         } else {

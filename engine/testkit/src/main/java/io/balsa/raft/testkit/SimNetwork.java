@@ -3,12 +3,17 @@ package io.balsa.raft.testkit;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Arrays;
+import java.util.BitSet;
 import java.util.List;
 import java.util.Queue;
+import java.util.Set;
+import java.util.TreeSet;
+import java.util.function.IntFunction;
 import java.util.function.IntPredicate;
 import java.util.random.RandomGenerator;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
+import java.util.stream.IntStream;
 
 import io.balsa.raft.spi.Transport;
 import org.agrona.DirectBuffer;
@@ -111,6 +116,8 @@ public final class SimNetwork {
     private final Endpoint[] beside;
     /** Selects the nodes that exchange frames with the processes in {@link #beside}. */
     private IntPredicate meetsThoseBeside = node -> false;
+    /** Selects, for a node, the peers that its next process knows from the start. */
+    private IntFunction<IntPredicate> firstPeers = node -> peer -> true;
     private final Address[] addresses;
     private final boolean[][] cut;
     private final long[][] lastArrival;
@@ -181,6 +188,25 @@ public final class SimNetwork {
             endpoints[node].clear();
             endpoints[node] = null;
         }
+    }
+
+    /** Lets later processes know only these peers at first. As over UDP, an offer to one never located throws. */
+    void limitFirstPeers(IntFunction<IntPredicate> peersOfNode) {
+        firstPeers = peersOfNode;
+    }
+
+    /** Returns the peers for which a real transport of this node's process would hold buffers now. */
+    Set<Integer> peersOf(int node) {
+        final Set<Integer> peers = peersEverOf(node);
+        peers.removeIf(peer -> endpoints[node].known[peer] == null);
+        return peers;
+    }
+
+    /** Returns the peers that this node's process has known at any time. */
+    Set<Integer> peersEverOf(int node) {
+        final Set<Integer> peers = new TreeSet<>();
+        endpoints[node].wasKnown.stream().filter(peer -> peer != node).forEach(peers::add);
+        return peers;
     }
 
     /** Returns the node's current address, in the form that {@link Transport#locate} takes. */
@@ -407,7 +433,8 @@ public final class SimNetwork {
         private final KillSwitch killSwitch;
         private final Runnable wake;
         /** Where each peer is, as far as this process knows; null for one that is forgotten. */
-        private final Address[] known = addresses.clone();
+        private final Address[] known = new Address[nodes];
+        private final BitSet wasKnown = new BitSet();
         private final List<Queue<Arrived>> inbox = List.of(new ArrayDeque<>(), new ArrayDeque<>(), new ArrayDeque<>());
         private final UnsafeBuffer scratch = new UnsafeBuffer(new byte[4096]);
         private long heldUntil;
@@ -416,6 +443,8 @@ public final class SimNetwork {
             this.node = node;
             this.killSwitch = killSwitch;
             this.wake = wake;
+            IntStream.range(0, nodes).filter(firstPeers.apply(node)).forEach(wasKnown::set);
+            wasKnown.stream().forEach(peer -> known[peer] = addresses[peer]);
         }
 
         private boolean isBeside() {
@@ -444,6 +473,9 @@ public final class SimNetwork {
         @Override
         public int offer(int to, int stream, DirectBuffer buffer, int offset, int length) {
             requirePeer(to);
+            if (!wasKnown.get(to)) {
+                throw new IllegalArgumentException("node " + node + " has never located node " + to);
+            }
             if (length > maxFrameLength[stream]) {
                 throw new IllegalArgumentException("frame of " + length + " bytes, at most "
                     + maxFrameLength[stream] + " fit on stream " + stream);
@@ -475,6 +507,7 @@ public final class SimNetwork {
         public boolean locate(int peer, String address) {
             requirePeer(peer);
             known[peer] = Address.parse(address, nodes);
+            wasKnown.set(peer);
             return true;
         }
 

@@ -277,6 +277,19 @@ class SwitchboardTest {
     }
 
     @Test
+    void aSuspendedHostLeavesItsPlaceToAnother() {
+        assertTrue(first.hasPeer(PEER));
+        for (int host = 2; host < 63; host++) {
+            first.locate(host, "there");
+        }
+        assertThrows(IllegalArgumentException.class, () -> hosts.add(63, "new"));
+        hosts.retire(PEER);
+        assertEquals("", addressAfterTicks(8, false));
+        hosts.add(63, "new");
+        assertEquals(Map.of(63, "new"), hosts.named());
+    }
+
+    @Test
     void aHostIsHeardUntilItClosesOrFallsSilent() {
         for (final int groups : List.of(0, LeaderCounts.CLOSING, 0)) {
             receive(count(PEER, groups));
