@@ -19,6 +19,7 @@ import io.balsa.raft.internal.Wiring;
 import io.balsa.raft.internal.call.Proposals;
 import io.balsa.raft.internal.peer.ChangeFields;
 import io.balsa.raft.internal.session.Submission;
+import io.balsa.raft.shared.PortBatch;
 import io.balsa.raft.spi.StateMachine;
 import io.balsa.raft.spi.Storage;
 import io.balsa.raft.spi.Transport;
@@ -129,10 +130,11 @@ public final class RaftAgent<R> {
     public List<CompletableFuture<SubmitOutcome<R>>> submitInOrder(CommandId first, List<byte[]> commands,
                                                                    Duration timeout) {
         final List<CompletableFuture<SubmitOutcome<R>>> outcomes = new ArrayList<>(commands.size());
-        for (final byte[] command : List.copyOf(commands)) { // refuses a null before any command is under way
-            final CommandId id =
-                new CommandId(first.session(), first.sequence() + outcomes.size(), first.firstUnanswered());
-            final CompletableFuture<SubmitOutcome<R>> outcome = submitInOrder(id, command, timeout);
+        final PortBatch<R> batch = PortBatch.of(commands);
+        batch.forEach(Objects::requireNonNull); // before any command is under way
+        for (int place = 0; place < batch.size(); place++) {
+            final CommandId id = new CommandId(first.session(), first.sequence() + place, first.firstUnanswered());
+            final CompletableFuture<SubmitOutcome<R>> outcome = queue(Submission.ofBatch(id, batch, place, timeout));
             outcomes.add(outcome);
             if (outcome.isDone() && outcome.resultNow() instanceof SubmitOutcome.Rejected) {
                 break; // the group would pass over the rest

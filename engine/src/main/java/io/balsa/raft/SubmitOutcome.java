@@ -43,7 +43,10 @@ public sealed interface SubmitOutcome<R extends @Nullable Object> {
         }
     }
 
-    /** The command was applied at {@code index}, and this member's state shows it. */
+    /**
+     * The command was applied at {@code index}, and this member's state shows it. At a member, {@code reply} is the
+     * very object that the state machine returned, or a decoded copy for a repetition. Callers must leave it unchanged.
+     */
     record Applied<R extends @Nullable Object>(long index, R reply) implements SubmitOutcome<R> {
     }
 

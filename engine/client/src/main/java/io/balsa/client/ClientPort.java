@@ -138,7 +138,7 @@ public final class ClientPort implements AutoCloseable {
          * @param commands guards the log: the port {@linkplain Codec#decodeStrictly decodes} each command, and refuses
          *     it if that throws or gives null. It must refuse all bytes that make {@code apply} throw, since those stop
          *     every member. A typed node checks with its own codec as well
-         * @param replies is called on the node's loop, and is never given null
+         * @param replies encodes each reply on the node's loop, before the next command; it is never given null
          */
         public <R extends @Nullable Object> Builder serve(RaftNode<R> node, Codec<?> commands, Codec<R> replies) {
             Objects.requireNonNull(commands, "commands");

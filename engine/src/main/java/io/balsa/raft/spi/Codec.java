@@ -21,7 +21,10 @@ public interface Codec<T> {
     /** Encodes a string as UTF-8. {@link #decode} replaces malformed bytes. */
     Codec<String> STRING = of(text -> text.getBytes(UTF_8), bytes -> new String(bytes, UTF_8), Codec::strictText);
 
-    /** Returns the bytes of a value, in an array that the caller may keep. */
+    /**
+     * Returns the bytes of a value, in an array that the caller may keep. So copy an array that may change later, such
+     * as that of a reused buffer. A codec of {@code byte[]} may return its argument.
+     */
     byte[] encode(T value);
 
     /** Returns the value that {@link #encode} was given. It reads stored bytes, so it must never become stricter. */

@@ -36,6 +36,10 @@ public interface StateMachine<R extends @Nullable Object> {
      * the replicas diverge. It may submit further commands to its node, but must not wait for their outcomes. When the
      * node is closed, a call that has not returned after ten seconds is interrupted.
      *
+     * <p>A caller in this process gets the returned object itself, while later commands are applied. So a reply must
+     * never change: copy what it shares with the state. A state machine may reuse a reply only if its callers are
+     * remote clients, or read it within the {@code Completion} of an {@code offer}.
+     *
      * @param index the entry's index, greater than at every earlier call (no-ops are not shown)
      * @param term the entry's term
      * @param command valid during the call only

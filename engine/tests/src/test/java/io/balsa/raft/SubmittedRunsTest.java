@@ -14,6 +14,7 @@ import java.util.stream.IntStream;
 
 import io.balsa.raft.internal.SpentBudget;
 import io.balsa.raft.internal.session.Submission;
+import io.balsa.raft.shared.PortBatch;
 import io.balsa.raft.spi.Codec;
 import io.balsa.raft.spi.RaftLog;
 import io.balsa.raft.spi.StateMachine;
@@ -137,6 +138,17 @@ class SubmittedRunsTest {
         assertEquals(Collections.nCopies(70, 1L), replies(first));
         assertEquals(80, applied.size());
         assertEquals(applied.subList(60, 80), replies(second));
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {true, false})
+    void aPortReceivesEachReplyBeforeTheNextCommandIsApplied(boolean isOrdered) {
+        final long session = replies(List.of(group.agent(3).openSession(LONG))).getFirst();
+        final List<Long> laterCommands = new ArrayList<>();
+        final PortBatch<Long> batch = new PortBatch<>(Collections.nCopies(100, new byte[1]), isOrdered,
+            (sequence, index, reply) -> laterCommands.add(applied.size() - sequence));
+        replies(group.agent(3).submitInOrder(new CommandId(session, 1), batch, LONG));
+        assertEquals(Collections.nCopies(100, 0L), laterCommands);
     }
 
     @Test

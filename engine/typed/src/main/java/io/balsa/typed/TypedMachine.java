@@ -17,13 +17,17 @@ public interface TypedMachine<C, R, S> {
      * Applies one committed command. An exception stops every member at this command, so check arguments in the
      * record's constructor, and express a refusal as a reply. Those checks run again when the log is replayed, so a
      * later version must never tighten them.
+     *
+     * <p>A caller in this process gets the returned object itself, while later commands are applied. So a reply must
+     * never change: copy the mutable lists, maps and arrays that it shares with the state. A remote client gets the
+     * reply as its command left it, even if it changes afterwards.
      */
     R apply(C command);
 
     /**
      * Applies one committed command whose log index is {@code index}. The engine calls this method, and by default it
      * calls {@link #apply(Object)}. The index is equal on all members and at each replay, and rises with gaps; a group
-     * restored from a backup continues with higher indexes.
+     * restored from a backup continues with higher indexes. Here too, a reply must never change.
      */
     default R apply(long index, C command) {
         return apply(command);

@@ -35,6 +35,7 @@ import io.balsa.raft.RaftAgent;
 import io.balsa.raft.RaftConfig;
 import io.balsa.raft.Reading;
 import io.balsa.raft.SubmitOutcome;
+import io.balsa.raft.shared.PortBatch;
 import io.balsa.raft.spi.Codec;
 
 /**
@@ -255,19 +256,13 @@ final class SimPorts<R> {
         }
 
         @Override
-        public CompletableFuture<SubmitOutcome<R>> submit(CommandId id, byte[] command, Duration timeout) {
-            return agent.submit(id, command, timeout);
-        }
-
-        @Override
         public int streamWindow() {
             return agent.streamWindow();
         }
 
         @Override
-        public List<CompletableFuture<SubmitOutcome<R>>> submitInOrder(CommandId first, List<byte[]> commands,
-                                                                       Duration timeout) {
-            return agent.submitInOrder(first, commands, timeout);
+        public List<CompletableFuture<SubmitOutcome<R>>> submit(CommandId first, PortBatch<R> batch, Duration timeout) {
+            return agent.submitInOrder(first, batch, timeout);
         }
 
         @Override

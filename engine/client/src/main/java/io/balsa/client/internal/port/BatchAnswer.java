@@ -5,7 +5,6 @@ import java.util.List;
 import java.util.concurrent.CancellationException;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicReferenceArray;
-import java.util.function.IntConsumer;
 
 import io.balsa.client.internal.message.Result;
 import io.balsa.client.internal.message.StreamMessages;
@@ -27,8 +26,7 @@ final class BatchAnswer<R extends @Nullable Object> {
     private static final int ROOM = Result.MAX_BODY - StreamMessages.REPLIES_HEADER;
 
     private final LocalMember<R> member;
-    private final ReplyWriter<R> writer;
-    private final IntConsumer onReplyBytes;
+    private final EncodedReplies<R> replies;
     /** Null for those that are taken or cancelled. */
     private final AtomicReferenceArray<@Nullable CompletableFuture<SubmitOutcome<R>>> outcomes;
     private final CompletableFuture<Result> result = new CompletableFuture<>();
@@ -37,11 +35,9 @@ final class BatchAnswer<R extends @Nullable Object> {
     private long index;
     private boolean lacksIndex;
 
-    BatchAnswer(LocalMember<R> member, ReplyWriter<R> writer, List<CompletableFuture<SubmitOutcome<R>>> submitted,
-                IntConsumer onReplyBytes) {
+    BatchAnswer(LocalMember<R> member, EncodedReplies<R> replies, List<CompletableFuture<SubmitOutcome<R>>> submitted) {
         this.member = member;
-        this.writer = writer;
-        this.onReplyBytes = onReplyBytes;
+        this.replies = replies;
         outcomes = new AtomicReferenceArray<>(submitted.size());
         for (int place = 0; place < submitted.size(); place++) {
             outcomes.setPlain(place, submitted.get(place));
@@ -92,7 +88,7 @@ final class BatchAnswer<R extends @Nullable Object> {
     private boolean take(SubmitOutcome<R> outcome) {
         final Reply reply;
         if (outcome instanceof SubmitOutcome.Applied<R> done) {
-            reply = writer.write(done, onReplyBytes);
+            reply = replies.take(applied.size()); // later commands may have changed done.reply()
             index = Math.max(index, done.index());
         } else if (isUnknown(outcome, SubmitOutcome.Cause.REPLY_GONE)) {
             reply = Reply.LOST;
@@ -108,11 +104,11 @@ final class BatchAnswer<R extends @Nullable Object> {
             finish(isUnknown(outcome, SubmitOutcome.Cause.SESSION_EXPIRED));
             return false;
         }
-        room -= StreamMessages.REPLY_HEADER + reply.value().length;
-        if (room < 0) {
+        if (reply == null || StreamMessages.REPLY_HEADER + reply.value().length > room) {
             finish(false);
             return false;
         }
+        room -= StreamMessages.REPLY_HEADER + reply.value().length;
         applied.add(reply);
         return true;
     }

@@ -20,6 +20,7 @@ import io.balsa.raft.CommandId;
 import io.balsa.raft.ExactlyOnce;
 import io.balsa.raft.SubmitOutcome;
 import io.balsa.raft.SubmitOutcome.Reason;
+import io.balsa.raft.shared.PortBatch;
 import io.balsa.raft.spi.Codec;
 import io.balsa.raft.spi.Levels;
 import io.balsa.raft.spi.RaftException;
@@ -178,13 +179,15 @@ public final class CommandHandler<R extends @Nullable Object> {
         // Only these are decoded, since the port's thread serves other groups too.
         final List<byte[]> admitted = batch.commands().subList(0, taken);
         admitted.forEach(this::check);
-        return underWay.hold(taken, () -> new BatchAnswer<>(member, replies,
-            submit(batch.first(), admitted, request.isWatched() ? FOREVER : timeout), expected).begin());
+        final EncodedReplies<R> encoded = new EncodedReplies<>(replies, batch.first().sequence(), taken, expected);
+        final PortBatch<R> ordered = new PortBatch<>(admitted, true, encoded);
+        return underWay.hold(taken, () -> new BatchAnswer<>(member, encoded,
+            submit(batch.first(), ordered, request.isWatched() ? FOREVER : timeout)).begin());
     }
 
-    private List<CompletableFuture<SubmitOutcome<R>>> submit(CommandId first, List<byte[]> batch, Duration limit) {
+    private List<CompletableFuture<SubmitOutcome<R>>> submit(CommandId first, PortBatch<R> batch, Duration limit) {
         try {
-            return member.submitInOrder(first, batch, limit);
+            return member.submit(first, batch, limit);
         } catch (IllegalArgumentException refusal) { // of the node's own guard
             throw new RaftException("a command cannot be read, which ends the stream: " + refusal.getMessage(),
                 refusal);
@@ -206,23 +209,25 @@ public final class CommandHandler<R extends @Nullable Object> {
             return lackOfSessions();
         }
         requireReadable(command, SAME_CODEC);
+        final CommandId id = batch.first();
+        final EncodedReplies<R> encoded = new EncodedReplies<>(replies, id.sequence(), 1, length -> {});
         final CompletableFuture<SubmitOutcome<R>> outcome;
         try {
-            outcome = member.submit(batch.first(), command,
-                request.isWatched() ? Duration.ofNanos(request.ticket().leftNs()) : timeout);
+            outcome = member.submit(id, new PortBatch<>(batch.commands(), false, encoded),
+                request.isWatched() ? Duration.ofNanos(request.ticket().leftNs()) : timeout).getFirst();
         } catch (IllegalArgumentException refusal) { // of the node's own guard
             throw new RaftException("a command cannot be read (" + refusal.getMessage() + ")" + SAME_CODEC, refusal);
         } catch (RuntimeException | Error e) {
             return completedFuture(inDoubt(e));
         }
-        return Cancellation.passBack(outcome,
-            underWay.hold(1, () -> outcome).thenCompose(this::answer).exceptionally(CommandHandler::inDoubt));
+        return Cancellation.passBack(outcome, underWay.hold(1, () -> outcome)
+            .thenCompose(ended -> answer(ended, encoded)).exceptionally(CommandHandler::inDoubt));
     }
 
-    private CompletableFuture<Result> answer(SubmitOutcome<R> outcome) {
+    private CompletableFuture<Result> answer(SubmitOutcome<R> outcome, EncodedReplies<R> encoded) {
         return outcome instanceof SubmitOutcome.Rejected<R> no
             ? completedFuture(Result.rejected(no.reason(), no.reason() == Reason.TOO_LARGE))
-            : new BatchAnswer<>(member, replies, List.of(completedFuture(outcome)), length -> {}).begin();
+            : new BatchAnswer<>(member, encoded, List.of(completedFuture(outcome))).begin();
     }
 
     private static Result inDoubt(Throwable thrown) {

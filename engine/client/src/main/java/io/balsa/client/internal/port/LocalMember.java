@@ -14,6 +14,7 @@ import io.balsa.raft.RaftConfig;
 import io.balsa.raft.RaftNode;
 import io.balsa.raft.Reading;
 import io.balsa.raft.SubmitOutcome;
+import io.balsa.raft.shared.PortBatch;
 import io.balsa.raft.spi.Levels;
 import org.jspecify.annotations.Nullable;
 
@@ -47,15 +48,11 @@ public interface LocalMember<R extends @Nullable Object> {
         return CompletableFuture.completedFuture(new SubmitOutcome.Rejected<>(SubmitOutcome.Reason.NOT_UPGRADED));
     }
 
-    /** As {@link RaftNode#submitForPort}. */
-    CompletableFuture<SubmitOutcome<R>> submit(CommandId id, byte[] command, Duration timeout);
-
     /** As {@link RaftNode#streamWindow}. */
     int streamWindow();
 
     /** As {@link RaftNode#submitInOrder}. */
-    List<CompletableFuture<SubmitOutcome<R>>> submitInOrder(CommandId first, List<byte[]> commands,
-                                                            Duration timeout);
+    List<CompletableFuture<SubmitOutcome<R>>> submit(CommandId first, PortBatch<R> batch, Duration timeout);
 
     /** As {@link RaftNode#feedAsync}. */
     CompletableFuture<Feed<byte[]>> feed(Feed.Position position, int maxBytes, Duration timeout);
@@ -94,19 +91,14 @@ public interface LocalMember<R extends @Nullable Object> {
             }
 
             @Override
-            public CompletableFuture<SubmitOutcome<R>> submit(CommandId id, byte[] command, Duration timeout) {
-                return node.submitForPort(id, command, timeout);
-            }
-
-            @Override
             public int streamWindow() {
                 return node.streamWindow();
             }
 
             @Override
-            public List<CompletableFuture<SubmitOutcome<R>>> submitInOrder(CommandId first, List<byte[]> commands,
-                                                                           Duration timeout) {
-                return node.submitInOrder(first, commands, timeout);
+            public List<CompletableFuture<SubmitOutcome<R>>> submit(CommandId first, PortBatch<R> batch,
+                                                                    Duration timeout) {
+                return node.submitInOrder(first, batch, timeout);
             }
 
             @Override

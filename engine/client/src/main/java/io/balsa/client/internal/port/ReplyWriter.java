@@ -6,7 +6,6 @@ import java.util.function.IntConsumer;
 import io.balsa.client.internal.message.Result;
 import io.balsa.client.internal.message.StreamMessages;
 import io.balsa.client.internal.message.StreamMessages.Reply;
-import io.balsa.raft.SubmitOutcome;
 import io.balsa.raft.spi.Causes;
 import io.balsa.raft.spi.Codec;
 import io.balsa.raft.spi.GuardedLogger;
@@ -33,36 +32,37 @@ final class ReplyWriter<R extends @Nullable Object> {
     }
 
     /**
-     * Returns the reply of {@code done} as an answer carries it, or {@link Reply#LOST} if the codec throws or the bytes
+     * Returns {@code reply} as an answer carries it, or {@link Reply#LOST} if the codec throws or the bytes
      * exceed {@code MAX_REPLY_BYTES}. {@code onReplyBytes} gets the encoded length, or 0 if there are no bytes.
      */
-    Reply write(SubmitOutcome.Applied<R> done, IntConsumer onReplyBytes) {
-        if (done.reply() == null) {
+    Reply write(long index, R reply, IntConsumer onReplyBytes) {
+        if (reply == null) {
             onReplyBytes.accept(0);
-            return new Reply(done.index(), Reply.Kind.NULL, Reply.LOST.value());
+            return new Reply(index, Reply.Kind.NULL, Reply.LOST.value());
         }
         try {
-            final byte[] value = codec.encode(done.reply());
+            final byte[] value = codec.encode(reply);
             onReplyBytes.accept(value.length);
             if (value.length <= MAX_REPLY_BYTES) {
-                return new Reply(done.index(), Reply.Kind.VALUE, value);
+                // The state machine may reuse an array that is its own encoding.
+                return new Reply(index, Reply.Kind.VALUE, value == reply ? value.clone() : value);
             }
             if (hasWarnedOfLength.compareAndSet(false, true)) {
-                warn(done, "has " + value.length + " bytes, and a port sends " + MAX_REPLY_BYTES + " at most",
+                warn(index, "has " + value.length + " bytes, and a port sends " + MAX_REPLY_BYTES + " at most",
                     "return a shorter reply, and let clients query the rest in parts");
             }
         } catch (RuntimeException unwritable) { // the command is applied all the same
             onReplyBytes.accept(0);
             if (hasWarnedOfCodec.compareAndSet(false, true)) {
-                warn(done, "cannot be encoded (" + Causes.of(unwritable) + ")",
+                warn(index, "cannot be encoded (" + Causes.of(unwritable) + ")",
                     "correct the reply or the port's codec of replies");
             }
         }
         return Reply.LOST;
     }
 
-    private void warn(SubmitOutcome.Applied<R> done, String event, String action) {
-        GuardedLogger.of(LOGGER_NAME).log(System.Logger.Level.WARNING, "the reply to entry " + done.index()
+    private void warn(long index, String event, String action) {
+        GuardedLogger.of(LOGGER_NAME).log(System.Logger.Level.WARNING, "the reply to entry " + index
             + " of group " + group + " " + event + ": such commands are applied, and end as REPLY_GONE at remote"
             + " clients; " + action);
     }

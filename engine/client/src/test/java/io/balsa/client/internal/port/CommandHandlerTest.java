@@ -5,11 +5,14 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
 import java.util.Objects;
 import java.util.OptionalLong;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.Function;
 
 import io.balsa.client.internal.message.PortOperation;
 import io.balsa.client.internal.message.PortRequest;
@@ -28,9 +31,11 @@ class CommandHandlerTest {
     private final ServedGroup group =
         new ServedGroup(ScriptedMember.GROUP, 5, Duration.ofMillis(300), member::leadership, true, () -> 0, () -> 0);
     private int decoded;
+    private Function<String, byte[]> encoder = Codec.STRING::encode;
 
     CommandHandlerTest() {
-        CommandHandler.serve(group, member, Codec.<Integer>of(count -> new byte[0], bytes -> ++decoded), Codec.STRING);
+        CommandHandler.serve(group, member, Codec.<Integer>of(count -> new byte[0], bytes -> ++decoded),
+            Codec.of(reply -> encoder.apply(reply), Codec.STRING::decode));
     }
 
     private CompletableFuture<Result> ask(PortOperation operation, byte[] body) {
@@ -83,6 +88,45 @@ class CommandHandlerTest {
             .filter(outcome -> outcome.complete(new SubmitOutcome.Applied<>(1, LARGE))).count();
         assertEquals(16, held);
         assertEquals(10, answered(result));
+    }
+
+    /** The scripted member has applied the whole batch when the port gets the futures. */
+    @Test
+    void eachReplyIsEncodedOnceAndBeforeTheNextCommand() {
+        final List<Integer> appliedAtEncoding = new ArrayList<>();
+        encoder = reply -> {
+            appliedAtEncoding.add(member.submitted.size());
+            return new byte[0];
+        };
+        assertEquals(5, answered(submit(1, 1, 5)));
+        assertEquals(List.of(1, 2, 3, 4, 5), appliedAtEncoding);
+    }
+
+    @Test
+    void repliesThatComeBeforeTheFirstAreEncodedOnlyUntilTheyExceedAnAnswer() {
+        assertEquals(1, answered(submit(1, 1, 1)));
+        final AtomicInteger encodings = new AtomicInteger();
+        encoder = reply -> {
+            encodings.incrementAndGet();
+            return Codec.STRING.encode(reply);
+        };
+        member.commandsHang = true;
+        final CompletableFuture<Result> result = submit(2, 2, 1000);
+        member.futures.reversed().forEach(outcome -> outcome.complete(new SubmitOutcome.Applied<>(1, LARGE)));
+        assertEquals(11 + 1, encodings.get());
+        assertEquals(1, answered(result));
+    }
+
+    @Test
+    void anErrorOfTheCodecFailsTheRequestAndSparesTheLoop() {
+        final Error error = new StackOverflowError();
+        encoder = reply -> {
+            throw error;
+        };
+        member.commandsHang = true;
+        final CompletableFuture<Result> result = submit(1, 1, 1);
+        assertTrue(member.futures.getFirst().complete(new SubmitOutcome.Applied<>(1, "r")));
+        assertEquals(error, result.exceptionNow());
     }
 
     @Test

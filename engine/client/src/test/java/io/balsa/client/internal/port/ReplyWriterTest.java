@@ -9,7 +9,6 @@ import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.logging.Logger;
 
 import io.balsa.client.internal.message.StreamMessages.Reply;
-import io.balsa.raft.SubmitOutcome;
 import io.balsa.raft.spi.Codec;
 import io.balsa.raft.spi.GuardedLogger;
 import org.junit.jupiter.api.AfterEach;
@@ -42,7 +41,7 @@ final class ReplyWriterTest {
     }
 
     private Reply write(long index, int length) {
-        final Reply reply = writer.write(new SubmitOutcome.Applied<>(index, length), lengths::add);
+        final Reply reply = writer.write(index, length, lengths::add);
         GuardedLogger.flush();
         return reply;
     }

@@ -26,6 +26,7 @@ import io.balsa.raft.RaftConfig;
 import io.balsa.raft.Reading;
 import io.balsa.raft.StreamAgent;
 import io.balsa.raft.SubmitOutcome;
+import io.balsa.raft.shared.PortBatch;
 import io.balsa.raft.spi.Codec;
 import io.balsa.raft.spi.Levels;
 
@@ -153,25 +154,31 @@ public final class ScriptedMember implements LocalMember<String> {
     }
 
     @Override
-    public CompletableFuture<SubmitOutcome<String>> submit(CommandId id, byte[] command, Duration timeout) {
-        return submitInOrder(id, List.of(command), timeout).getFirst();
-    }
-
-    @Override
     public int streamWindow() {
         return window;
     }
 
     @Override
-    public List<CompletableFuture<SubmitOutcome<String>>> submitInOrder(CommandId first, List<byte[]> batch,
-                                                                        Duration timeout) {
+    public List<CompletableFuture<SubmitOutcome<String>>> submit(CommandId first, PortBatch<String> batch,
+                                                                 Duration timeout) {
         final List<CompletableFuture<SubmitOutcome<String>>> made = new ArrayList<>();
         for (final byte[] command : batch) {
             final CommandId id =
                 new CommandId(first.session(), first.sequence() + made.size(), first.firstUnanswered());
             submitted.add(id);
             commands.add(command);
-            made.add(commandsHang ? new CompletableFuture<>() : completedFuture(outcomes.apply(id, command)));
+            made.add(new CompletableFuture<>() {
+                @Override
+                public boolean complete(SubmitOutcome<String> outcome) {
+                    if (!isDone() && outcome instanceof SubmitOutcome.Applied<String> applied) {
+                        batch.receiver().onReply(id.sequence(), applied.index(), applied.reply());
+                    }
+                    return super.complete(outcome);
+                }
+            });
+            if (!commandsHang) {
+                made.getLast().complete(outcomes.apply(id, command));
+            }
             if (made.getLast().getNow(null) instanceof SubmitOutcome.Rejected) {
                 break;
             }
