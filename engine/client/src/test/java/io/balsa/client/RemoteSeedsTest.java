@@ -29,6 +29,11 @@ class RemoteSeedsTest {
     }
 
     @Test
+    void callersHaveSeveralNamedCommandsUnderWay() throws InterruptedException {
+        Seeds.play(remote(), 30_000_000, Long.getLong("seeds", 3), line -> {});
+    }
+
+    @Test
     void aStreamWaitsForTheFirstCommitOfANewLeader() {
         remote().run(10);
     }
@@ -51,6 +56,6 @@ class RemoteSeedsTest {
     void soak() throws InterruptedException {
         final long half = Long.getLong("seeds", 1_000) / 2;
         Seeds.play(remote(), 1_000_000, half, System.out::println);
-        Seeds.play(remote().withReadings().with(Feature.LEASES), 2_000_000, half, System.out::println);
+        Seeds.play(remote().withReadings().with(Feature.LEASES), 30_100_000, half, System.out::println);
     }
 }

@@ -24,6 +24,11 @@ class SessionSeedsTest {
     }
 
     @Test
+    void callersHaveSeveralNamedCommandsUnderWay() throws InterruptedException {
+        Seeds.play(of(Registers::new), 30_000_000, Long.getLong("seeds", 6), line -> {});
+    }
+
+    @Test
     @Tag("slow")
     void eachCommandIsAppliedOnceAtMost() throws InterruptedException {
         Seeds.playOrReplay(of(Registers::new), 30);
@@ -56,6 +61,6 @@ class SessionSeedsTest {
     void soak() throws InterruptedException {
         final long half = Long.getLong("seeds", 1_000) / 2;
         Seeds.play(of(Registers::new), 1_000_000, half, System.out::println);
-        Seeds.play(of(Alarms::new).withReadings(), 2_000_000, half, System.out::println);
+        Seeds.play(of(Alarms::new).withReadings(), 30_100_000, half, System.out::println);
     }
 }

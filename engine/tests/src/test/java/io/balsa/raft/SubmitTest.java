@@ -36,6 +36,9 @@ import io.balsa.raft.wire.ForwardRunEncoder;
 import io.balsa.raft.wire.MessageHeaderEncoder;
 import org.agrona.concurrent.UnsafeBuffer;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Commands that are submitted at any member, one situation a test. Node 1 leads at first; two sessions fit. */
 class SubmitTest {
@@ -43,6 +46,8 @@ class SubmitTest {
     private static final Duration SHORT = Duration.ofMillis(100);
     private static final int MAX_COMMAND = 32 << 10;
     private static final byte[] COMMAND = {1, 2, 3};
+    /** As many commands as a member's own session may have under way here. */
+    private static final int RUN = 6;
 
     private final Map<Integer, Ledger> ledgers = new HashMap<>();
     private final AgentGroup group =
@@ -424,6 +429,72 @@ class SubmitTest {
         catchUpBySnapshot();
         assertEquals(new Unknown<>(Cause.SESSION_EXPIRED), await(outcome));
         assertApplied(2);
+    }
+
+    /** Node 3 sends a run that takes three frames, and the others apply it while that node is cut off. */
+    private List<CompletableFuture<SubmitOutcome<Long>>> runAppliedBehindItsBack(Duration timeout) {
+        foundWith(Levels.newest(), Levels.newest(), Levels.newest());
+        submit(3, LONG).orElseThrow();
+        final List<CompletableFuture<SubmitOutcome<Long>>> run =
+            Stream.generate(() -> group.agent(3).submit(new byte[3_000], timeout)).limit(RUN).toList();
+        group.cycle();
+        group.network.cut(1, 3);
+        group.runsUntil(() -> ledgers.get(2).entries().size() == 1 + RUN, "the others apply it");
+        return run;
+    }
+
+    /** Has node 3 repeat its run to this leader. A transport that pushes back splits the run after its first frame. */
+    private void repeatRun(int leader, boolean splits) {
+        Arrays.fill(group.network.port(3).appendAnswer, splits ? Transport.BACK_PRESSURED : Transport.ACCEPTED);
+        if (leader != 1) {
+            await(group.agent(1).handOver(leader));
+        }
+        group.runsFor(2_000);
+        Arrays.fill(group.network.port(3).appendAnswer, Transport.ACCEPTED);
+    }
+
+    @ParameterizedTest
+    @CsvSource({"1, false", "1, true", "2, false", "2, true", "3, false"})
+    void aRunThatASnapshotMayCoverNeverMovesToANewSession(int leader, boolean splits) {
+        final List<CompletableFuture<SubmitOutcome<Long>>> run = runAppliedBehindItsBack(LONG);
+        openSession();
+        openSession();
+        catchUpBySnapshot();
+        repeatRun(leader, splits);
+        run.forEach(outcome -> assertEquals(new Unknown<>(Cause.SESSION_EXPIRED), await(outcome)));
+        submit(3, LONG).orElseThrow();
+        assertApplied(2 + RUN);
+    }
+
+    @ParameterizedTest
+    @CsvSource({"1, false", "1, true", "2, false", "2, true", "3, false"})
+    void eachCommandOfARepeatedRunGetsItsFirstReply(int leader, boolean splits) {
+        final List<CompletableFuture<SubmitOutcome<Long>>> run = runAppliedBehindItsBack(LONG);
+        catchUpBySnapshot();
+        repeatRun(leader, splits);
+        assertEquals(List.copyOf(ledgers.get(2).entries().subList(1, 1 + RUN)),
+            run.stream().map(outcome -> await(outcome).orElseThrow()).toList());
+        assertApplied(1 + RUN);
+    }
+
+    @ParameterizedTest
+    @ValueSource(ints = {1, 2})
+    void bothPartsOfASplitRepetitionTimeOutAsUnknown(int leader) {
+        final List<CompletableFuture<SubmitOutcome<Long>>> run = runAppliedBehindItsBack(Duration.ofMillis(1_500));
+        catchUpBySnapshot();
+        repeatRun(leader, true);
+        run.forEach(outcome -> assertEquals(new Unknown<>(Cause.TIMEOUT), outcome.getNow(null)));
+        assertApplied(1 + RUN);
+    }
+
+    @Test
+    void aRunThatWasSentBeforeIsNeverRejectedByItsOwnLog() {
+        final List<CompletableFuture<SubmitOutcome<Long>>> run = runAppliedBehindItsBack(LONG);
+        catchUpBySnapshot();
+        group.log(3).memoryBytes = 1_000;
+        repeatRun(3, false);
+        run.forEach(outcome -> assertEquals(new Unknown<>(Cause.TIMEOUT), outcome.getNow(null)));
+        assertApplied(1 + RUN);
     }
 
     @Test

@@ -9,7 +9,6 @@ import java.util.random.RandomGenerator;
 
 import io.balsa.aeron.Endpoint;
 import io.balsa.client.internal.caller.ClientAgent;
-import io.balsa.raft.CommandId;
 import io.balsa.raft.SubmitOutcome;
 import io.balsa.raft.SubmitOutcome.Cause;
 import io.balsa.raft.spi.Codec;
@@ -26,12 +25,9 @@ final class SimRepeatingCaller<R> {
     private final SimPorts<R> ports;
     private final Codec<R> replies;
     private final RandomGenerator random;
+    /** Survives a crash. */
+    private final OpenCommands open;
     private Incarnation running;
-    /** Survives a crash, as the command does. Null without a session. */
-    private CommandId id;
-    private byte[] command;
-    /** The calls under the id that were not rejected. */
-    private int calls;
     private int applied;
 
     SimRepeatingCaller(SimWorld<R> world, SimSessions<R> checks, SimPorts<R> ports, Codec<R> replies) {
@@ -40,6 +36,7 @@ final class SimRepeatingCaller<R> {
         this.ports = ports;
         this.replies = replies;
         random = world.newRandom();
+        open = checks.newCaller(random);
         running = new Incarnation();
     }
 
@@ -52,62 +49,58 @@ final class SimRepeatingCaller<R> {
         running = new Incarnation();
     }
 
-    /** Makes the next call, unless one is under way. */
+    /** Makes the next calls, unless one is under way. */
     void step(long patienceNs) {
-        if (running.isWaiting) {
+        if (running.waiting > 0) {
             return;
         }
-        if (id == null) {
+        if (!open.hasSession()) {
             running.await(running.agent.openSession(patienceNs), outcome -> {
                 if (outcome instanceof SubmitOutcome.Applied<Long> opened) {
-                    begin(opened.reply(), 1);
+                    open.beginSession(opened.reply());
                 }
             });
         } else if (random.nextInt(30) == 0) {
-            final long session = id.session();
-            id = null;
-            running.await(running.agent.closeSession(session, patienceNs), outcome -> {});
+            running.await(running.agent.closeSession(open.endSession(), patienceNs), outcome -> {});
         } else {
-            calls++;
-            running.await(running.agent.submit(id, command, replies, patienceNs), this::onOutcome);
+            for (final OpenCommands.Command command : open.draw()) {
+                running.await(running.agent.submit(open.beginCall(command), command.bytes, replies, patienceNs),
+                    outcome -> onOutcome(command, outcome));
+            }
         }
     }
 
-    private void onOutcome(SubmitOutcome<R> outcome) {
-        checks.checkRemote(command, outcome);
+    private void onOutcome(OpenCommands.Command command, SubmitOutcome<R> outcome) {
+        checks.checkRemote(command.bytes, outcome);
+        if (!open.contains(command)) { // a neighbour's outcome has ended the session
+            return;
+        }
         switch (outcome) {
             case SubmitOutcome.Applied<R> done -> {
                 applied++;
                 if (random.nextInt(3) == 0) { // before it has stored the reply
                     crash();
                 } else {
-                    begin(id.session(), id.sequence() + 1 + random.nextInt(3));
+                    open.moveOn(command, random.nextInt(3));
                 }
             }
             case SubmitOutcome.Rejected<R> rejected -> {
-                if (--calls == 0) { // the id is unused, so another command may have it
-                    checks.onRejected(command, rejected.reason());
-                    begin(id.session(), id.sequence());
+                if (open.onRejected(command)) {
+                    checks.onRejected(command.bytes, rejected.reason());
                 }
             }
             case SubmitOutcome.Unknown<R> unknown -> {
                 if (unknown.cause() == Cause.SESSION_EXPIRED || unknown.cause() == Cause.REPLY_GONE) {
-                    id = null;
+                    open.endSession();
                 }
             }
         }
     }
 
-    private void begin(long session, long sequence) {
-        id = new CommandId(session, sequence);
-        command = checks.nextCommand();
-        calls = 0;
-    }
-
     /** One life of the caller's process. */
     private final class Incarnation {
         private final ClientAgent agent;
-        private boolean isWaiting;
+        private int waiting;
         private long wakeNs = Long.MAX_VALUE;
 
         Incarnation() {
@@ -119,12 +112,12 @@ final class SimRepeatingCaller<R> {
 
         @SuppressWarnings("FutureReturnValueIgnored") // the world keeps what a check throws
         <T> void await(CompletableFuture<T> call, Consumer<T> then) {
-            isWaiting = true;
+            waiting++;
             call.whenComplete((outcome, thrown) -> world.guarded(() -> {
                 if (thrown != null) {
                     throw new Violation("a remote call on a session fails: " + thrown, thrown);
                 }
-                isWaiting = false;
+                waiting--;
                 if (equals(running)) {
                     then.accept(outcome);
                 }

@@ -41,6 +41,26 @@ class PendingRunsTest {
     }
 
     @Test
+    void everyPartOfASplitRunKeepsItsHistory() {
+        final SubmissionRun run = new SubmissionRun(HEADER, 1, 1);
+        final List<Submission<?>> all = List.of(addTo(run), addTo(run), addTo(run), addTo(run));
+        run.deadlineNs = 500;
+        run.repeats = 2;
+        run.copies = 3;
+        run.mayBeInSnapshot = true;
+        pending.splitBefore(pending.splitBefore(run, 2), 1);
+        pending.splitBefore(run, 3);
+        assertEquals(all, held());
+        assertEquals(all.size(), pending.toList().size());
+        for (final SubmissionRun part : pending.toList()) {
+            assertEquals(500, part.deadlineNs);
+            assertEquals(2, part.repeats);
+            assertEquals(3, part.copies);
+            assertTrue(part.mayBeInSnapshot);
+        }
+    }
+
+    @Test
     void itHoldsWhatASortedMapHoldsOverSplitsAndGaps() {
         final SplittableRandom random = new SplittableRandom(1);
         final NavigableMap<Long, Submission<?>> expected = new TreeMap<>();

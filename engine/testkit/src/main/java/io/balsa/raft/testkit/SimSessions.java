@@ -30,6 +30,8 @@ final class SimSessions<R> implements SimWorkload<R> {
     private static final int CLIENTS = 3;
     /** The longest that a client waits, in election timeouts. */
     private static final int PATIENCE = 12;
+    /** Callers {@linkplain OpenCommands pipeline} in this million of the seeds, so named seeds keep their runs. */
+    private static final int PIPELINING_MILLION = 30;
 
     private final SimWorld<R> world;
     private final Plan plan;
@@ -39,7 +41,8 @@ final class SimSessions<R> implements SimWorkload<R> {
     private final boolean tightLimits;
     /** Whether streams continue after the faults, and may fill a member's capacity for pending calls. */
     private final boolean sharesRoom;
-    private final List<Client> clients = Stream.generate(() -> new Client()).limit(CLIENTS).toList();
+    private final List<Client> clients;
+    private final boolean pipelines;
     private boolean stopped;
 
     SimSessions(SimWorld<R> world, Plan plan, SimClients<R> commands, Codec<R> codec, boolean sharesRoom) {
@@ -50,6 +53,8 @@ final class SimSessions<R> implements SimWorkload<R> {
         this.codec = codec;
         random = world.newRandom();
         tightLimits = random.nextBoolean();
+        pipelines = plan.seed() / 1_000_000 == PIPELINING_MILLION;
+        clients = Stream.generate(() -> new Client()).limit(CLIENTS).toList();
     }
 
     /** Adds sessions. In half of the runs each process draws its own tight limits, so that sessions often expire. */
@@ -126,6 +131,11 @@ final class SimSessions<R> implements SimWorkload<R> {
         return outcome;
     }
 
+    /** Returns the commands of a new caller that names them itself. */
+    OpenCommands newCaller(RandomGenerator itsRandom) {
+        return new OpenCommands(this::nextCommand, itsRandom, pipelines);
+    }
+
     byte[] nextCommand() {
         return commands.nextCommand(plan.maxCommandBytes() - ExactlyOnce.HEADER_BYTES);
     }
@@ -173,7 +183,7 @@ final class SimSessions<R> implements SimWorkload<R> {
         requireReply("a port", outcome);
     }
 
-    /** Notes that all calls of a remote caller with this command were rejected. */
+    /** Notes that all calls with this command were rejected. */
     void onRejected(byte[] command, SubmitOutcome.Reason reason) {
         commands.outcomes().onRejected(-1, digest(command), reason.name());
     }
@@ -204,40 +214,41 @@ final class SimSessions<R> implements SimWorkload<R> {
         return Mix.bytes(new UnsafeBuffer(command), 0, command.length);
     }
 
-    /** Repeats one command until it hears the reply. It misses half of the replies, as over a bad connection. */
+    /** Repeats each command until it hears the reply. It misses half of the replies, as over a bad connection. */
     private final class Client {
-        /** Null while the client has no session. */
-        private CommandId id;
-        private byte[] command;
+        private final OpenCommands open = newCaller(random);
 
         void step(SimNode<R> node, Duration timeout) {
-            if (id == null) {
+            if (!open.hasSession()) {
                 call(node, agent -> agent.openSession(timeout), outcome -> {
-                    if (id == null && outcome instanceof SubmitOutcome.Applied<Long> opened) {
-                        begin(opened.reply(), 1);
+                    if (!open.hasSession() && outcome instanceof SubmitOutcome.Applied<Long> opened) {
+                        open.beginSession(opened.reply());
                     }
                 });
                 return;
             }
-            final CommandId sentId = id;
-            final byte[] sent = command;
-            call(node, agent -> agent.submit(sentId, sent, timeout), outcome -> {
-                check("n" + node.id(), sent, outcome);
-                if (sentId.equals(id)) {
-                    requireReply("n" + node.id(), outcome);
-                    if ((outcome instanceof SubmitOutcome.Applied && random.nextBoolean())
-                        || isUnknown(outcome, SubmitOutcome.Cause.REPLY_GONE)) {
-                        begin(id.session(), id.sequence() + 1);
-                    } else if (isUnknown(outcome, SubmitOutcome.Cause.SESSION_EXPIRED)) {
-                        id = null;
-                    }
-                }
-            });
+            for (final OpenCommands.Command command : open.draw()) {
+                final CommandId id = open.beginCall(command);
+                final Duration own = pipelines && random.nextInt(4) == 0 ? timeout.dividedBy(PATIENCE) : timeout;
+                call(node, agent -> agent.submit(id, command.bytes, own),
+                    outcome -> onOutcome("n" + node.id(), command, outcome));
+            }
         }
 
-        private void begin(long session, long sequence) {
-            id = new CommandId(session, sequence);
-            command = nextCommand();
+        private void onOutcome(String who, OpenCommands.Command command, SubmitOutcome<R> outcome) {
+            check(who, command.bytes, outcome);
+            if (!open.contains(command)) {
+                return;
+            }
+            requireReply(who, outcome);
+            if ((outcome instanceof SubmitOutcome.Applied && random.nextBoolean())
+                || isUnknown(outcome, SubmitOutcome.Cause.REPLY_GONE)) {
+                open.moveOn(command, pipelines && random.nextInt(8) == 0 ? 1 : 0);
+            } else if (isUnknown(outcome, SubmitOutcome.Cause.SESSION_EXPIRED)) {
+                open.endSession();
+            } else if (pipelines && outcome instanceof SubmitOutcome.Rejected<R> no && open.onRejected(command)) {
+                onRejected(command.bytes, no.reason());
+            }
         }
     }
 }
