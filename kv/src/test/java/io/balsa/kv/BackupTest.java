@@ -93,6 +93,57 @@ class BackupTest {
     }
 
     @Test
+    void theManualsScriptGivesExactTokensAfterARestore() throws IOException {
+        try (KvNode node = KvNode.start(restoredFromIndex(7_000_000_000_000_000L)); RespSocket client = socket(node)) {
+            for (final String holder : List.of("a", "b", "c")) {
+                client.ask("SET", "lock", holder);
+                final Object token = client.ask("BALSA.REVISION", "lock");
+                assertEquals(token.toString(), client.ask("EVAL", tokenScript(), "1", "lock", holder));
+                assertEquals(List.of(token, token.toString(), "e+15"), client.ask("EVAL", """
+                    local token = redis.call('BALSA.REVISION', 'lock')
+                    return {token, redis.call('ECHO', token), tostring(token):sub(-4)}""", "0"));
+            }
+            assertEquals(client.ask("GET", "absent"), client.ask("EVAL", tokenScript(), "1", "lock", "a"));
+        }
+    }
+
+    @Test
+    void theManualsScriptRefusesATokenThatLuaRounds() throws IOException {
+        try (KvNode node = KvNode.start(restoredFromIndex(1L << 53)); RespSocket client = socket(node)) {
+            client.ask("SET", "lock", "a");
+            assertEquals("-ERR the token is too large for Lua", client.ask("EVAL", tokenScript(), "1", "lock", "a"));
+            final String token = client.ask("BALSA.REVISION", "lock").toString();
+            assertEquals("+OK", client.ask("BALSA.IF", "lock", token, "SET", "data", "x"));
+        }
+    }
+
+    private static String tokenScript() throws IOException {
+        final String page = Files.readString(Path.of("../docs/kv.md"));
+        final int begin = page.indexOf("```lua", page.indexOf("### Tokens in scripts")) + "```lua".length();
+        return page.substring(begin, page.indexOf("```", begin));
+    }
+
+    /** Restores a backup with this index, which stands for earlier restores, since the shift of each is random. */
+    private KvNode.Options restoredFromIndex(long index) throws IOException {
+        try (KvNode node = KvNode.start(old); RespSocket client = socket(node)) {
+            assertEquals(1L, client.ask("EVAL", "return redis.call('INCR', 'k')", "0"));
+            save(node);
+        }
+        final SnapshotCopy saved = SnapshotCopy.of(file);
+        file = dir.resolve("later");
+        copyAs(saved, file, new Snapshot(index, saved.snapshot().term(), saved.snapshot().stateHash(), 0, 0));
+        return restored("new");
+    }
+
+    private static void copyAs(SnapshotCopy source, Path target, Snapshot header) throws IOException {
+        SnapshotCopy.write(target, source.clusterId(), source.members(), header, out -> {
+            try (InputStream state = source.open()) {
+                state.transferTo(out);
+            }
+        });
+    }
+
+    @Test
     void aSessionGoesOnWhereItWasAndNeverMeetsAnotherOfItsNumber() throws IOException {
         final Object kept;
         final Set<Object> later = new HashSet<>();
@@ -276,11 +327,7 @@ class BackupTest {
         final Path other = dir.resolve("other");
         final Snapshot wrong = new Snapshot(sound.snapshot().index(), sound.snapshot().term(),
             sound.snapshot().stateHash() + 1, 0, 0);
-        SnapshotCopy.write(other, sound.clusterId(), sound.members(), wrong, out -> {
-            try (InputStream state = sound.open()) {
-                state.transferTo(out);
-            }
-        });
+        copyAs(sound, other, wrong);
         final LogCorruptException damage = assertThrows(LogCorruptException.class, () -> Backup.verify(other));
         assertTrue(damage.getMessage().contains("holds a state whose digest is"), damage.getMessage());
     }
