@@ -40,7 +40,7 @@ public final class OffLoopVotes implements VoteStore, AutoCloseable {
         writer = Thread.ofPlatform().name(name).daemon().unstarted(this::runWriter);
     }
 
-    /** Starts the writer thread. A vote blocks while that thread is not running. */
+    /** Starts the writer thread. Until then the caller forces its votes itself. */
     public void start() {
         writer.start();
     }
@@ -83,6 +83,10 @@ public final class OffLoopVotes implements VoteStore, AutoCloseable {
         term = currentTerm;
         votedFor = candidateId;
         promotes = promote;
+        if (writer.getState() == Thread.State.NEW) { // a sole voter begins an unsafe recovery while it is assembled
+            Threads.uninterrupted(this::write);
+            return;
+        }
         failure = null;
         asked = true;
         LockSupport.unpark(writer);
@@ -100,15 +104,19 @@ public final class OffLoopVotes implements VoteStore, AutoCloseable {
         }
     }
 
+    private void write() {
+        if (promotes) {
+            store.promote(term, votedFor);
+        } else {
+            store.persist(term, votedFor);
+        }
+    }
+
     private void runWriter() {
         while (!closed) {
             if (asked) {
                 try {
-                    if (promotes) {
-                        store.promote(term, votedFor);
-                    } else {
-                        store.persist(term, votedFor);
-                    }
+                    write();
                 } catch (RuntimeException e) {
                     failure = e;
                 } catch (Throwable e) {
