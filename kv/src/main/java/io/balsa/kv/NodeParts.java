@@ -17,8 +17,6 @@ import io.balsa.kv.store.UsersChange;
 import io.balsa.mmap.MmapConfig;
 import io.balsa.mmap.MmapStorage;
 import io.balsa.node.BalsaNode;
-import io.balsa.raft.spi.Durability;
-import io.balsa.raft.spi.RaftException;
 import io.balsa.raft.spi.RaftLog;
 import io.balsa.raft.spi.SnapshotStore;
 import io.balsa.raft.spi.Storage;
@@ -32,7 +30,6 @@ final class NodeParts {
      * Describes the node's member of the Raft group.
      *
      * @throws IllegalArgumentException when an address or a size cannot be used, or one is missing
-     * @throws RaftException            when the directory was made for another durability
      */
     static BalsaNode member(KvNode.Options options) {
         options.members().values().forEach(Endpoint::parse); // its message stands alone, without the member's id
@@ -43,8 +40,6 @@ final class NodeParts {
                 + " is empty: name all --members, "
                 + "this node too, or a node of a cluster that it is to --join");
         }
-        requireDurability(options, found.map(Storage.Identity::durability)
-            .orElse(options.durability().orElse(Durability.FORCED)));
         final BalsaNode member = BalsaNode.of(options.id(), options.members(), options.dir())
             .clusterId(found.map(Storage.Identity::clusterId).orElseGet(() -> clusterId(options)))
             .bootstrap(options.bootstrap())
@@ -68,19 +63,6 @@ final class NodeParts {
         options.durability().ifPresent(member::durability);
         options.clusterKey().ifPresent(member::clusterKey);
         return member;
-    }
-
-    /** Chosen once for the whole cluster: what counted in memory when it was said cannot be made forced by a word. */
-    private static void requireDurability(KvNode.Options options, Durability chosen) {
-        if (options.durability().isPresent() && options.durability().get() != chosen) {
-            throw new RaftException("directory " + options.dir() + " was made for durability " + chosen + ", not for "
-                + options.durability().get() + ": it is chosen when a cluster is made; leave the option out, or make a "
-                + "new cluster");
-        }
-        if (options.unsafeRecovery() && chosen == Durability.FORCED) {
-            throw new RaftException("directory " + options.dir() + " is of durability " + chosen + ", which needs no "
-                + "unsafe recovery: start it without, and with --rebuild where it is damaged");
-        }
     }
 
     /** Reads the TLS files, and throws {@link IllegalArgumentException} when they cannot be used. */

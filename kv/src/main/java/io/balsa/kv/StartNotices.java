@@ -66,13 +66,13 @@ final class StartNotices {
     }
 
     private void addRecovery() {
-        final boolean lacksEntries = switch (identity.standing()) {
-            case REBUILDING, VOTE_LOST -> true;
-            case VOTER, FOLLOWER, JOINING -> false;
-        };
-        lines.add(lacksEntries
-            ? "unsafe recovery: node " + options.id() + " waits until all others have answered; the cluster goes "
-                + "on with the longest log that is left, and writes that no disk kept are lost"
-            : "node " + options.id() + " lacks nothing: --unsafe-recover changes nothing here");
+        final String node = "node " + options.id();
+        lines.add(switch (identity.standing()) {
+            case REBUILDING, VOTE_LOST -> "unsafe recovery: " + node + " waits until all others have answered; the "
+                + "cluster goes on with the longest log that is left, and writes that no disk kept are lost";
+            case FOLLOWER, JOINING -> node + " has never voted: if the unsafe recovery waits for it, the nodes log "
+                + "what it needs";
+            case VOTER -> node + " lacks nothing: --unsafe-recover changes nothing here";
+        });
     }
 }

@@ -19,6 +19,8 @@ public final class OptionNames {
     public static String translate(String message) {
         return message.replace("BalsaNode.rebuild(true)", "--rebuild")
             .replace("BalsaNode.bootstrap(true)", "--bootstrap")
+            .replace("BalsaNode.durability(FORCED)", "--durability forced")
+            .replace("BalsaNode.durability(MEMORY_QUORUM)", "--durability memory-quorum")
             .replace(WrongClusterId.REBUILD, "give --rebuild with --join, or with the group's --cluster-id")
             .replace("RaftConfig.unsafeRecovery", "--unsafe-recover")
             .replace("AeronConfig.bind", "--bind").replace("AeronConfig.mtu", "--mtu")

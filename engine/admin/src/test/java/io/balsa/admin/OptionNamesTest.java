@@ -16,6 +16,8 @@ import java.util.regex.MatchResult;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
+import io.balsa.raft.shared.WrongDurability;
+import io.balsa.raft.spi.Durability;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -34,6 +36,13 @@ final class OptionNamesTest {
         logger.warning("BalsaNode.rebuild(true), RaftConfig.unsafeRecovery or AeronConfig.bind");
         handler.close();
         assertTrue(written.toString(UTF_8).contains("--rebuild, --unsafe-recover or --bind"), written.toString(UTF_8));
+    }
+
+    @Test
+    void theAdviceForAWrongDurabilityNamesTheOptionWithItsValue() {
+        assertTrue(OptionNames.translate(WrongDurability.start(Durability.FORCED)).contains(" --durability forced,"));
+        assertTrue(OptionNames.translate(WrongDurability.start(Durability.MEMORY_QUORUM))
+            .contains(" --durability memory-quorum, and with --rebuild "));
     }
 
     @Test

@@ -431,7 +431,7 @@ public final class BalsaNode {
         }
         if (joining && (bootstrap || rebuild)) {
             throw new IllegalArgumentException("joining: a server that joins a group neither founds nor rebuilds it; "
-                + "leave bootstrap and rebuild out");
+                + "leave bootstrap and rebuild out for a newcomer, and leave joining out to rebuild a listed voter");
         }
         LibraryVersions.require();
         MmapStorage.requireJvmFlags();

@@ -5,7 +5,9 @@ import java.security.SecureRandom;
 import java.util.Optional;
 import java.util.OptionalLong;
 
+import io.balsa.mmap.LogStats;
 import io.balsa.mmap.MmapStorage;
+import io.balsa.raft.shared.WrongDurability;
 import io.balsa.raft.spi.Durability;
 import io.balsa.raft.spi.RaftException;
 import io.balsa.raft.spi.StateMark;
@@ -44,17 +46,39 @@ record NodeDirectory(Path path, int nodeId, long clusterId, Durability durabilit
         }
         if (durability.isPresent() && durability.get() != owner.durability()) {
             throw new RaftException("directory " + path + " was made for durability " + owner.durability()
-                + ", not for " + durability.get() + ": it is chosen when a cluster is made; leave it out, or make a "
-                + "new cluster");
+                + ", not for " + durability.get() + ": " + (hasEmptyLog(path)
+                    ? cureOfEmpty(durability.get()) + "; otherwise leave the durability out"
+                    : "it is chosen when a cluster is made; leave it out, or make a new cluster"));
         }
         return new NodeDirectory(path, nodeId, owner.clusterId(), owner.durability());
     }
 
     /** Refuses an unsafe recovery under {@code FORCED}, where every acknowledged entry is on disk. */
     void requireNeedOfRecovery() {
-        if (durability == Durability.FORCED) {
-            throw new RaftException("directory " + path + " is of durability " + durability + ", which needs no unsafe "
-                + "recovery: start the node without, and rebuild it where it is damaged");
+        if (durability != Durability.FORCED) {
+            return;
+        }
+        if (MmapStorage.identityOf(path).isEmpty()) {
+            throw new RaftException("directory " + path + " names no durability, and the default FORCED needs no unsafe"
+                + " recovery: add BalsaNode.durability(MEMORY_QUORUM) if the group has that; otherwise start the node"
+                + " without the recovery");
+        }
+        throw new RaftException("directory " + path + " is of durability FORCED, which needs no unsafe recovery: "
+            + (hasEmptyLog(path) ? cureOfEmpty(Durability.MEMORY_QUORUM) + "; otherwise " : "")
+            + "start the node without the recovery, and with BalsaNode.rebuild(true) where it is damaged");
+    }
+
+    private static String cureOfEmpty(Durability wanted) {
+        return "its log is empty, so if the group has " + wanted + ", move the node's directory away, and "
+            + WrongDurability.start(wanted);
+    }
+
+    /** Returns whether the log ends at index 0. A log that cannot be read may hold entries. */
+    private static boolean hasEmptyLog(Path path) {
+        try {
+            return LogStats.read(path).lastIndex() == 0;
+        } catch (RaftException unreadable) {
+            return false;
         }
     }
 

@@ -187,13 +187,26 @@ final class BalsaNodeTest {
         assertRefused("belongs to node 0, not to node 1", () -> BalsaNode.of(1, two, dir(0)).open());
         assertRefused("name the cluster that it was made for",
             () -> BalsaNode.of(0, alone, dir(0)).cluster("invoices").open());
-        assertRefused("was made for durability FORCED, not for MEMORY_QUORUM",
+        assertRefused("was made for durability FORCED, not for MEMORY_QUORUM: it is chosen when a cluster is made",
             () -> BalsaNode.of(0, alone, dir(0)).durability(Durability.MEMORY_QUORUM).open());
-        assertRefused("needs no unsafe recovery",
+        assertRefused("needs no unsafe recovery: start the node without",
             () -> BalsaNode.of(0, alone, dir(0)).raft(raft -> raft.unsafeRecovery(true)).open());
         assertEquals(before, files(dir(0)));
         assertEquals(2, commitAlone(owner));
         assertEquals(3, commitAlone(BalsaNode.of(0, alone, dir(0))), "it is known whose the directory is");
+    }
+
+    @Test
+    void theRefusalsLeadAWipedMemberToItsGroupsDurability() throws IOException {
+        final BalsaNode recovering =
+            BalsaNode.of(0, alone, dir(0)).rebuild(true).raft(raft -> raft.unsafeRecovery(true));
+        assertRefused("add BalsaNode.durability(MEMORY_QUORUM)", recovering::open);
+        BalsaNode.of(0, alone, dir(0)).rebuild(true).open().close();
+        final String cure = "move the node's directory away, and start it with BalsaNode.durability(MEMORY_QUORUM)";
+        assertRefused(cure, recovering::open);
+        assertRefused(cure, recovering.durability(Durability.MEMORY_QUORUM)::open);
+        Files.move(dir(0), dir(1));
+        assertEquals(1, commitAlone(recovering));
     }
 
     @Test

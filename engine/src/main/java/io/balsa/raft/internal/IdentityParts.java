@@ -54,9 +54,10 @@ final class IdentityParts {
                 2 * electionTimeoutNs))
             : Optional.empty();
         reinstatement = startup.reinstatement;
-        missingVotes = new MissingVotes(core, configurations, peers.links, fence, reinstatement, electionTimeoutNs);
+        missingVotes = new MissingVotes(core, configurations, peers.links, fence, reinstatement, startup.recovers(),
+            electionTimeoutNs);
         receiver = new HandshakeReceiver(core, peers.links, peers.outbox, peers.trouble, storage, peers.credentials,
-            fence, founding, peers.addresses, configurations);
+            fence, founding, peers.addresses, configurations, missingVotes);
         peers.outbox.introduceItself(new Introduction(core, configurations, peers.credentials, fence, founding,
             peers.addresses, reinstatement, startup.recovers(), address), core::persistedIndex);
         timers = new HandshakeTimers(core, configurations, peers.links, peers.outbox, peers.trouble, peers.addresses,

@@ -55,8 +55,7 @@ final class PeerParts {
         final LongPredicate isMajority = those -> core.get().isMajority(those);
         log = storage.log();
         rows = new Rows(startup.settings.peerIds());
-        trouble = new QuorumTrouble(rows, voterRows, isMajority, identity.durability(), startup.recovers(),
-            2 * electionTimeoutNs);
+        trouble = new QuorumTrouble(rows, identity.durability(), 2 * electionTimeoutNs);
         links = new Links(rows, storage.boot(), config.heartbeatInterval().toNanos(), nowNs);
         checks = new StateChecks(config.nodeId(), rows, config.stateHashEvery(), voterRows, isMajority, events);
         credentials = new Credentials(links, startup.configurations, Math.min(storage.newestLevel(), Levels.newest()));

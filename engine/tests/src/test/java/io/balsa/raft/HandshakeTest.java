@@ -112,10 +112,13 @@ class HandshakeTest {
         final RaftAgent<Long> inMemory = agent(2, Durability.MEMORY_QUORUM);
         run(forced, inMemory);
         assertEquals(0, forced.status().term() + inMemory.status().term(), "no vote was asked for");
-        assertEquals("the durability is different at node 2 than here, where it is FORCED: its messages are dropped; "
-            + "give all members the same durability", forced.status().quorumTrouble().orElseThrow());
-        assertEquals("the durability is different at node 1 than here, where it is MEMORY_QUORUM: its messages are "
-            + "dropped; give all members the same durability", inMemory.status().quorumTrouble().orElseThrow());
+        final String cure = ": its messages are dropped. Both sides are empty: start any member that holds data. Only"
+            + " if the whole group is new, start each member on a new directory with BalsaNode.bootstrap(true) and the"
+            + " same durability";
+        assertEquals("the durability is different at node 2 than here, where it is FORCED" + cure,
+            forced.status().quorumTrouble().orElseThrow());
+        assertEquals("the durability is different at node 1 than here, where it is MEMORY_QUORUM" + cure,
+            inMemory.status().quorumTrouble().orElseThrow());
         assertEquals(Durability.MEMORY_QUORUM, inMemory.status().durability());
     }
 

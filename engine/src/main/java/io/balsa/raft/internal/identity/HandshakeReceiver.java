@@ -39,6 +39,7 @@ public final class HandshakeReceiver {
     private final Optional<FoundingFence> founding;
     private final PeerAddresses addresses;
     private final Configurations configurations;
+    private final MissingVotes missingVotes;
     private final CountsWhen countsWhen;
     private final int selfId;
     private final HelloDecoder hello = new HelloDecoder();
@@ -46,7 +47,7 @@ public final class HandshakeReceiver {
 
     public HandshakeReceiver(RaftCore core, Links links, Outbox outbox, QuorumTrouble trouble, Storage storage,
                              Credentials credentials, StorageFence fence, Optional<FoundingFence> founding,
-                             PeerAddresses addresses, Configurations configurations) {
+                             PeerAddresses addresses, Configurations configurations, MissingVotes missingVotes) {
         this.founding = founding;
         this.fence = fence;
         this.core = core;
@@ -57,6 +58,7 @@ public final class HandshakeReceiver {
         this.credentials = credentials;
         this.addresses = addresses;
         this.configurations = configurations;
+        this.missingVotes = missingVotes;
         countsWhen = Outbox.countsWhen(storage.identity().durability());
         selfId = storage.identity().nodeId();
     }
@@ -165,7 +167,7 @@ public final class HandshakeReceiver {
         stopIfCopy(envelope);
         final boolean isNewBoot = envelope.fromBoot() != links.boot(row);
         if (hello.countsWhen() != countsWhen) {
-            trouble.onOtherDurability(row);
+            trouble.onOtherDurability(row, hello.lastLogIndex() == 0, core.lastIndex() == 0);
             return false;
         }
         final StorageFence.Claim claim = header.version() < HelloDecoder.speaksSinceVersion() ? null
@@ -295,7 +297,8 @@ public final class HandshakeReceiver {
         }
         final boolean votes = hello.votes() == BooleanType.YES;
         final boolean recovers = hello.recovers() == BooleanType.YES;
-        trouble.onMember(row, votes, recovers);
+        trouble.onMember(row);
+        missingVotes.onHello(row, new MissingVotes.Report(votes, recovers, hello.lastLogTerm(), hello.lastLogIndex()));
         if (isNewBoot && recovers) { // it may regain its vote before a leader here has learned of its loss
             core.onLoss(envelope.from(), hello.lastLogIndex(), nowNs);
         }

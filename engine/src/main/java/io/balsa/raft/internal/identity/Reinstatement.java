@@ -129,6 +129,12 @@ public final class Reinstatement {
         return isProven() ? stranding.after(rebuilds) : Stranding.NONE;
     }
 
+    /** Returns what this directory, which lacks a vote, needs to take part in an unsafe recovery. */
+    RecoveryAdvice.Need need() {
+        return standing == Standing.FOLLOWER || standing == Standing.JOINING
+            ? RecoveryAdvice.Need.of(stranding, rebuilds) : RecoveryAdvice.Need.OPTION;
+    }
+
     /** Returns the handshake flags by which the peers judge this directory. */
     long flags() {
         return (standing == Standing.FOLLOWER ? ONLY_FOLLOWS : 0) | (rebuilds ? REBUILDS : 0);

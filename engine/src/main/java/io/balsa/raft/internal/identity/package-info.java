@@ -7,6 +7,7 @@
  * {@code Registrar} records storage ids and addresses in the membership, and {@code Upgrades} decides on the level.
  * {@code MembershipReplay} keeps a follower that catches up from connecting to former members.
  * {@code MissingVotes} reports voters that never vote, and {@code Reinstatement} restores their right to vote.
+ * {@code RecoveryAdvice} names the steps to an unsafe recovery.
  *
  * <h2>Reasons</h2>
  * <ul>

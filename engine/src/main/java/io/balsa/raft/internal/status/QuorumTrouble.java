@@ -4,12 +4,12 @@ import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
-import java.util.function.LongPredicate;
-import java.util.function.LongSupplier;
+import java.util.function.IntPredicate;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 
 import io.balsa.raft.core.Rows;
+import io.balsa.raft.shared.WrongDurability;
 import io.balsa.raft.spi.Durability;
 
 /**
@@ -30,14 +30,11 @@ public final class QuorumTrouble implements Rows.Table {
         + "start it with BalsaNode.rebuild(true) in place of BalsaNode.bootstrap(true); else let it join");
 
     private final Rows rows;
-    private final LongSupplier voterRows;
-    private final LongPredicate isMajority;
     private final Durability durability;
-    private final boolean recovers;
-    private final boolean[] heard = new boolean[Rows.MAX];
-    private final boolean[] votes = new boolean[Rows.MAX];
-    private final boolean[] willRecover = new boolean[Rows.MAX];
     private final boolean[] differs = new boolean[Rows.MAX];
+    /** Whether the log of each peer that {@code differs} is empty, and whether the log here was at that time. */
+    private final boolean[] isEmpty = new boolean[Rows.MAX];
+    private boolean isEmptyHere;
     private final long settleNs;
     /** The last non-member that sent a message with this group's cluster id, or {@link #NO_STRANGER}. */
     private int stranger = NO_STRANGER;
@@ -51,48 +48,40 @@ public final class QuorumTrouble implements Rows.Table {
     /** The last finding of {@link #onMissingVotes}, and since when it has been the same. */
     private Optional<String> missingVotes = Optional.empty();
     private long missingVotesSinceNs;
+    /** Whether {@code missingVotes} may advise an unsafe recovery, which must rest on fresh handshakes. */
+    private boolean mayNeedRecovery;
     private boolean suspected;
     private long suspectedSinceNs;
     private Optional<String> explanation = Optional.empty();
     private volatile String warningToLog;
 
     /**
-     * @param voterRows  as {@link io.balsa.raft.core.RaftCore#voterRows}
-     * @param isMajority as {@link io.balsa.raft.core.RaftCore#isMajority}
-     * @param recovers whether this node was started for an unsafe recovery
      * @param settleNs how long a trouble must last before it is reported, since the peers' last handshakes may be
      *     outdated
      */
-    public QuorumTrouble(Rows rows, LongSupplier voterRows, LongPredicate isMajority, Durability durability,
-                         boolean recovers, long settleNs) {
+    public QuorumTrouble(Rows rows, Durability durability, long settleNs) {
         this.rows = rows;
-        this.voterRows = voterRows;
-        this.isMajority = isMajority;
         this.durability = durability;
-        this.recovers = recovers;
         this.settleNs = settleNs;
         rows.register(this);
     }
 
     @Override
     public void clear(int row) {
-        heard[row] = false;
-        votes[row] = false;
-        willRecover[row] = false;
+        isEmpty[row] = false;
         differs[row] = false;
     }
 
     /** Records a member's handshake. */
-    public void onMember(int row, boolean itVotes, boolean itRecovers) {
-        heard[row] = true;
-        votes[row] = itVotes;
-        willRecover[row] = itRecovers;
+    public void onMember(int row) {
         differs[row] = false;
     }
 
     /** Notes a member of another durability, whose other messages are dropped. */
-    public void onOtherDurability(int row) {
+    public void onOtherDurability(int row, boolean isItsLogEmpty, boolean isOwnLogEmpty) {
         differs[row] = true;
+        isEmpty[row] = isItsLogEmpty;
+        isEmptyHere = isOwnLogEmpty;
     }
 
     /** Notes a non-member that has sent a message with this group's cluster id. */
@@ -149,6 +138,7 @@ public final class QuorumTrouble implements Rows.Table {
     /** Reports that this node is out of its group. The loop then calls this instead of {@link #poll}. */
     public void onOut(boolean isSecondFounding) {
         suspected = false;
+        mayNeedRecovery = false;
         explanation = isSecondFounding ? SECOND_FOUNDING : REMOVED;
         warningToLog = explanation.orElseThrow();
     }
@@ -158,14 +148,13 @@ public final class QuorumTrouble implements Rows.Table {
         if (stranger != NO_STRANGER && nowNs - strangerNs > 2 * settleNs) {
             stranger = NO_STRANGER; // it was stopped, or restarted with the right settings
         }
-        final boolean mayLackAQuorum = waits && durability != Durability.FORCED;
-        final boolean lacksMembers = mayLackAQuorum || !missingFounders.isEmpty();
-        if (!lacksMembers && stranger == NO_STRANGER && !someDiffer()) { // the usual case allocates nothing
+        mayNeedRecovery = waits && durability != Durability.FORCED && missingVotes.isPresent();
+        if (missingFounders.isEmpty() && stranger == NO_STRANGER && !someDiffer()) { // the usual case allocates nothing
             suspected = false;
             report(Optional.empty(), nowNs);
             return;
         }
-        final Optional<String> found = describe(mayLackAQuorum);
+        final Optional<String> found = describe();
         if (found.isPresent() && !suspected) {
             suspectedSinceNs = nowNs;
         }
@@ -180,7 +169,7 @@ public final class QuorumTrouble implements Rows.Table {
 
     /** Returns whether to repeat the handshakes, in order to confirm a trouble. */
     public boolean isSuspected() {
-        return suspected;
+        return suspected || mayNeedRecovery;
     }
 
     private boolean someDiffer() {
@@ -192,7 +181,7 @@ public final class QuorumTrouble implements Rows.Table {
         return false;
     }
 
-    private Optional<String> describe(boolean mayLackAQuorum) {
+    private Optional<String> describe() {
         if (stranger != NO_STRANGER && disagreement != null) {
             return Optional.of(disagreement);
         }
@@ -208,34 +197,33 @@ public final class QuorumTrouble implements Rows.Table {
                 + "members lose acknowledged commands; stop both, and start all with the same member ids");
         }
         if (someDiffer()) {
-            return Optional.of("the durability is different at node " + idsOf(differs) + " than here, where it is "
-                + durability + ": its messages are dropped; give all members the same durability");
+            return Optional.of("the durability is different at node " + idsOf(row -> differs[row]) + " than here, where"
+                + " it is " + durability + ": its messages are dropped. " + cureOfDurability());
         }
-        if (!mayLackAQuorum) {
-            return foundingTrouble;
-        }
-        final boolean[] missing = new boolean[Rows.MAX];
-        long mayVote = 0;
-        for (int row = 0; row < rows.count(); row++) {
-            missing[row] = (voterRows.getAsLong() >>> row & 1) != 0 && !votes[row] && !willRecover[row];
-            mayVote |= votes[row] || !heard[row] ? 1L << row : 0;
-        }
-        if (isMajority.test(mayVote)) {
-            return Optional.empty(); // the others can elect a leader, which brings this node up to date
-        }
-        if (recovers) {
-            return IntStream.range(0, rows.count()).noneMatch(row -> missing[row]) ? Optional.empty()
-                : Optional.of("the unsafe recovery waits for node " + idsOf(missing) + " to be started with "
-                    + "RaftConfig.unsafeRecovery as well");
-        }
-        return Optional.of("no quorum can be formed: this node and too many others ended without a clean stop, and may "
-            + "lack entries that they acknowledged (MEMORY_QUORUM). Stop all nodes and start each once with "
-            + "RaftConfig.unsafeRecovery: the group goes on with the longest log that is left, and writes that no disk "
-            + "kept are lost");
+        return foundingTrouble;
     }
 
-    private String idsOf(boolean[] which) {
-        final List<String> ids = IntStream.range(0, rows.count()).filter(row -> which[row])
+    /** A directory keeps its durability, so one side needs a new one. That must be a side that holds no entries. */
+    private String cureOfDurability() {
+        if (!isEmptyHere) {
+            final String empty = idsOf(row -> differs[row] && isEmpty[row]);
+            return empty.isEmpty() ? "Both sides hold data, so they are two groups: keep the directories, and stop the"
+                + " nodes that were started on those of the wrong group" : startAnew("node " + empty, durability);
+        }
+        if (idsOf(row -> differs[row] && !isEmpty[row]).isEmpty()) {
+            return "Both sides are empty: start any member that holds data. Only if the whole group is new, start each"
+                + " member on a new directory with BalsaNode.bootstrap(true) and the same durability";
+        }
+        return startAnew("this node", durability == Durability.FORCED ? Durability.MEMORY_QUORUM : Durability.FORCED);
+    }
+
+    private static String startAnew(String node, Durability wanted) {
+        return "The log of " + node + " is empty: stop it, move its directory away, and "
+            + WrongDurability.start(wanted);
+    }
+
+    private String idsOf(IntPredicate which) {
+        final List<String> ids = IntStream.range(0, rows.count()).filter(which)
             .mapToObj(row -> Integer.toString(rows.id(row))).collect(Collectors.toList());
         return String.join(", ", ids);
     }
