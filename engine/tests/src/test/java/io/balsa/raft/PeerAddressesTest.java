@@ -45,6 +45,22 @@ class PeerAddressesTest {
     }
 
     @Test
+    void aRemovedMemberIsToldLateOverATransportWithoutAddresses() {
+        final AgentGroup group = new AgentGroup(3, 64, 256, 64 << 10, id -> new Ledger(0));
+        for (int id = 1; id <= 3; id++) {
+            group.restarts(id, new Ledger(0), storage -> storage.reopenedAtLevel(2));
+        }
+        group.elect(1);
+        group.runsFor(1_000);
+        group.network.cut(1, 3);
+        group.network.cut(2, 3);
+        group.runsUntil(group.agent(1).change(Change.remove(3))::isDone, "the removal is answered");
+        group.runsFor(5_000);
+        group.network.heal();
+        group.runsUntil(() -> group.agent(3).status().removed(), "node 3 knows that it is out");
+    }
+
+    @Test
     void aMemberAsksAPeerThatAnswersWhereTheLeaderIs() {
         final AgentGroup group = group(3);
         group.network.port(1).locate(3, "former");

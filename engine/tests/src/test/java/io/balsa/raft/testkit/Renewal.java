@@ -38,7 +38,7 @@ final class Renewal implements SimWorld.Story<Long> {
     /** Founds the group in a world with room for so many ids. */
     Renewal(long seed, int ids, Transcript transcript) {
         random = new SplittableRandom(seed);
-        final int frame = 512 << random.nextInt(8); // from a few memberships in a frame to hundreds
+        final int frame = 512 << Math.floorMod(seed - 1, 8); // from a few memberships in a frame to hundreds
         final Faults none = Faults.none();
         final Faults.Network network =
             new Faults.Network(50_000, 500_000, 0.001, TIMEOUT_NS, random.nextInt(3) * 0.005, 0.01, 0.01, 0, 0.5);
