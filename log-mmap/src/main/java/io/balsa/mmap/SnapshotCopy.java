@@ -121,8 +121,12 @@ public record SnapshotCopy(Path file, long clusterId, SortedSet<Integer> members
             StandardOpenOption.TRUNCATE_EXISTING);
         try (PacedFile paced = new PacedFile(channel, RealDisk.REAL, SnapshotPace.unpaced(), () -> false)) {
             final SnapshotWriter writer = new SnapshotWriter(header, paced);
-            state.writeTo(writer);
-            return of(file, writer.finish());
+            try {
+                state.writeTo(writer);
+                return of(file, writer.finish());
+            } finally {
+                writer.release();
+            }
         }
     }
 

@@ -220,11 +220,13 @@ public final class SnapshotFiles implements SnapshotStore, AutoCloseable {
             final SnapshotWriter writer = new SnapshotWriter(header, file);
             try {
                 view.writeTo(writer);
+                return writer.finish().snapshot();
             } catch (RuntimeException e) {
                 writer.checkDisk(); // a state written out of a lambda wraps what the disk said
                 throw e;
+            } finally {
+                writer.release();
             }
-            return writer.finish().snapshot();
         }
     }
 

@@ -152,8 +152,9 @@ public final class SnapshotFormat {
         }
     }
 
+    /** Returns a buffer on the heap, since direct memory would stay until a garbage collection. */
     static ByteBuffer buffer(int bytes) {
-        return ByteBuffer.allocateDirect(bytes).order(ByteOrder.LITTLE_ENDIAN);
+        return ByteBuffer.allocate(bytes).order(ByteOrder.LITTLE_ENDIAN);
     }
 
     public static int headerLength(int members) {

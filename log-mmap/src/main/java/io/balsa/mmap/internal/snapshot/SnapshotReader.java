@@ -86,7 +86,7 @@ public final class SnapshotReader extends InputStream {
     private Summary readSummary() throws IOException, Damage {
         final ByteBuffer prefix = read(0, SnapshotFormat.buffer(SnapshotFormat.headerPrefix()));
         requireKnownVersion(prefix);
-        final ByteBuffer headerBytes = read(0, SnapshotFormat.buffer(SnapshotFormat.headerLength(prefix)));
+        final ByteBuffer headerBytes = readHeader(SnapshotFormat.headerLength(prefix));
         final Header header = SnapshotFormat.decodeHeader(headerBytes);
         SnapshotFormat.requireEqual("length of the header", header.length(), headerBytes.limit());
         if (header.index() < 0 || header.term() < 0) {
@@ -99,6 +99,13 @@ public final class SnapshotReader extends InputStream {
         final Summary found = new Summary(header, footer);
         SnapshotFormat.requireEqual("length of the file", found.length(), length);
         return found;
+    }
+
+    private ByteBuffer readHeader(int bytes) throws IOException, Damage {
+        if (bytes > length) {
+            throw cutOff();
+        }
+        return read(0, SnapshotFormat.buffer(bytes));
     }
 
     /** Must precede the checks for damage, since another version may have another layout. */
@@ -121,7 +128,7 @@ public final class SnapshotReader extends InputStream {
     private boolean isOfVersion(int version, ByteBuffer prefix) throws IOException {
         try {
             final int headerLength = SnapshotFormat.headerLength(SnapshotFormat.asOfVersion(version, prefix));
-            final ByteBuffer header = read(0, SnapshotFormat.buffer(headerLength));
+            final ByteBuffer header = readHeader(headerLength);
             SnapshotFormat.decodeHeader(SnapshotFormat.asOfVersion(version, header));
             return true;
         } catch (Damage otherwise) {

@@ -9,16 +9,22 @@ import io.balsa.mmap.internal.snapshot.SnapshotFormat.Digest;
 import io.balsa.mmap.internal.snapshot.SnapshotFormat.Footer;
 import io.balsa.mmap.internal.snapshot.SnapshotFormat.Header;
 import io.balsa.mmap.internal.snapshot.SnapshotFormat.Summary;
+import org.agrona.BufferUtil;
 
 /** Takes a state as a stream of bytes and writes it as {@link SnapshotFormat} draws it. */
 public final class SnapshotWriter extends OutputStream {
-    /** A small state needs no whole chunk, whose memory would stay until the next garbage collection. */
-    private static final int FIRST_BYTES = 16 << 10;
+    private static final int STAGED_BYTES = SnapshotFormat.CHUNK_BYTES / 64;
 
     private final Header header;
     private final PacedFile file;
     private final Digest digest = new Digest();
-    private ByteBuffer chunk = SnapshotFormat.buffer(FIRST_BYTES).position(SnapshotFormat.CHUNK_HEADER);
+    /** Gathers short writes on the heap, so that they need no lock. */
+    private final ByteBuffer staged = SnapshotFormat.buffer(STAGED_BYTES);
+    /**
+     * Direct memory, which {@link #release} frees; null before the first use. The monitor guards it, since a thread of
+     * a failed view may still be writing then.
+     */
+    private ByteBuffer chunk;
     private long chunks;
     private long stateBytes;
     private boolean finished;
@@ -35,8 +41,8 @@ public final class SnapshotWriter extends OutputStream {
     @Override
     public void write(int oneByte) throws IOException {
         requireOpen();
-        chunk.put((byte) oneByte);
-        writeFullChunk();
+        staged.put((byte) oneByte);
+        drainIfFull();
     }
 
     @Override
@@ -46,11 +52,11 @@ public final class SnapshotWriter extends OutputStream {
         int from = offset;
         int left = length;
         while (left > 0) {
-            final int taken = Math.min(left, chunk.remaining());
-            chunk.put(source, from, taken);
+            final int taken = Math.min(left, staged.remaining());
+            staged.put(source, from, taken);
             from += taken;
             left -= taken;
-            writeFullChunk();
+            drainIfFull();
         }
     }
 
@@ -68,13 +74,23 @@ public final class SnapshotWriter extends OutputStream {
         }
     }
 
-    private void writeFullChunk() throws IOException {
-        if (chunk.hasRemaining()) {
-            return;
+    private void drainIfFull() throws IOException {
+        if (!staged.hasRemaining()) {
+            drain();
         }
-        if (chunk.capacity() == FIRST_BYTES) {
-            chunk = SnapshotFormat.buffer(SnapshotFormat.CHUNK_HEADER + SnapshotFormat.CHUNK_BYTES).put(chunk.flip());
-        } else {
+    }
+
+    private synchronized void drain() throws IOException {
+        requireOpen();
+        if (chunk == null) {
+            // A state that ends within the staged bytes needs no whole chunk.
+            final int bytes = staged.hasRemaining() ? STAGED_BYTES : SnapshotFormat.CHUNK_BYTES;
+            chunk = ByteBuffer.allocateDirect(SnapshotFormat.CHUNK_HEADER + bytes).order(staged.order())
+                .position(SnapshotFormat.CHUNK_HEADER);
+        }
+        chunk.put(staged.flip());
+        staged.clear();
+        if (!chunk.hasRemaining()) {
             writeChunk();
         }
     }
@@ -95,8 +111,8 @@ public final class SnapshotWriter extends OutputStream {
     }
 
     /** Writes and forces what is left, with the footer. */
-    public Summary finish() throws IOException {
-        requireOpen();
+    public synchronized Summary finish() throws IOException {
+        drain();
         finished = true;
         if (chunk.position() > SnapshotFormat.CHUNK_HEADER) {
             writeChunk();
@@ -105,5 +121,11 @@ public final class SnapshotWriter extends OutputStream {
         file.write(footer.encode(digest.headerCrc()));
         file.force();
         return new Summary(header, footer);
+    }
+
+    /** Frees the direct memory, and refuses later writes. It is apart from {@code close}, which a view may call. */
+    public synchronized void release() {
+        finished = true;
+        BufferUtil.free(chunk);
     }
 }
