@@ -27,6 +27,7 @@ import io.balsa.harness.Launch;
 import io.balsa.mmap.internal.directory.FoundersFile;
 import io.balsa.mmap.internal.directory.VoteFile;
 import io.balsa.mmap.internal.disk.RealDisk;
+import io.balsa.mmap.internal.segment.SegmentFiles;
 import io.balsa.raft.spi.LogCorruptException;
 import io.balsa.raft.spi.RaftException;
 import io.balsa.raft.spi.SnapshotStore;
@@ -365,5 +366,15 @@ class MmapStorageTest {
         final RaftException refused = assertThrows(RaftException.class, attempt::run);
         assertTrue(refused.getMessage().contains(mention), refused.getMessage());
         assertFalse(refused.getMessage().contains("\n"), "one line");
+    }
+
+    @Test
+    void theLogGoesOnWhenTheNamesOfItsSegmentsReachTheYear10000(@TempDir Path old) throws IOException {
+        final int border = 70_389_528;
+        Directories.use(Directories.formatted(old), storage -> Directories.appendDurably(storage.log(), 1, 1, 8));
+        Files.createFile(SegmentFiles.segmentFile(Directories.segments(old).getLast().getParent(), border - 2));
+        Directories.use(old, storage -> Directories.appendDurably(storage.log(), 1, 60, 30_000));
+        assertTrue(SegmentFiles.list(old).keySet().containsAll(List.of(border - 1, border, border + 1)));
+        Directories.use(old, storage -> assertEquals(61, Directories.terms(storage.log()).size()));
     }
 }

@@ -8,11 +8,13 @@ import java.io.InputStream;
 import java.io.InterruptedIOException;
 import java.net.SocketTimeoutException;
 import java.nio.channels.ClosedByInterruptException;
+import java.nio.channels.FileChannel;
 import java.nio.channels.FileLockInterruptionException;
 import java.nio.charset.CharacterCodingException;
 import java.nio.file.FileSystemException;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.NotDirectoryException;
+import java.nio.file.Path;
 import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
@@ -33,6 +35,8 @@ import org.jspecify.annotations.NullMarked;
 public final class FileFailures {
     /** Bounds the walk along a chain of causes, which may be cyclic. */
     private static final int MAX_DEPTH = 16;
+    /** The descriptors that a probe takes at once, since some may have been closed after the open that failed. */
+    private static final int PROBES = 16;
     /** EIO in glibc and musl, the errors of a bad medium, checksum or inode, and those of a file of the wrong type. */
     private static final List<String> DAMAGE = List.of("Input/output error", "I/O error", "No data available",
         "Bad message", "Structure needs cleaning", "Is a directory", "Not a directory");
@@ -43,6 +47,9 @@ public final class FileFailures {
     /** What the JDK appends to ELOOP in every locale, and the errors of a dead FUSE or SMB mount. */
     private static final List<String> UNREACHABLE =
         List.of("unable to access attributes of symbolic link", "Transport endpoint is not connected", "Host is down");
+
+    /** The text of EMFILE in this process's locale, once a shortage has shown it. */
+    private static volatile List<String> translatedShortage = List.of();
 
     private FileFailures() {
     }
@@ -65,6 +72,23 @@ public final class FileFailures {
      */
     public static boolean isOfProcess(Throwable failure) {
         return chain(failure).anyMatch(cause -> cure(cause).isPresent());
+    }
+
+    /**
+     * Returns whether a file could not be opened for lack of descriptors, so that the open may be repeated. It is false
+     * for a failed write or force whatever its text, since the JDK names no file in those exceptions.
+     */
+    public static boolean lacksDescriptors(Throwable failure) {
+        return chain(failure)
+            .filter(cause -> cause instanceof FileSystemException || cause instanceof FileNotFoundException)
+            .anyMatch(cause -> hasReason(cause, NO_DESCRIPTORS) || hasReason(cause, translatedShortage()));
+    }
+
+    /** Throws {@code failure} unless it is an open that {@linkplain #lacksDescriptors lacks descriptors}. */
+    public static <T extends Throwable> void rethrowUnlessShortage(T failure) throws T {
+        if (!lacksDescriptors(failure)) {
+            throw failure;
+        }
     }
 
     /** Returns whether a file server no longer knows the file, as after its deletion by another machine. */
@@ -129,10 +153,35 @@ public final class FileFailures {
             .anyMatch(reason -> text.regionMatches(true, end - reason.length(), reason, 0, reason.length()));
     }
 
+    private static boolean isEnglish() {
+        return Stream.of("LANGUAGE", "LC_ALL", "LC_MESSAGES", "LANG").map(System::getenv)
+            .allMatch(locale -> locale == null || locale.matches("|POSIX|(C|en)([._][^:]*)?(:en)?"));
+    }
+
+    /** Returns the text of EMFILE in this process's locale, which it can learn only during a shortage. */
+    private static List<String> translatedShortage() {
+        if (!isEnglish()) {
+            probeDescriptors(PROBES);
+        }
+        return translatedShortage;
+    }
+
+    @SuppressWarnings("try") // The channel is only held.
+    private static void probeDescriptors(int count) {
+        try (FileChannel held = FileChannel.open(Path.of("/dev/null"))) {
+            if (count > 1) {
+                probeDescriptors(count - 1);
+            }
+        } catch (IOException e) {
+            if (e instanceof FileSystemException refused && refused.getReason() != null) {
+                translatedShortage = List.of(refused.getReason());
+            }
+        }
+    }
+
     /** Returns the text of EIO in this process's locale, if it can be had: Linux fails a read of address 0 with it. */
     private static List<String> translatedReadError() {
-        if (Stream.of("LANGUAGE", "LC_ALL", "LC_MESSAGES", "LANG").map(System::getenv)
-            .allMatch(locale -> locale == null || locale.matches("|POSIX|(C|en)([._][^:]*)?(:en)?"))) {
+        if (isEnglish()) {
             return List.of();
         }
         try (InputStream memory = new FileInputStream("/proc/self/mem")) {

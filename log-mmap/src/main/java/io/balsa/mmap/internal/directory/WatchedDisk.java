@@ -8,6 +8,7 @@ import java.nio.file.Path;
 
 import io.balsa.mmap.internal.disk.Disk;
 import io.balsa.mmap.internal.disk.ForwardingDisk;
+import io.balsa.raft.shared.FileFailures;
 import io.balsa.raft.spi.Threads;
 
 /**
@@ -60,7 +61,9 @@ public final class WatchedDisk extends ForwardingDisk {
         try {
             super.forceDirectory(directory);
         } catch (IOException | RuntimeException | Error e) {
-            flagFailedForce();
+            if (!FileFailures.lacksDescriptors(e)) { // else the force has not begun
+                flagFailedForce();
+            }
             throw e;
         }
     }

@@ -113,9 +113,10 @@ public interface Disk {
      */
     default long usableBytes(Path file) throws IOException {
         final Path directory = file.toAbsolutePath().getParent();
-        // A FileStore reads the table of mounts each time. File does not, but answers 0 for a failure too.
+        // A FileStore opens the table of mounts each time. File does not, but answers 0 for a failure too.
         final long usable = directory.toFile().getUsableSpace();
-        return usable > 0 ? usable : Files.getFileStore(directory).getUsableSpace();
+        return usable > 0 || directory.toFile().getTotalSpace() > 0 ? usable
+            : Files.getFileStore(directory).getUsableSpace();
     }
 
     /**

@@ -80,6 +80,9 @@ public final class ColdReader implements AutoCloseable {
             return walk(firstIndex, lastIndex, consumer);
         } catch (UnreadableException e) {
             throw new StorageException("entry " + index + ": " + e.getMessage(), e);
+        } catch (StorageException e) {
+            dropAll(); // A window may have lost its channel, and the next attempt may need these descriptors.
+            throw e;
         }
     }
 

@@ -19,6 +19,7 @@ import io.balsa.mmap.internal.segment.SegmentFiles;
 import io.balsa.mmap.internal.snapshot.SnapshotFiles;
 import io.balsa.mmap.internal.tail.Progress;
 import io.balsa.mmap.internal.tail.Tail;
+import io.balsa.mmap.internal.writer.DescriptorShortage;
 import io.balsa.mmap.internal.writer.DirectoryForces;
 import io.balsa.mmap.internal.writer.Journal;
 import io.balsa.mmap.internal.writer.LogWriter;
@@ -119,7 +120,8 @@ public final class LogWiring {
             disk.writesInPlace(runDirectory), timing.clock());
         final SegmentReuse reuse = new SegmentReuse(runDirectory, firstSegment, config.segmentBytes(), level, disk);
         final SegmentPreparer preparer = new SegmentPreparer(runDirectory, config.segmentBytes(), recovered, disk,
-            zeros, length, directories, reuse, watch, name + "-log-preparer", pools.map(LogPools::chores));
+            zeros, length, directories, reuse, watch, new DescriptorShortage(runDirectory, progress, timing.clock()),
+            name + "-log-preparer", pools.map(LogPools::chores));
         preparer.start(firstSegment);
         LogWriter writer = null;
         Journal journal = null;

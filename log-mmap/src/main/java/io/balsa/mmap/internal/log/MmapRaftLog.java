@@ -18,11 +18,13 @@ import io.balsa.mmap.internal.writer.SegmentPreparer;
 import io.balsa.mmap.record.CompactionEncoder;
 import io.balsa.mmap.record.ResetEncoder;
 import io.balsa.mmap.record.TruncateEncoder;
+import io.balsa.raft.shared.FileFailures;
 import io.balsa.raft.spi.BufferGrowth;
 import io.balsa.raft.spi.Durability;
 import io.balsa.raft.spi.Durations;
 import io.balsa.raft.spi.MemoryBudget;
 import io.balsa.raft.spi.RaftLog;
+import io.balsa.raft.spi.StorageException;
 import org.agrona.DirectBuffer;
 
 /**
@@ -456,13 +458,24 @@ public final class MmapRaftLog implements RaftLog, MemoryBudget.Borrower {
             if (lastCold >= firstIndexSinceOpen && tail.hasLapped(hot.head())) {
                 growth.tryStep(appended); // a follower or the state machine is further behind than the tail reaches
             }
-            final long consumed = coldReader.read(next, lastCold, consumer);
+            final long consumed = readCold(next, lastCold, consumer);
             if (consumed < lastCold) {
                 return consumed;
             }
             next = consumed + 1;
         }
         return hot.read(next, lastIndex, consumer);
+    }
+
+    private long readCold(long first, long last, EntryConsumer consumer) {
+        try {
+            return coldReader.read(first, last, consumer);
+        } catch (StorageException e) {
+            if (FileFailures.lacksDescriptors(e)) {
+                preparer.shortage().report();
+            }
+            throw e;
+        }
     }
 
     @Override

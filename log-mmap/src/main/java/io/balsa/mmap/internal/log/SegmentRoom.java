@@ -18,10 +18,13 @@ final class SegmentRoom {
 
     /**
      * Returns whether {@code needed} bytes fit after the tail position {@code appended}. {@code DISK_FULL} comes only
-     * once all items are durable. After it even shorter commands are refused, until the
-     * {@linkplain SegmentPreparer preparer} gets space.
+     * once all items are durable, or the writer waits for a descriptor. After it even shorter commands are refused,
+     * until the {@linkplain SegmentPreparer preparer} gets space.
      */
     Room roomFor(long needed, long appended, long durable) {
+        if (preparer.shortage().holdsWriter()) {
+            return Room.DISK_FULL;
+        }
         if (preparer.isSpareSpent()) {
             return durable == appended ? Room.DISK_FULL : Room.BUSY;
         }

@@ -19,6 +19,7 @@ interface ActiveSegment extends Closeable {
 
     /**
      * Switches to the segment {@code file} and forces all of it, including Chronicle's header and the file's size.
+     * The call may be repeated after an open has failed.
      *
      * @param payload the offset of the segment's first record, which is already written
      * @param end the offset at which that record ends

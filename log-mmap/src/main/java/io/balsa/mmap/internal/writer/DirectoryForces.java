@@ -25,7 +25,8 @@ public final class DirectoryForces {
     /**
      * Makes the names in {@code directory} durable.
      *
-     * @throws IOException when this force or any earlier one has failed; the log has then failed for good
+     * @throws IOException when this force or any earlier one has failed; the log has then failed for good. Also
+     *     when no descriptor is free to open the directory; the call may then be repeated
      */
     synchronized void force(Path directory) throws IOException {
         if (failure != null) {
@@ -35,6 +36,9 @@ public final class DirectoryForces {
         try {
             disk.forceDirectory(directory);
         } catch (IOException e) {
+            if (FileFailures.lacksDescriptors(e)) {
+                throw e;
+            }
             failure = e;
             progress.poison(directory + ": the names in it could not be made durable: "
                 + FileFailures.explain(e, "stop this node and check the disk"), e);

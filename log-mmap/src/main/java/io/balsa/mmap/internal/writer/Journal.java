@@ -2,7 +2,9 @@ package io.balsa.mmap.internal.writer;
 
 import java.io.IOException;
 import java.nio.channels.FileChannel;
+import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.StandardOpenOption;
 import java.util.concurrent.TimeUnit;
 
 import io.balsa.mmap.internal.disk.ChronicleLibrary;
@@ -14,9 +16,10 @@ import io.balsa.raft.spi.RaftException;
 import net.openhft.chronicle.bytes.Bytes;
 import net.openhft.chronicle.bytes.SyncMode;
 import net.openhft.chronicle.core.io.BackgroundResourceReleaser;
-import net.openhft.chronicle.queue.ChronicleQueue;
 import net.openhft.chronicle.queue.ExcerptAppender;
+import net.openhft.chronicle.queue.impl.single.SingleChronicleQueue;
 import net.openhft.chronicle.queue.impl.single.SingleChronicleQueueBuilder;
+import net.openhft.chronicle.queue.impl.single.SingleChronicleQueueStore;
 import net.openhft.chronicle.queue.rollcycles.SparseRollCycles;
 import net.openhft.chronicle.wire.DocumentContext;
 import net.openhft.posix.MAdviseFlag;
@@ -48,15 +51,17 @@ public final class Journal implements AutoCloseable {
     private final UnsafeBuffer mappedSegment = new UnsafeBuffer(0, 0);
     private final SpareSpace disk;
     private final Path runDirectory;
-    private final ChronicleQueue queue;
+    private final SingleChronicleQueue queue;
     private final ExcerptAppender appender;
     private final int segmentBytes;
     private int segment;
     /** The address of the current segment's first byte. */
     private long mapping;
+    /** Keeps the current segment's file open from {@link #open} until the appender has it; otherwise null. */
+    private SingleChronicleQueueStore opened;
 
     /**
-     * Opens the queue; the first write creates {@code firstSegment}. Chronicle's table file is allocated beforehand,
+     * Opens the queue; {@link #open} creates {@code firstSegment}. Chronicle's table file is allocated beforehand,
      * because a mapped page that finds no disk space ends the process.
      */
     public Journal(Path runDirectory, int firstSegment, int segmentBytes, SpareSpace disk) throws IOException {
@@ -94,14 +99,36 @@ public final class Journal implements AutoCloseable {
     }
 
     /**
+     * Creates the current segment from its prepared file, and opens it for {@link #begin}. The call may be repeated
+     * after a lack of descriptors. The appender's own open may not: it would keep its lock, and a document half begun.
+     * On a nearly full disk this may spend the reserve of {@code disk}, and throws if that is spent already.
+     */
+    void open() throws IOException {
+        // Chronicle logs each open that fails, and would replace a file that was lost meanwhile by a sparse one.
+        final Path file = Files.exists(namedFile()) ? namedFile() : SegmentFiles.preparedFile(runDirectory, segment);
+        disk.open(file, StandardOpenOption.READ).close();
+        disk.requireRoom();
+        // Chronicle lists the files once in a cycle, and takes the greatest name for the newest. That is wrong from the
+        // year 10000 on, so the listing comes first and the new segment corrects it.
+        queue.refreshDirectoryListing();
+        opened = queue.storeForCycle(segment, 0, true, null);
+    }
+
+    private void releaseOpened() {
+        if (opened != null) {
+            queue.closeStore(opened);
+            opened = null;
+        }
+    }
+
+    /**
      * Writes the first record of the current segment. Later records either all go through {@link #append}, or are all
-     * written directly to the file, where Chronicle skips them like those of another appender. On a nearly full disk it
-     * may spend the reserve of {@code disk}, and throws if that is spent already.
+     * written directly to the file, where Chronicle skips them like those of another appender. It must follow
+     * {@link #open}, and needs no descriptor.
      *
      * @return where in the segment's file the record lies
      */
-    int begin(UnsafeBuffer record, int length) throws IOException {
-        disk.requireRoom();
+    int begin(UnsafeBuffer record, int length) {
         final int start;
         try (DocumentContext document = appender.writingDocument()) {
             final Bytes<?> bytes = document.wire().bytes();
@@ -111,6 +138,8 @@ public final class Journal implements AutoCloseable {
             mappedSegment.wrap(mapping, segmentBytes);
             mappedSegment.putBytes(start, record, 0, length);
             bytes.writeSkip(length);
+        } finally {
+            releaseOpened();
         }
         final int end = SegmentSpace.fileEnd(start + length);
         if (mappedSegment.getInt(end) != 0) {

@@ -69,6 +69,7 @@ public final class LogWriter implements Runnable {
     private final RecordBatch batch;
     private final LogLength length;
     private final DirectoryForces directories;
+    private final DescriptorShortage shortage;
     private final WriterIdle idle;
     private final LongSupplier clock;
     private final ForcePause pause;
@@ -134,6 +135,7 @@ public final class LogWriter implements Runnable {
         this.batch = new RecordBatch(journal, active, isPooled);
         this.length = length;
         this.directories = directories;
+        this.shortage = preparer.shortage();
         this.idle = idle;
         this.clock = clock;
         this.pause = new ForcePause(progress,
@@ -177,6 +179,7 @@ public final class LogWriter implements Runnable {
     /** Begins the first segment of this run, on the opener's thread, before the log thread starts. */
     public void begin() throws IOException {
         final int payload = beginSegment();
+        shortage.onRunning();
         // Balsa's reader assumes Chronicle Queue's framing, so the first record is read back to check that.
         try (SegmentView view = SegmentView.open(journal.file(), journal.segment(), disk)) {
             if (view.firstPayload() != payload || !view.isRecord(payload)) {
@@ -456,16 +459,17 @@ public final class LogWriter implements Runnable {
             .clusterId(identity.clusterId()).storeId(identity.storeId()).firstRecordSeq(nextRecordSeq)
             .nextIndex(nextIndex).segment(journal.segment()).nodeId(identity.nodeId());
         final int length = completeOwnHeader(SegmentHeaderEncoder.BLOCK_LENGTH);
+        shortage.outlast(journal::open);
         final int payload = batch.begin(ownRecord, length);
         segments.begin(journal.segment(), journal.file());
         final boolean isReused = preparer.takeReusedFlag(journal.segment());
         preparer.want(journal.segment() + 1);
-        stale.begin(journal.file(), isReused);
-        active.begin(journal.file(), payload, batch.position());
+        shortage.outlast(() -> stale.begin(journal.file(), isReused));
+        shortage.outlast(() -> active.begin(journal.file(), payload, batch.position()));
         if (!isReused) {
             zeros.begin(journal.file(), batch.position());
         }
-        directories.force(runDirectory);
+        shortage.outlast(() -> directories.force(runDirectory));
         onAllDurable();
         return payload;
     }

@@ -50,7 +50,7 @@ final class RecordBatch {
      *
      * @return the file offset of the record's first byte, after its length word
      */
-    int begin(UnsafeBuffer buffer, int length) throws IOException {
+    int begin(UnsafeBuffer buffer, int length) {
         final int payload = journal.begin(buffer, length);
         position = payload + length;
         stagedFrom = SegmentSpace.fileEnd(position);

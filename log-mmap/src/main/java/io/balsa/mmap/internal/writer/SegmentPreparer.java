@@ -22,6 +22,7 @@ import io.balsa.mmap.internal.segment.SegmentFiles;
 import io.balsa.mmap.internal.segment.SegmentSpace;
 import io.balsa.mmap.internal.segment.SegmentTable;
 import io.balsa.mmap.internal.segment.SegmentView;
+import io.balsa.raft.shared.FileFailures;
 import io.balsa.raft.spi.Causes;
 import io.balsa.raft.spi.GuardedLogger;
 import io.balsa.raft.spi.Threads;
@@ -58,6 +59,7 @@ public final class SegmentPreparer implements Runnable {
     private final ZeroedAhead zeros;
     private final LogLength length;
     private final DirectoryForces directories;
+    private final DescriptorShortage shortage;
     private final SegmentReuse reuse;
     private final FileWatch watch;
     // One of these two does the work, and the other is null.
@@ -89,7 +91,7 @@ public final class SegmentPreparer implements Runnable {
 
     public SegmentPreparer(Path runDirectory, int segmentBytes, Recovered recovered, SpareSpace disk, ZeroedAhead zeros,
                            LogLength length, DirectoryForces directories, SegmentReuse reuse, FileWatch watch,
-                           String threadName, Optional<Executor> pool) {
+                           DescriptorShortage shortage, String threadName, Optional<Executor> pool) {
         this.runDirectory = runDirectory;
         this.segmentBytes = segmentBytes;
         this.segments = recovered.segments();
@@ -97,6 +99,7 @@ public final class SegmentPreparer implements Runnable {
         this.zeros = zeros;
         this.length = length;
         this.directories = directories;
+        this.shortage = shortage;
         this.reuse = reuse;
         this.watch = watch;
         this.task = pool.map(chores -> new PooledTask(chores, this::doWhatIsDue)).orElse(null);
@@ -195,6 +198,10 @@ public final class SegmentPreparer implements Runnable {
     /** Returns whether the last attempt to allocate the wanted segment failed. */
     public boolean isRefused() {
         return refused;
+    }
+
+    public DescriptorShortage shortage() {
+        return shortage;
     }
 
     /** Returns whether a full disk has used up the reserve of {@link SpareSpace}, which is not yet renewed. */
@@ -322,7 +329,7 @@ public final class SegmentPreparer implements Runnable {
             prepare(segment);
         } catch (IOException | RuntimeException | Error e) {
             // Every error is caught: if the preparer ended, the log would report for ever that it is merely busy.
-            if (!refused) {
+            if (!refused || FileFailures.lacksDescriptors(e)) {
                 warn("the next segment cannot be allocated; the log will refuse entries when this one is full, and "
                     + "goes on when there is space", e);
             }
@@ -367,7 +374,9 @@ public final class SegmentPreparer implements Runnable {
      * them itself. The call itself may find such a loss.
      */
     private void warn(String what, Throwable why) {
-        if (!directories.failed() && watch.checkFiles()) {
+        if (FileFailures.lacksDescriptors(why)) {
+            shortage.report();
+        } else if (!directories.failed() && watch.checkFiles()) {
             LOGGER.log(System.Logger.Level.WARNING, what + ": " + runDirectory + ": " + Causes.of(why));
         }
     }
@@ -454,7 +463,10 @@ public final class SegmentPreparer implements Runnable {
         return reuse.keeps(segment, complete + (1L + ahead) * segmentBytes + readyBytes);
     }
 
-    /** Turns the oldest segment's file into the next ready one, or deletes it if that cannot be done. */
+    /**
+     * Turns the oldest segment's file into the next ready one, or deletes it if that cannot be done. If the directory
+     * cannot be opened after the rename, a later {@code remove} forces it, and the next ready file replaces this one.
+     */
     private void reuse(int segment, Path file) throws IOException {
         final int next = prepared + 1;
         final Path renamed = SegmentFiles.preparedFile(runDirectory, next);

@@ -57,8 +57,8 @@ final class SegmentPreparerTest {
             final LogLength length = LogLength.begin(dir, votes, 0, disk, progress, () -> 0);
             final Recovered recovered = new Recovered(segments, 0, 1, 0, 0, 0, 0, null, null, null, 0);
             new SegmentPreparer(dir, segmentBytes, recovered, new SpareSpace(disk), zeros, length,
-                new DirectoryForces(disk, progress), null, new FileWatch(dir, segments, null, progress, 0), "preparer",
-                Optional.empty()).stop();
+                new DirectoryForces(disk, progress), null, new FileWatch(dir, segments, null, progress, 0),
+                new DescriptorShortage(dir, progress, () -> 0), "preparer", Optional.empty()).stop();
         }
         assertEquals(List.of(false, false), disk.opened.stream().map(FileChannel::isOpen).toList());
     }
