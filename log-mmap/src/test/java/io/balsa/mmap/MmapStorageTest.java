@@ -369,6 +369,7 @@ class MmapStorageTest {
     }
 
     @Test
+    @Tag("system")
     void theLogGoesOnWhenTheNamesOfItsSegmentsReachTheYear10000(@TempDir Path old) throws IOException {
         final int border = 70_389_528;
         Directories.use(Directories.formatted(old), storage -> Directories.appendDurably(storage.log(), 1, 1, 8));

@@ -127,6 +127,21 @@ class DoubtfulPeersTest {
     }
 
     @Test
+    void theMarkOfASecondFoundingWaitsForADescriptor() {
+        IntStream.rangeClosed(1, 3).forEach(this::restore);
+        group.elect(1);
+        group.runsUntil(() -> storeOf(3, 2) == storages.get(3).identity().storeId(), "node 3 is named");
+        commitAt(1);
+        restore(3);
+        storages.get(3).lackingDescriptorsWhile(() -> status(3).removed());
+        group.runsFor(1_000);
+        assertTrue(status(3).removed());
+        assertFalse(storages.get(3).isSecondFounding());
+        storages.get(3).lackingDescriptorsWhile(() -> false);
+        group.runsUntil(storages.get(3)::isSecondFounding, "it is marked");
+    }
+
+    @Test
     void aNodeThatIsRestoredAgainIntoAStartedClusterIsMarked() {
         IntStream.rangeClosed(1, 3).forEach(this::restore);
         group.elect(1);

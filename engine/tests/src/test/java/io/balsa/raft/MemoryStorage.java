@@ -1,15 +1,20 @@
 package io.balsa.raft;
 
+import java.lang.reflect.Proxy;
+import java.nio.file.FileSystemException;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.concurrent.CountDownLatch;
+import java.util.function.BooleanSupplier;
 
 import io.balsa.raft.spi.Durability;
 import io.balsa.raft.spi.Levels;
 import io.balsa.raft.spi.RaftException;
 import io.balsa.raft.spi.RaftLog;
+import io.balsa.raft.spi.SnapshotStore;
 import io.balsa.raft.spi.Storage;
+import io.balsa.raft.spi.StorageException;
 import io.balsa.raft.spi.VoteStore;
 import io.balsa.raft.testkit.SimSnapshots;
 
@@ -25,6 +30,7 @@ final class MemoryStorage implements Storage {
     private final Set<Integer> founders;
     private final int newestLevel;
     private boolean upgradesByItself;
+    private Optional<BooleanSupplier> lacksDescriptors = Optional.empty();
     volatile boolean closed;
     /** What the last clean stop noted; a test gives it to the next run, or another one. */
     volatile Optional<Committed> committed = Optional.empty();
@@ -97,6 +103,7 @@ final class MemoryStorage implements Storage {
 
     @Override
     public void markSecondFounding() {
+        openFile();
         votes.isOfSecondFounding = true;
     }
 
@@ -156,8 +163,30 @@ final class MemoryStorage implements Storage {
     }
 
     @Override
-    public SimSnapshots snapshots() {
-        return snapshots;
+    public SnapshotStore snapshots() {
+        return lacksDescriptors.isEmpty() ? snapshots : (SnapshotStore) Proxy.newProxyInstance(
+            getClass().getClassLoader(), new Class<?>[] {SnapshotStore.class}, (proxy, method, arguments) -> {
+                if (method.getName().equals("open")) {
+                    openFile();
+                }
+                return method.invoke(snapshots, arguments);
+            });
+    }
+
+    /** Makes the opens of snapshots and marks fail whenever {@code isShort} holds. */
+    MemoryStorage lackingDescriptorsWhile(BooleanSupplier isShort) {
+        lacksDescriptors = Optional.of(isShort);
+        return this;
+    }
+
+    private void openFile() {
+        if (lacksDescriptors.filter(BooleanSupplier::getAsBoolean).isPresent()) {
+            throw noDescriptor();
+        }
+    }
+
+    static StorageException noDescriptor() {
+        return new StorageException("planted", new FileSystemException("file", null, "Too many open files"));
     }
 
     @Override

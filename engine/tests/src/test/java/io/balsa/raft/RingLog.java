@@ -28,6 +28,9 @@ final class RingLog implements RaftLog {
     /** A longer command finds the disk full. */
     int roomBytes = Integer.MAX_VALUE;
     volatile boolean stalled;
+    /** A read that begins at or before this index finds no free descriptor. */
+    long unopenedUpTo;
+    int refusedReads;
     volatile boolean broken;
     volatile boolean misplaces;
     volatile boolean cannotSay;
@@ -170,6 +173,10 @@ final class RingLog implements RaftLog {
 
     @Override
     public long read(long firstIndex, long last, EntryConsumer consumer) {
+        if (firstIndex <= unopenedUpTo) {
+            refusedReads++;
+            throw MemoryStorage.noDescriptor();
+        }
         long index = firstIndex;
         while (index <= last && consumer.onEntry(index, term[(int) index & mask], kind[(int) index & mask], bytes,
             ((int) index & mask) * entryBytes, length[(int) index & mask])) {

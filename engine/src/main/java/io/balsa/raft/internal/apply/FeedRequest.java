@@ -20,6 +20,8 @@ final class FeedRequest {
     final List<Feed.Entry<byte[]>> entries = new ArrayList<>();
 
     long deadlineNs;
+    /** The time before which the log is left alone, after a read that found no free descriptor. */
+    long retryNs = Long.MIN_VALUE;
     /**
      * The index of the last log entry that was read for this request, or that of {@code from} before the first;
      * {@code term} is its term.

@@ -9,8 +9,10 @@ import io.balsa.raft.Feed;
 import io.balsa.raft.core.RaftCore;
 import io.balsa.raft.internal.session.SessionEntry;
 import io.balsa.raft.internal.thread.Mailbox;
+import io.balsa.raft.shared.FileFailures;
 import io.balsa.raft.spi.RaftLog;
 import io.balsa.raft.spi.StateMachine;
+import io.balsa.raft.spi.StorageException;
 import org.agrona.DirectBuffer;
 
 /**
@@ -24,8 +26,8 @@ public final class Feeds {
     private static final int NS_PER_BYTE = 2;
     private static final int MAX_BYTES_PER_CYCLE = 16 << 20;
     /**
-     * The interval at which a request that waits for the id of the {@linkplain io.balsa.raft.spi.Foundings founding} is
-     * checked.
+     * The interval at which a request that waits for the id of the {@linkplain io.balsa.raft.spi.Foundings founding},
+     * or for a file descriptor, is checked.
      */
     private static final long RECHECK_NS = 20_000_000;
     private static final String STOPPED = "this member has stopped; ask another member";
@@ -143,7 +145,7 @@ public final class Feeds {
         } else if (mayRead) {
             request.gone = goneReason(request);
             if (request.gone == null && request.index < lastIndex) {
-                log.read(request.index + 1, lastIndex, copy);
+                read(request, lastIndex, nowNs);
             }
         }
         final boolean isAtEnd = !mayRead || awaitsId || request.index >= lastIndex;
@@ -155,6 +157,19 @@ public final class Feeds {
             request.finish(isUndecided ? request.from.clusterId() : origin.id());
         }
         return request.index > before || request.outcome.isDone();
+    }
+
+    private void read(FeedRequest request, long lastIndex, long nowNs) {
+        if (nowNs >= request.retryNs) {
+            try {
+                log.read(request.index + 1, lastIndex, copy);
+                return;
+            } catch (StorageException e) {
+                FileFailures.rethrowUnlessShortage(e);
+                request.retryNs = nowNs + RECHECK_NS;
+            }
+        }
+        dueNs = Math.min(dueNs, request.retryNs);
     }
 
     /** Returns why this log cannot continue from the request's position, or null. A term of 0 is not compared. */

@@ -9,8 +9,10 @@ import io.balsa.raft.core.Rows;
 import io.balsa.raft.internal.peer.Links;
 import io.balsa.raft.internal.status.QuorumTrouble;
 import io.balsa.raft.internal.thread.NodeThread;
+import io.balsa.raft.shared.FileFailures;
 import io.balsa.raft.spi.Membership;
 import io.balsa.raft.spi.Storage;
+import io.balsa.raft.spi.StorageException;
 import io.balsa.raft.wire.BooleanType;
 import io.balsa.raft.wire.HelloDecoder;
 import io.balsa.raft.wire.HelloEncoder;
@@ -165,7 +167,7 @@ public final class FoundingFence implements Rows.Table {
             return false;
         }
         if (binds && isUndecided() && !claim.founders.isEmpty()) {
-            adopt(claim.founders);
+            return adopt(claim.founders);
         }
         return true;
     }
@@ -181,14 +183,20 @@ public final class FoundingFence implements Rows.Table {
             return false;
         }
         if (claim.founders.isEmpty() && !founders.isEmpty() && configurations.newestIndex() == 0) {
-            adopt(Set.of());
+            return adopt(Set.of());
         }
         return true;
     }
 
-    private void adopt(Set<Integer> ids) {
+    /** Returns false if no descriptor is free to store {@code ids}. The frame then counts as lost, and comes again. */
+    private boolean adopt(Set<Integer> ids) {
         NodeThread.leaveSharedLoop();
-        storage.keepFounders(ids);
+        try {
+            storage.keepFounders(ids);
+        } catch (StorageException e) {
+            FileFailures.rethrowUnlessShortage(e);
+            return false;
+        }
         founders = ids;
         for (int row = 0; row < links.rows().count(); row++) {
             if (isForeign(claims[row])) {
@@ -197,5 +205,6 @@ public final class FoundingFence implements Rows.Table {
             }
         }
         links.repeatHandshake();
+        return true;
     }
 }

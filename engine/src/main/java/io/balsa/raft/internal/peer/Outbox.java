@@ -5,10 +5,12 @@ import java.util.function.LongSupplier;
 import io.balsa.raft.core.Rows;
 import io.balsa.raft.core.TermRuns;
 import io.balsa.raft.internal.status.StateChecks;
+import io.balsa.raft.shared.FileFailures;
 import io.balsa.raft.spi.Durability;
 import io.balsa.raft.spi.RaftLog;
 import io.balsa.raft.spi.Shrinkable;
 import io.balsa.raft.spi.SnapshotStore.Snapshot;
+import io.balsa.raft.spi.StorageException;
 import io.balsa.raft.spi.Transport;
 import io.balsa.raft.wire.AppendEntriesEncoder;
 import io.balsa.raft.wire.AppendPartEncoder;
@@ -142,6 +144,8 @@ public final class Outbox implements Rows.Table, Shrinkable {
         throw new IllegalStateException("this node has nothing to say of itself yet");
     };
     private boolean diskFull;
+    /** Has a bit for each row whose entries wait for the next tick, because their read found no free descriptor. */
+    private long unreadRows;
     private boolean readyToLead;
     private long appliedIndex;
     private long helloFlags;
@@ -462,7 +466,8 @@ public final class Outbox implements Rows.Table, Shrinkable {
      * Sends entries {@code prevLogIndex + 1 .. lastIndex}, as many as one frame holds; a longer entry goes in parts.
      * An empty range sends an AppendEntries without entries. {@code lastPacked} tells how far this call got.
      *
-     * @return the transport's code, or {@link Transport#BACK_PRESSURED} while parts are still to be sent
+     * @return the transport's code, or {@link Transport#BACK_PRESSURED} while parts are still to be sent, or the log
+     *     lacks a descriptor to read the entries
      */
     public int appendEntries(int row, long term, long round, long prevLogIndex, long prevLogTerm, long leaderCommit,
                              long lastIndex) {
@@ -480,7 +485,9 @@ public final class Outbox implements Rows.Table, Shrinkable {
             final long count =
                 Math.min(lastIndex - prevLogIndex, AppendEntriesEncoder.EntriesEncoder.countMaxValue());
             entries = appendEntries.entriesCount((int) count);
-            log.read(prevLogIndex + 1, prevLogIndex + count, packEntry);
+            if (!read(row, prevLogIndex + 1, prevLogIndex + count, packEntry) && packed == prevLogIndex) {
+                return Transport.BACK_PRESSURED;
+            }
             entries.resetCountToIndex();
             if (packed == prevLogIndex) {
                 return appendInParts(row, term, round, prevLogIndex, prevLogTerm, leaderCommit);
@@ -489,6 +496,26 @@ public final class Outbox implements Rows.Table, Shrinkable {
         bytesSent = appendEntries.limit();
         packedFrom = prevLogIndex;
         return sendPacked(row, term);
+    }
+
+    /** Reads entries for this peer. Returns false if a lack of descriptors keeps it from some or all of them. */
+    private boolean read(int row, long firstIndex, long lastIndex, RaftLog.EntryConsumer consumer) {
+        if ((unreadRows & (1L << row)) != 0) {
+            return false;
+        }
+        try {
+            log.read(firstIndex, lastIndex, consumer);
+            return true;
+        } catch (StorageException e) {
+            FileFailures.rethrowUnlessShortage(e);
+            unreadRows |= 1L << row;
+            return false;
+        }
+    }
+
+    /** Lets the reads that found no free descriptor try again. Call it once in a heartbeat interval. */
+    public void onTick() {
+        unreadRows = 0;
     }
 
     /**
@@ -541,7 +568,10 @@ public final class Outbox implements Rows.Table, Shrinkable {
             sendParts(entry, entry.copy, 0);
         } else {
             entry.leaderTerm = term;
-            log.read(prevLogIndex + 1, prevLogIndex + 1, beginParts);
+            if (!read(row, prevLogIndex + 1, prevLogIndex + 1, beginParts)) {
+                entry.index = 0;
+                return Transport.BACK_PRESSURED;
+            }
         }
         // An entry that has left, or was cut off, is sent again from its first part.
         entry.index = partsCode == Transport.BACK_PRESSURED ? prevLogIndex + 1 : 0;

@@ -13,6 +13,7 @@ import io.balsa.raft.internal.status.Members;
 import io.balsa.raft.internal.status.NodeEvents;
 import io.balsa.raft.internal.status.SnapshotMeters;
 import io.balsa.raft.internal.thread.OffLoop;
+import io.balsa.raft.shared.FileFailures;
 import io.balsa.raft.spi.BufferGrowth;
 import io.balsa.raft.spi.Levels;
 import io.balsa.raft.spi.Membership;
@@ -399,7 +400,7 @@ public final class Snapshots {
     private void notSaved(Throwable cause) {
         ended(false);
         final boolean noMemory = cause instanceof OutOfMemoryError;
-        if (!noMemory && !(cause instanceof StorageException)) {
+        if (!noMemory && !(cause instanceof StorageException) && !FileFailures.lacksDescriptors(cause)) {
             throw new RaftException("the state could not be written (" + cause + "): this node stops, since its "
                 + "snapshot would be wrong; fix the state machine's view", cause);
         }
@@ -474,7 +475,7 @@ public final class Snapshots {
     }
 
     /** Sets the warning for the operator, about a trouble that the node survives. */
-    void tell(String what) {
+    public void tell(String what) {
         warningToLog = what;
     }
 

@@ -69,6 +69,8 @@ public final class SimDisk implements CommittedLog.Disk {
     private long namedStoreId;
     /** The founders that were stored last, keyed by the storage id of that time. */
     private Map<Long, Set<Integer>> founders = Map.of();
+    /** Runs before the founders are stored, so that a test can fail that. */
+    Runnable beforeFounders = () -> {};
     private Storage.Standing standing = Storage.Standing.VOTER;
     private Durability durability = Durability.FORCED;
     private boolean recoversUnsafely;
@@ -230,6 +232,7 @@ public final class SimDisk implements CommittedLog.Disk {
 
         @Override
         public void keepFounders(Set<Integer> ids) {
+            disk.beforeFounders.run();
             disk.founders = Map.of(identity.storeId(), ids);
         }
 

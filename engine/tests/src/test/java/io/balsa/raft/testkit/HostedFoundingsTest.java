@@ -6,6 +6,7 @@ import static org.junit.jupiter.api.Assertions.assertInstanceOf;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import java.nio.file.FileSystemException;
 import java.time.Duration;
 import java.util.HashMap;
 import java.util.HashSet;
@@ -27,6 +28,7 @@ import io.balsa.raft.RaftAgent;
 import io.balsa.raft.RaftConfig;
 import io.balsa.raft.SubmitOutcome;
 import io.balsa.raft.spi.Codec;
+import io.balsa.raft.spi.StorageException;
 import io.balsa.raft.spi.Transport;
 import io.balsa.raft.wire.AppendResultDecoder;
 import io.balsa.raft.wire.BooleanType;
@@ -119,6 +121,21 @@ class HostedFoundingsTest {
         assertSays("founded on the hosts [0], but", trouble(1));
         assertServes(1);
         assertServes(2);
+    }
+
+    @Test
+    void aNewcomerTakesNoEntriesUntilItHasADescriptorToStoreItsFounders() {
+        found(Set.of(0), 0);
+        join(1);
+        assertServes(0);
+        disks.get(1).beforeFounders = () -> {
+            throw new StorageException("planted", new FileSystemException("founders", null, "Too many open files"));
+        };
+        final CompletableFuture<ChangeOutcome> added = members.get(0).change(Change.add(1, network.addressOf(1)));
+        pass(10);
+        assertEquals(0, members.get(1).status().lastIndex());
+        disks.get(1).beforeFounders = () -> {};
+        assertInstanceOf(ChangeOutcome.Done.class, await(added));
     }
 
     @Test
