@@ -229,7 +229,7 @@ final class Call implements QueryWindow.Query, Copies.Listener {
     /** Learns what an answer says of the group, which counts even where the call ignores the result. */
     private void read(Failover.Attempt<Endpoint> turn, byte[] bytes, long nowNs) {
         final Endpoint member = turn.member();
-        final PortAnswer answer = context.envelopes().read(bytes, onClusterId);
+        final PortAnswer answer = context.envelopes().read(member, bytes, onClusterId);
         context.ports().onHeard(member, nowNs);
         final Optional<Endpoint> leader =
             answer.namesGroup() ? context.ports().onMember(member, answer, nowNs) : Optional.empty();

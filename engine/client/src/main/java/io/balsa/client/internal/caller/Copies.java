@@ -89,7 +89,8 @@ final class Copies {
 
     private void transmit(Copy copy, KeepAliveSender.@Nullable Wait wait, long nowNs) {
         unrefused++;
-        copy.attempt = context.wire().send(copy.turn.member(), context.envelopes().write(request, nowNs), answer -> {
+        final Endpoint port = copy.turn.member();
+        copy.attempt = context.wire().send(port, context.envelopes().write(request, port, nowNs), answer -> {
             if (wait != null) {
                 settle(wait);
             }

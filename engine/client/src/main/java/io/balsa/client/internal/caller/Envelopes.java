@@ -4,6 +4,7 @@ import java.util.OptionalLong;
 import java.util.Set;
 import java.util.function.LongConsumer;
 
+import io.balsa.aeron.Endpoint;
 import io.balsa.client.internal.message.KeepAlive;
 import io.balsa.client.internal.message.MalformedException;
 import io.balsa.client.internal.message.MessageReader;
@@ -14,7 +15,8 @@ import io.balsa.client.internal.message.Ticket;
 
 /**
  * Addresses a client's requests to its group, and checks that answers come from there. It pins the cluster id of the
- * first member that knows a leader or shows state, and keeps the highest index that the client has seen.
+ * first member that knows a leader or shows state, and keeps the highest index that the client has seen. Until then
+ * a learned port must have the id of the member that named it.
  */
 final class Envelopes {
     private final String group;
@@ -42,11 +44,11 @@ final class Envelopes {
     }
 
     /** Encodes one copy of a request. A request for one member goes without a ticket, so the port joins no copies. */
-    byte[] write(Request request, long nowNs) {
+    byte[] write(Request request, Endpoint port, long nowNs) {
         final Ticket ticket =
             request.isForAnyMember() ? new Ticket(clientId, request.number(), request.leftNs(nowNs)) : Ticket.NONE;
-        return new PortRequest(request.operation().number(), group, clusterId, seenIndex, request.body(), ticket,
-            ports.lastList()).encode();
+        return new PortRequest(request.operation().number(), group, expectedAt(port), seenIndex, request.body(),
+            ticket, ports.lastList()).encode();
     }
 
     /** Encodes a request that has no caller and no timeout, such as a keep-alive. */
@@ -74,8 +76,12 @@ final class Envelopes {
     }
 
     /** Turns whatever comes from outside the client's group into a refusal. */
-    PortAnswer read(byte[] bytes, LongConsumer onClusterId) {
-        return read(bytes, onClusterId, clusterId);
+    PortAnswer read(Endpoint port, byte[] bytes, LongConsumer onClusterId) {
+        return read(bytes, onClusterId, expectedAt(port));
+    }
+
+    private OptionalLong expectedAt(Endpoint port) {
+        return clusterId.isPresent() ? clusterId : ports.clusterOf(port);
     }
 
     private PortAnswer read(byte[] bytes, LongConsumer onClusterId, OptionalLong expected) {

@@ -6,6 +6,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.OptionalLong;
 
 import io.balsa.aeron.Endpoint;
 import io.balsa.client.internal.message.PortAnswer;
@@ -77,6 +78,11 @@ final class KnownPorts {
     /** As {@link PortAddresses#isAdvertised}. */
     boolean isAdvertised(Endpoint port) {
         return addresses.isAdvertised(port);
+    }
+
+    /** As {@link PortAddresses#clusterOf}. */
+    OptionalLong clusterOf(Endpoint port) {
+        return addresses.clusterOf(port);
     }
 
     /** As {@link PortAddresses#lastList}. */
@@ -169,7 +175,7 @@ final class KnownPorts {
     Optional<Endpoint> onMember(Endpoint port, PortAnswer answer, long nowNs) {
         if (answer.ports().isPresent()) {
             answer.ports().ports().forEach(shared::learn);
-            addresses.learn(answer.ports(), answer.role() == PortAnswer.Role.LEADS);
+            addresses.learn(answer.ports(), answer.clusterId(), answer.role() == PortAnswer.Role.LEADS);
             resolve(nowNs);
         }
         final boolean isDone = answer.result().status() == Result.Status.DONE && !hasJustClosed(port, nowNs);
@@ -177,7 +183,8 @@ final class KnownPorts {
             preferred = isDone ? leastSilent(addresses.askedAs(port)) : preferred;
             return Optional.empty();
         }
-        final Optional<Endpoint> leader = PortList.address(answer.leader()).map(named -> learn(named, nowNs));
+        final Optional<Endpoint> leader =
+            PortList.address(answer.leader()).map(named -> learn(named, answer.clusterId(), nowNs));
         if (isDone) {
             followedNs.put(port, nowNs);
             preferred = (leader.isPresent() ? leader.stream()
@@ -187,8 +194,8 @@ final class KnownPorts {
         return leader.filter(other -> !isRecent(silentNs, other, SKIPPED, nowNs));
     }
 
-    private Endpoint learn(Endpoint leader, long nowNs) {
-        if (addresses.learn(leader)) {
+    private Endpoint learn(Endpoint leader, long clusterId, long nowNs) {
+        if (addresses.learn(leader, clusterId)) {
             shared.learn(leader);
             resolve(nowNs);
         }

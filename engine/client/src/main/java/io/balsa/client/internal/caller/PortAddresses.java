@@ -9,6 +9,8 @@ import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.OptionalLong;
+import java.util.SequencedMap;
 import java.util.SequencedSet;
 import java.util.Set;
 import java.util.function.Function;
@@ -25,8 +27,8 @@ final class PortAddresses {
 
     private final List<Endpoint> given;
     private final Function<Endpoint, List<Endpoint>> names;
-    /** The port that was named last comes last. */
-    private final SequencedSet<Endpoint> learned = new LinkedHashSet<>();
+    /** Each port with the cluster id of the member that named it. The port that was named last comes last. */
+    private final SequencedMap<Endpoint, Long> learned = new LinkedHashMap<>();
     /** The candidates that have answered for the group since its leader last listed the ports. */
     private final SequencedSet<Endpoint> found = new LinkedHashSet<>();
     private final Map<Endpoint, List<Endpoint>> askedAs = new HashMap<>();
@@ -45,21 +47,21 @@ final class PortAddresses {
     }
 
     /** Takes a member's list. Any member but the leader may be far behind, so its list only adds. */
-    void learn(PortList list, boolean isOfLeader) {
+    void learn(PortList list, long clusterId, boolean isOfLeader) {
         if (isOfLeader && !list.ports().isEmpty()) {
             learned.clear();
             found.clear();
         }
-        list.ports().forEach(this::add);
+        list.ports().forEach(port -> add(port, clusterId));
         lastList = new PortList(list.digest(), List.of());
     }
 
     /** Takes the port of a leader, and returns whether it is new. */
-    boolean learn(Endpoint leader) {
-        if (given.contains(leader) || learned.contains(leader)) {
+    boolean learn(Endpoint leader, long clusterId) {
+        if (given.contains(leader) || learned.containsKey(leader)) {
             return false;
         }
-        add(leader);
+        add(leader, clusterId);
         lastList = PortList.UNKNOWN;
         return true;
     }
@@ -84,7 +86,14 @@ final class PortAddresses {
 
     /** Returns whether a member of the group has named this port. */
     boolean isAdvertised(Endpoint port) {
-        return learned.stream().anyMatch(named -> askedAs(named).contains(port));
+        return learned.keySet().stream().anyMatch(named -> askedAs(named).contains(port));
+    }
+
+    /** Returns the cluster id of the member that has named this port. It is empty for a given port. */
+    OptionalLong clusterOf(Endpoint port) {
+        return given.stream().anyMatch(own -> askedAs(own).contains(port)) ? OptionalLong.empty()
+            : learned.entrySet().stream().filter(named -> askedAs(named.getKey()).contains(port))
+                .mapToLong(Map.Entry::getValue).findFirst();
     }
 
     /** Returns a port for each address of {@code others} that is no address of the group's own ports. */
@@ -104,13 +113,13 @@ final class PortAddresses {
     }
 
     private List<Endpoint> own() {
-        return Stream.of(given, learned, found).flatMap(Collection::stream).distinct().toList();
+        return Stream.of(given, learned.keySet(), found).flatMap(Collection::stream).distinct().toList();
     }
 
-    private void add(Endpoint port) {
-        learned.addLast(port);
+    private void add(Endpoint port, long clusterId) {
+        learned.putLast(port, clusterId);
         if (learned.size() > MAX_LEARNED) {
-            learned.removeFirst();
+            learned.pollFirstEntry();
         }
     }
 

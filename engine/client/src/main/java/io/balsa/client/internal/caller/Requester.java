@@ -126,7 +126,7 @@ public final class Requester {
     private Wire.Attempt sendOnce(Endpoint port, int operation, byte[] body, Consumer<Result> onResult) {
         return context.wire().send(port, context.envelopes().writeUntimed(operation, ++lastNumber, body), bytes -> {
             shared.onHeard(port); // a port that holds this group's requests may serve other groups
-            final PortAnswer answer = context.envelopes().read(bytes, id -> {});
+            final PortAnswer answer = context.envelopes().read(port, bytes, id -> {});
             if (operation == KeepAlive.OPERATION) {
                 context.search().noteClaim(port, answer);
             }

@@ -221,6 +221,22 @@ class SeveralGroupsTest {
         assertEquals(List.of(1, 0), List.of(own.submitted.size(), rival.submitted.size()));
     }
 
+    @ParameterizedTest
+    @ValueSource(booleans = {true, false})
+    void aNamedPortOfAnotherClusterGetsNoCommand(boolean isNamedAsLeader) {
+        final ScriptedMember own = start("a", 5);
+        final Leadership elected = own.leadership;
+        own.leadership = isNamedAsLeader ? new Leadership(0, 1, 1, "b:1", 1)
+            : new Leadership(0, 0, Outcome.Rejected.NO_LEADER, "", 1);
+        own.group.listPorts(() -> List.of("a:1", "b:1"));
+        final ScriptedMember foreign = start("b", 6);
+        final CompletableFuture<?> waiting = submit();
+        pass(3 * TIMEOUT_NS);
+        own.leadership = elected;
+        assertServed(waiting, PROMPT_NS);
+        assertEquals(List.of(1, 0), List.of(own.submitted.size(), foreign.submitted.size()));
+    }
+
     @Test
     void aTimeoutDuringTheSearchKeepsTheRefusal() {
         ports.remove("b");
