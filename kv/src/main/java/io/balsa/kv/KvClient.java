@@ -35,7 +35,8 @@ import io.balsa.raft.spi.RaftException;
  * retried.
  *
  * <p>While in use, the client refreshes its list of members once a second, so it follows a cluster whose hosts are
- * replaced.
+ * replaced. It sends a request to a learned address only if the node there has the cluster id of the node that named
+ * it.
  *
  * <p>The client takes one call at a time: a second thread that calls meanwhile gets an {@link IllegalStateException}.
  * Calls block, and suit virtual threads. Every call may throw {@link KvException.Unavailable} or

@@ -352,6 +352,7 @@ public final class KvNode implements AutoCloseable {
     private static void watch(Options options, RaftNode<KvReply> raft, RespServer server, NodeHttp http) {
         try {
             server.watchWayToLeader(options.electionTimeout());
+            server.watchAddresses(options.respAdvertised().map(HostPort::parse));
             ExposedPort.warnWhenKnown(options, server.confirmedUsers());
             http.serve(raft, server, options.dir());
         } catch (RuntimeException | Error e) {

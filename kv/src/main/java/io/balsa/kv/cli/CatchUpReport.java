@@ -38,15 +38,17 @@ final class CatchUpReport {
     /** Reports on stderr until the node ends. */
     @SuppressWarnings("FutureReturnValueIgnored") // shutdown throws nothing
     static void follow(KvNode node, Credentials credentials) {
-        final CatchUpReport report = new CatchUpReport(node.status().voter(),
-            leader -> askCommitIndex(leader, credentials), System::nanoTime, Messages::info);
+        final RaftStatus atStart = node.status();
+        final CatchUpReport report = new CatchUpReport(atStart.voter(),
+            leader -> askCommitIndex(leader, atStart.clusterId(), credentials), System::nanoTime, Messages::info);
         node.ended().thenRun(ProgressLines.every(() -> report.look(node.status()))::shutdown);
     }
 
-    private static OptionalLong askCommitIndex(String address, Credentials credentials) {
+    private static OptionalLong askCommitIndex(String address, long clusterId, Credentials credentials) {
         try {
-            return OptionalLong.of(
-                NodeStatus.parse(KvClient.status(address, ProgressLines.INTERVAL, credentials)).commitIndex());
+            final NodeStatus told = NodeStatus.parse(KvClient.status(address, ProgressLines.INTERVAL, credentials));
+            return Long.toHexString(clusterId).equals(told.clusterId()) ? OptionalLong.of(told.commitIndex())
+                : OptionalLong.empty();
         } catch (final KvException e) {
             return OptionalLong.empty();
         }

@@ -19,6 +19,7 @@ import io.balsa.kv.resp.Call;
 import io.balsa.kv.resp.CallClock;
 import io.balsa.kv.resp.Connector;
 import io.balsa.kv.resp.HostPort;
+import io.balsa.kv.resp.OtherClusterException;
 import io.balsa.kv.resp.RespConnection;
 import io.balsa.kv.resp.StoreWords;
 import io.balsa.kv.store.Command;
@@ -100,7 +101,8 @@ public final class ClientCalls implements AutoCloseable {
     public static KvReply askOne(HostPort address, Duration timeout, Connector connector, String command) {
         final long deadlineNs = System.nanoTime() + timeout.toNanos();
         try (RespConnection connection = AnyAddress.open(address.allResolved(), timeout,
-            (each, share) -> connector.open(address, each, System.nanoTime() + share.toNanos(), deadlineNs, false))) {
+            (each, share) -> connector.open(address, each, System.nanoTime() + share.toNanos(), deadlineNs,
+                Optional.empty()))) {
             final KvReply reply = ask(connection, List.of(ascii(command)), deadlineNs);
             if (reply instanceof KvReply.Failure failure) {
                 throw new CallException(failure.code() == KvReply.Code.UNAVAILABLE ? Fate.UNAVAILABLE : Fate.REFUSED,
@@ -207,7 +209,7 @@ public final class ClientCalls implements AutoCloseable {
         private final List<byte[]> words;
         private final long deadlineNs;
         /** From then on the search includes given addresses that no member has. */
-        private final long widenNs;
+        private long widenNs;
         private final Set<HostPort> unreached = new HashSet<>();
         private boolean wasRedirected;
         private long attemptTimeoutNs;
@@ -242,14 +244,15 @@ public final class ClientCalls implements AutoCloseable {
             if (connection == null) {
                 final long answerByNs = systemDeadlineNs(clock.nowNs() + attemptTimeoutNs);
                 final long loginByNs = clock.toSystemNs(deadlineNs);
-                connection = connector.open(address, route.address(), answerByNs, loginByNs, needsLeader);
+                connection = route.connect(connector, answerByNs, loginByNs, needsLeader);
             }
             final long startNs = clock.nowNs();
             final long untilNs = systemDeadlineNs(startNs + allowedNs(startNs));
             sending();
             final KvReply reply = exchange.ask(connection, words, untilNs);
             lastAnswerNs = clock.nowNs() - startNs;
-            refreshNodes(address, !(reply instanceof KvReply.Failure));
+            received(reply, connection, untilNs);
+            refreshNodes(!(reply instanceof KvReply.Failure));
             return reply;
         }
 
@@ -259,6 +262,9 @@ public final class ClientCalls implements AutoCloseable {
             final boolean seemsOutOfReach = wasRedirected && connection == null && unreached.add(address);
             if (failure instanceof SocketTimeoutException && !seemsOutOfReach) {
                 attemptTimeoutNs *= 2; // the whole group may be slow, and early repetitions make it slower
+            }
+            if (failure instanceof OtherClusterException) {
+                widenNs = clock.nowNs(); // after a restore, only a given address leads to the new cluster
             }
             deadEnd = address;
             tryAnother();
@@ -300,12 +306,11 @@ public final class ClientCalls implements AutoCloseable {
                 : new CallException(Fate.REFUSED, why);
         }
 
-        private void refreshNodes(HostPort address, boolean served) {
+        private void refreshNodes(boolean served) {
             final long nowNs = clock.nowNs();
             if (route.nodes.isDue(served, nowNs)) {
                 try {
-                    route.nodes.refresh(connection, address, served, nowNs,
-                        systemDeadlineNs(nowNs + OPTIONAL_TIMEOUT_NS));
+                    route.refreshNodes(connection, served, nowNs, systemDeadlineNs(nowNs + OPTIONAL_TIMEOUT_NS));
                 } catch (IOException e) {
                     disconnect(); // the call has its reply all the same
                 }
@@ -338,7 +343,7 @@ public final class ClientCalls implements AutoCloseable {
             noteTrouble(trouble);
             return switch (failure.code()) {
                 case NOTLEADER -> {
-                    redirect(hintOf(failure));
+                    redirect(SearchRoute.hintOf(failure));
                     yield false;
                 }
                 case OVERLOADED -> false;

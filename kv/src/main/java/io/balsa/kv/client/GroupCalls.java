@@ -92,11 +92,13 @@ public final class GroupCalls {
             final long nowNs = System.nanoTime();
             final long untilNs = Math.min(deadlineNs, nowNs + attemptNs);
             try (RespConnection connection =
-                connector.open(node, route.address(), Math.min(deadlineNs, nowNs + CONNECT_NS), untilNs, true)) {
+                route.connect(connector, Math.min(deadlineNs, nowNs + CONNECT_NS), untilNs, true)) {
                 sending();
                 connection.send(words);
                 connection.flush();
-                return answer(connection, untilNs);
+                final KvReply reply = answer(connection, untilNs);
+                received(reply, connection, untilNs);
+                return reply;
             }
         }
 
@@ -127,7 +129,7 @@ public final class GroupCalls {
             }
             noteTrouble(node + switch (failure.code()) {
                 case NOTLEADER -> {
-                    final Optional<HostPort> hint = hintOf(failure);
+                    final Optional<HostPort> hint = SearchRoute.hintOf(failure);
                     isNextChosen = hint.isPresent() && route.tryFollow(hint.get());
                     yield hint.map(leader -> " takes " + leader + " for the leader")
                         .orElse(" does not lead, and knows no leader");

@@ -3,8 +3,11 @@ package io.balsa.kv.client;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
+import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
+import java.util.Map;
+import java.util.OptionalLong;
 import java.util.Set;
 import java.util.concurrent.TimeUnit;
 
@@ -19,7 +22,8 @@ final class KnownNodes {
     private static final long REFRESH_IN_TROUBLE_NS = TimeUnit.MILLISECONDS.toNanos(100);
 
     private final List<HostPort> given;
-    private final Set<HostPort> members = new LinkedHashSet<>();
+    /** Each member, with the cluster id of the node that named it last. */
+    private final Map<HostPort, OptionalLong> members = new LinkedHashMap<>();
     private boolean asked;
     private long askedNs;
 
@@ -32,7 +36,16 @@ final class KnownNodes {
 
     /** Returns the members that nodes have named, or else the given addresses. */
     List<HostPort> likely() {
-        return members.isEmpty() ? given : List.copyOf(members);
+        return members.isEmpty() ? given : List.copyOf(members.keySet());
+    }
+
+    boolean isGiven(HostPort address) {
+        return given.contains(address);
+    }
+
+    /** Returns the cluster id of the node that named this member, if it told one. */
+    OptionalLong clusterOf(HostPort member) {
+        return members.getOrDefault(member, OptionalLong.empty());
     }
 
     HostPort first() {
@@ -47,9 +60,9 @@ final class KnownNodes {
     List<HostPort> candidates(boolean widely) {
         final Set<HostPort> distinct = new LinkedHashSet<>(given);
         if (!widely && !members.isEmpty()) {
-            distinct.retainAll(members);
+            distinct.retainAll(members.keySet());
         }
-        distinct.addAll(members);
+        distinct.addAll(members.keySet());
         return List.copyOf(distinct);
     }
 
@@ -58,12 +71,8 @@ final class KnownNodes {
         return !asked || nowNs - askedNs >= (served ? REFRESH_NS : REFRESH_IN_TROUBLE_NS);
     }
 
-    /**
-     * Asks a node for the other members.
-     *
-     * @param served whether it has just served a call; a node that refused may lag behind, and can only add addresses
-     */
-    void refresh(RespConnection connection, HostPort node, boolean served, long nowNs, long deadlineNs)
+    /** Asks a node for the other members, and returns them behind that node. It is empty if the node names none. */
+    List<HostPort> askMembers(RespConnection connection, HostPort node, long nowNs, long deadlineNs)
         throws IOException {
         asked = true;
         askedNs = nowNs;
@@ -74,11 +83,21 @@ final class KnownNodes {
             for (final byte[] other : others) {
                 named.add(parse(other));
             }
-            if (served) {
-                members.retainAll(named);
-            }
-            members.addAll(named);
+            return named;
         }
+        return List.of();
+    }
+
+    /**
+     * Takes the members that a node of {@code cluster} has named.
+     *
+     * @param served whether it has just served a call; a node that refused may lag behind, and can only add addresses
+     */
+    void learn(List<HostPort> named, OptionalLong cluster, boolean served) {
+        if (served && !named.isEmpty()) {
+            members.keySet().retainAll(named);
+        }
+        named.forEach(member -> members.put(member, cluster));
     }
 
     private static HostPort parse(byte[] address) throws IOException {

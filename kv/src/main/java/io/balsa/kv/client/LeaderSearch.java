@@ -1,12 +1,13 @@
 package io.balsa.kv.client;
 
 import java.io.IOException;
-import java.util.Optional;
 
 import io.balsa.kv.data.KvReply;
 import io.balsa.kv.resp.DeniedException;
 import io.balsa.kv.resp.HostPort;
 import io.balsa.kv.resp.NotLeaderException;
+import io.balsa.kv.resp.OtherClusterException;
+import io.balsa.kv.resp.RespConnection;
 
 /**
  * Takes one request from node to node until one answers it, and remembers whether an attempt may have taken effect. A
@@ -32,7 +33,7 @@ abstract class LeaderSearch {
     /** Returns whether an interrupt of the caller rules out another attempt. */
     abstract boolean endsByInterrupt();
 
-    /** Makes one attempt, and calls {@link #sending} before its first byte leaves. */
+    /** Makes one attempt, with {@link #sending} before its first byte and {@link #received} after its reply. */
     abstract KvReply ask(HostPort node) throws IOException;
 
     /** Turns to another node after an attempt without a reply, and returns what to report of it. */
@@ -70,7 +71,7 @@ abstract class LeaderSearch {
             pause();
         }
         route.onTimedOut();
-        throw timedOut(trouble + denials.aboutTheLeader());
+        throw timedOut(denials.withCause(trouble));
     }
 
     /** Returns null where the node gave no reply. */
@@ -86,7 +87,8 @@ abstract class LeaderSearch {
                 route.onReached();
             }
             final boolean isFinal = denials.recordAndCheckFinal(node, e, route);
-            trouble = onSilence(node, e);
+            final String silence = onSilence(node, e);
+            trouble = e instanceof OtherClusterException ? ClientCalls.reason(e) : silence;
             if (isFinal) {
                 throw denied(node + ": " + ClientCalls.reason(e));
             }
@@ -94,12 +96,11 @@ abstract class LeaderSearch {
         }
     }
 
-    /** Returns the node that a NOTLEADER reply names. Other nodes may know where it names none. */
-    static Optional<HostPort> hintOf(KvReply.Failure notLeader) {
-        try {
-            return Optional.of(HostPort.parse(notLeader.message()));
-        } catch (IllegalArgumentException none) {
-            return Optional.empty();
+    /** Prepares to follow the hint in {@code reply}, if any, while the connection to its sender is open. */
+    final void received(KvReply reply, RespConnection connection, long deadlineNs) throws IOException {
+        if (reply instanceof KvReply.Failure failure && failure.code() == KvReply.Code.NOTLEADER) {
+            sent = false; // the request was refused, whatever becomes of the connection now
+            route.onNamed(SearchRoute.hintOf(failure).stream().toList(), connection, deadlineNs);
         }
     }
 

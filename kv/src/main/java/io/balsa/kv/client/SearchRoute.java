@@ -1,19 +1,28 @@
 package io.balsa.kv.client;
 
+import java.io.IOException;
 import java.net.Inet6Address;
 import java.net.InetSocketAddress;
 import java.util.ArrayDeque;
 import java.util.Deque;
 import java.util.List;
 import java.util.Optional;
+import java.util.OptionalLong;
 import java.util.function.Function;
 
 import io.balsa.client.shared.SearchOrder;
+import io.balsa.kv.data.KvReply;
+import io.balsa.kv.resp.Connector;
 import io.balsa.kv.resp.HostPort;
+import io.balsa.kv.resp.RespConnection;
+import io.balsa.kv.resp.StatusReply;
 
 /**
  * Holds where a client's next attempt goes: to the nodes in their {@link SearchOrder}, and to each address of a node's
  * name. A client keeps it between requests, so short calls complete a round together.
+ *
+ * <p>A learned address must show the cluster id of the node that named it. A given address may lead to any cluster,
+ * such as a restored one, and is asked for its id only when it names an address that was not given.
  */
 final class SearchRoute {
     final KnownNodes nodes;
@@ -21,12 +30,14 @@ final class SearchRoute {
     private final SearchOrder<HostPort> order = new SearchOrder<>();
     private final Deque<Turn> furtherAddresses = new ArrayDeque<>();
     private HostPort node;
+    /** The cluster id that a learned {@code node} must show, or that a given one has told on this connection. */
+    private OptionalLong cluster = OptionalLong.empty();
     private Optional<InetSocketAddress> address = Optional.empty();
     /** The address that answered last. Those of the other IP version would only slow a failover down. */
     private Optional<InetSocketAddress> proven = Optional.empty();
 
     /** Keeps the name with its address, since a certificate is checked against the name. */
-    private record Turn(HostPort node, InetSocketAddress address) {
+    private record Turn(HostPort node, InetSocketAddress address, OptionalLong cluster) {
     }
 
     SearchRoute(KnownNodes nodes, Function<HostPort, List<InetSocketAddress>> names) {
@@ -45,10 +56,54 @@ final class SearchRoute {
             final List<InetSocketAddress> all = names.apply(node);
             final List<InetSocketAddress> alike = all.stream().filter(this::hasProvenVersion).toList();
             final List<InetSocketAddress> usable = alike.isEmpty() ? all : alike;
-            usable.stream().skip(1).forEach(each -> furtherAddresses.add(new Turn(node, each)));
+            usable.stream().skip(1).forEach(each -> furtherAddresses.add(new Turn(node, each, cluster)));
             address = Optional.of(usable.getFirst());
         }
         return address.orElseThrow();
+    }
+
+    /**
+     * Connects to {@link #node} and logs in, with the deadlines of {@link Connector#open(HostPort, long, long)}.
+     *
+     * @throws io.balsa.kv.resp.OtherClusterException if the address was learned, and another cluster answers there
+     */
+    RespConnection connect(Connector connector, long answerByNs, long loginByNs, boolean wantsLeader)
+        throws IOException {
+        if (nodes.isGiven(node)) {
+            cluster = OptionalLong.empty();
+        }
+        final long timeoutNs = answerByNs - System.nanoTime();
+        final RespConnection connection = connector.open(node, address(), answerByNs, loginByNs,
+            wantsLeader ? Optional.of(this::canFollowWithoutLogin) : Optional.empty());
+        try {
+            if (cluster.isPresent()) {
+                StatusReply.ask(connection, Math.min(loginByNs, System.nanoTime() + timeoutNs))
+                    .requireCluster(cluster.getAsLong(), node);
+            }
+            return connection;
+        } catch (IOException | RuntimeException | Error e) {
+            connection.close();
+            throw e;
+        }
+    }
+
+    /** A node tells its cluster id only after the login. */
+    private boolean canFollowWithoutLogin(KvReply.Failure notLeader) {
+        return hintOf(notLeader).filter(hint -> cluster.isPresent() || nodes.isGiven(hint)).isPresent();
+    }
+
+    /** Asks {@link #node} for its cluster id, if the addresses that it has named need one. */
+    void onNamed(List<HostPort> named, RespConnection connection, long deadlineNs) throws IOException {
+        if (cluster.isEmpty() && !named.stream().allMatch(nodes::isGiven)) {
+            cluster = StatusReply.ask(connection, deadlineNs).clusterId();
+        }
+    }
+
+    /** Learns the members from {@link #node}; see {@link KnownNodes#learn} for {@code served}. */
+    void refreshNodes(RespConnection connection, boolean served, long nowNs, long deadlineNs) throws IOException {
+        final List<HostPort> named = nodes.askMembers(connection, node, nowNs, deadlineNs);
+        onNamed(named, connection, deadlineNs);
+        nodes.learn(named, cluster, served);
     }
 
     boolean hasFurtherAddresses() {
@@ -60,13 +115,27 @@ final class SearchRoute {
         if (hasFurtherAddresses()) {
             final Turn turn = furtherAddresses.remove();
             node = turn.node;
+            cluster = turn.cluster;
             address = Optional.of(turn.address);
         } else {
             turnTo(order.after(node, nodes.candidates(widely)));
+            cluster = nodes.clusterOf(node);
         }
     }
 
-    /** Turns to a node that was named as the leader, unless this round has followed that hint before. */
+    /** Returns the node that a NOTLEADER reply names. Other nodes may know where it names none. */
+    static Optional<HostPort> hintOf(KvReply.Failure notLeader) {
+        try {
+            return Optional.of(HostPort.parse(notLeader.message()));
+        } catch (IllegalArgumentException none) {
+            return Optional.empty();
+        }
+    }
+
+    /**
+     * Turns to a node that was named as the leader, unless this round has followed that hint before. It must be in the
+     * cluster of the present node.
+     */
     boolean tryFollow(HostPort hint) {
         final boolean follows = order.tryFollow(node, hint);
         if (follows) {

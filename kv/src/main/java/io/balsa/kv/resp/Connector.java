@@ -10,6 +10,7 @@ import java.security.cert.CertificateNotYetValidException;
 import java.util.Optional;
 import java.util.concurrent.TimeUnit;
 import java.util.function.LongSupplier;
+import java.util.function.Predicate;
 import javax.net.ssl.SSLException;
 
 import io.balsa.aeron.ClusterKey;
@@ -57,19 +58,20 @@ public record Connector(Optional<TlsContext> tls, Login login) {
      * @throws DeniedException when a certificate, the password or the key is refused, or the node requires TLS
      */
     public RespConnection open(HostPort address, long answerByNs, long loginByNs) throws IOException {
-        return open(address, address.resolved(), answerByNs, loginByNs, false);
+        return open(address, address.resolved(), answerByNs, loginByNs, Optional.empty());
     }
 
     /**
      * Connects and logs in as {@link #open(HostPort, long, long)} does, at one address of a name.
      *
      * @param resolved one of {@link HostPort#allResolved}; the certificate must name the host of {@code address}
-     * @param wantsLeader whether to ask who leads before sending a password, which saves a slow check at a follower.
-     *     The connection may still be to a follower: with any other login, or if the node knows no leader
-     * @throws NotLeaderException if that question names another node as the leader
+     * @param leavesFor if present, the node is asked who leads before it gets a password, which saves a slow check at a
+     *     follower. It tells whether the caller would follow that hint without a login here. The connection may still
+     *     be to a follower, as with any other login, or if the node knows no leader
+     * @throws NotLeaderException if the node names a leader that {@code leavesFor} accepts
      */
     public RespConnection open(HostPort address, InetSocketAddress resolved, long answerByNs, long loginByNs,
-                               boolean wantsLeader)
+                               Optional<Predicate<KvReply.Failure>> leavesFor)
         throws IOException {
         final long timeoutNs = answerByNs - System.nanoTime();
         final LongSupplier nextAnswerByNs = () -> Math.min(loginByNs, System.nanoTime() + timeoutNs);
@@ -77,8 +79,8 @@ public record Connector(Optional<TlsContext> tls, Login login) {
             final RespConnection connection = new RespConnection(address, resolved, tls, answerByNs);
             try {
                 requireOk(address, connection.ask(nextAnswerByNs.getAsLong(), "BALSA.DIRECT"));
-                if (wantsLeader && login instanceof Login.Password) {
-                    requireLeader(connection, nextAnswerByNs.getAsLong());
+                if (leavesFor.isPresent() && login instanceof Login.Password) {
+                    requireLeader(connection, leavesFor.get(), nextAnswerByNs.getAsLong());
                 }
                 switch (login) {
                     case Login.None none -> {
@@ -100,13 +102,14 @@ public record Connector(Optional<TlsContext> tls, Login login) {
     }
 
     /**
-     * Throws {@code NotLeaderException} if the node names another as the leader, and accepts any other reply. It sends
+     * Throws {@code NotLeaderException} if the node names a leader that {@code leavesFor} accepts. It sends
      * {@code BALSA.USERS}, the one request for the leader that needs no login.
      */
-    private static void requireLeader(RespConnection connection, long deadlineNs) throws IOException {
-        if (connection.ask(deadlineNs, "BALSA.USERS") instanceof KvReply.Failure(KvReply.Code code, String leader)
-            && code == KvReply.Code.NOTLEADER && !leader.equals("?")) {
-            throw new NotLeaderException(leader);
+    private static void requireLeader(RespConnection connection, Predicate<KvReply.Failure> leavesFor, long deadlineNs)
+        throws IOException {
+        if (connection.ask(deadlineNs, "BALSA.USERS") instanceof KvReply.Failure hint
+            && hint.code() == KvReply.Code.NOTLEADER && leavesFor.test(hint)) {
+            throw new NotLeaderException(hint.message());
         }
     }
 

@@ -55,6 +55,11 @@ public interface Replica {
     /** Returns the node's status. Blocks for one turn of the node's loop. */
     RaftStatus status();
 
+    /** Returns the id of the node's cluster. */
+    default long clusterId() {
+        return status().clusterId();
+    }
+
     /** Returns the node's metrics, or empty if the replica keeps none. */
     default Optional<RaftMetrics> metrics() {
         return Optional.empty();
@@ -119,6 +124,7 @@ public interface Replica {
     /** Returns a replica that delegates to {@code node}; {@code seal} reports on the transport's encryption. */
     static Replica of(RaftNode<KvReply> node, Storage storage, Supplier<SealStatus> seal) {
         final CompletableFuture<Optional<String>> ended = node.ended();
+        final long clusterId = storage.identity().clusterId();
         return new Replica() {
             @Override
             public SealStatus sealStatus() {
@@ -163,6 +169,11 @@ public interface Replica {
             @Override
             public RaftStatus status() {
                 return node.status();
+            }
+
+            @Override
+            public long clusterId() {
+                return clusterId;
             }
 
             @Override

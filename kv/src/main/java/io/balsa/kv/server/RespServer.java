@@ -28,6 +28,7 @@ import io.balsa.kv.server.access.HttpAccess;
 import io.balsa.kv.server.access.NodeAccess;
 import io.balsa.kv.server.access.ReplicatedUsers;
 import io.balsa.kv.server.admin.ClientSnapshots;
+import io.balsa.kv.server.admin.SentinelCommands;
 import io.balsa.kv.server.connection.ClientConnection;
 import io.balsa.kv.server.connection.NodeCommands;
 import io.balsa.kv.server.connection.NodeServices;
@@ -39,6 +40,7 @@ import io.balsa.kv.server.forward.ClientPaths;
 import io.balsa.kv.server.forward.FollowerHeaps;
 import io.balsa.kv.server.forward.Forwarder;
 import io.balsa.kv.server.forward.LeaderPath;
+import io.balsa.kv.server.forward.PeerPorts;
 import io.balsa.kv.server.forward.Upstreams;
 import io.balsa.kv.server.net.ClientBudget;
 import io.balsa.kv.server.net.ClientSocket;
@@ -75,6 +77,7 @@ public final class RespServer implements AutoCloseable {
     private static final long FOLLOWERS_POLL_NS = TimeUnit.SECONDS.toNanos(5);
     /** The pause between polls of the leader's client port, and of the followers until all have answered. */
     private static final long FAST_POLL_NS = TimeUnit.MILLISECONDS.toNanos(500);
+    private static final long SURVEY_NS = TimeUnit.SECONDS.toNanos(5);
     /** The pause between polls while readiness waits for the first probe of the leader's client port. */
     private static final long FIRST_PROBE_POLL_NS = TimeUnit.MILLISECONDS.toNanos(20);
     private static final long USERS_POLL_NS = TimeUnit.MILLISECONDS.toNanos(20);
@@ -126,6 +129,7 @@ public final class RespServer implements AutoCloseable {
     private final ServerSocket serverSocket;
     private final Settings settings;
     private final Shared shared;
+    private final PeerPorts peerPorts;
     private final Upstreams upstreams;
     private final OpenConnections open;
     private final CompletableFuture<Users> confirmedUsers = new CompletableFuture<>();
@@ -142,18 +146,21 @@ public final class RespServer implements AutoCloseable {
                        Protection protection, HostPort advertised, CallClock clock, LongSupplier stallClockNs) {
         this.serverSocket = serverSocket;
         this.settings = settings;
-        this.upstreams = new Upstreams(protection.connector(), clock);
+        this.peerPorts = new PeerPorts(replica, protection.connector());
+        this.upstreams = new Upstreams(peerPorts, clock);
         this.open = new OpenConnections(settings.maxConnections);
         final Router router =
             new Router(replica, machine, new Forwarder(replica, machine, upstreams, settings.readBudget));
         router.setUsersConfirmed(protection.usersIndex() == 0);
         final Channels channels = new Channels(machine::users, settings.readBudget / 4);
         machine.listen(channels);
+        final SentinelCommands sentinel = new SentinelCommands(replica, advertised, peerPorts);
         final NodeServices node = new NodeServices(advertised, System.nanoTime(), open, new LongAdder(), channels,
-            new LeaderWatch(replica, advertised, channels, machine::users, settings.requestDeadline.toNanos()),
-            new Upstreams(protection.connector()),
-            new ClientPaths(protection.tls(), new LeaderPath(replica, protection.connector()),
-                new FollowerHeaps(replica, router.gate(), protection.connector())));
+            new LeaderWatch(replica, sentinel, channels, machine::users, settings.requestDeadline.toNanos()),
+            new Upstreams(peerPorts),
+            new ClientPaths(protection.tls(), new LeaderPath(replica, peerPorts),
+                new FollowerHeaps(replica, router.gate(), peerPorts)),
+            sentinel);
         this.shared = new Shared(replica, machine, router,
             new SessionPool(settings.maxConnections), new ScanCursors(MAX_CURSORS, CURSOR_BYTES),
             budget(settings.readBudget, stallClockNs), budget(2 * settings.readBudget, stallClockNs),
@@ -315,6 +322,21 @@ public final class RespServer implements AutoCloseable {
             while (!closed) {
                 path.poll(System.nanoTime());
                 LockSupport.parkNanos(path.awaitsFirstProbe() ? FIRST_PROBE_POLL_NS : FAST_POLL_NS);
+            }
+        });
+    }
+
+    /**
+     * Starts a thread that keeps checking which cluster answers at the members' addresses, for Sentinel. The thread
+     * ends after the server closes.
+     *
+     * @param own this node's address, if a setting names it
+     */
+    public void watchAddresses(Optional<HostPort> own) {
+        Thread.ofVirtual().name("resp-addresses").start(() -> {
+            while (!closed) {
+                peerPorts.survey(own);
+                LockSupport.parkNanos(SURVEY_NS);
             }
         });
     }

@@ -18,6 +18,7 @@ import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.concurrent.atomic.AtomicReferenceArray;
 import java.util.function.IntConsumer;
+import java.util.stream.IntStream;
 
 import io.balsa.harness.Poll;
 import io.balsa.kv.data.KvReply;
@@ -69,6 +70,9 @@ public final class FakeCluster implements AutoCloseable {
     public final List<KvStateMachine> machines = new ArrayList<>();
     public final Queue<Fate> fates = new ConcurrentLinkedQueue<>();
     public volatile int level = 1;
+    public volatile long id = 0xBA15AL;
+    /** Whether the status has a membership, from which clients learn the addresses. */
+    volatile boolean listsMembers;
     /** Whether the members cannot tell yet if the group stays below a level. */
     volatile boolean isLevelOpen;
     /** Runs before a member decides on a level, as the read of a real one does. */
@@ -297,11 +301,13 @@ public final class FakeCluster implements AutoCloseable {
                 peers.add(new RaftStatus.Peer(i, applied, applied + 1, true, true, advertised.get(i)));
             }
         }
+        final List<Membership.Member> members = IntStream.range(0, listsMembers ? machines.size() : 0)
+            .mapToObj(member -> new Membership.Member(member, true, false, false, 0, "member-" + member)).toList();
         return new RaftStatus(id, leader == id ? Role.LEADER : Role.FOLLOWER, 7, leader, applied, applied, applied,
-            applied, true, 0xBA15AL, Durability.FORCED, Optional.empty(), 1,
+            applied, true, this.id, Durability.FORCED, Optional.empty(), 1,
             Collections.unmodifiableList(peers), 0, 0,
             RaftStatus.Snapshots.NONE, RaftStatus.StateCheck.NONE, RaftStatus.SlowApplies.NONE, List.of(),
-            Optional.empty(), new Membership.Entry(0, new Membership(level, List.of())), false);
+            Optional.empty(), new Membership.Entry(0, new Membership(level, members)), false);
     }
 
     private static DirectBuffer copy(DirectBuffer buffer, int offset, int length) {

@@ -11,6 +11,7 @@ import io.balsa.kv.resp.HostPort;
 import io.balsa.kv.resp.NodeRequest.Sentinel;
 import io.balsa.kv.server.Replica;
 import io.balsa.kv.server.forward.Forwarder;
+import io.balsa.kv.server.forward.PeerPorts;
 import io.balsa.kv.server.net.Response;
 import io.balsa.raft.Leadership;
 import io.balsa.raft.RaftStatus;
@@ -18,7 +19,8 @@ import io.balsa.raft.spi.Threads;
 
 /**
  * Answers as a Redis Sentinel would: the leader is the master, and every member is a sentinel. The list of replicas is
- * empty, because a follower cannot tell which other followers are alive and libraries would read from dead ones.
+ * empty, because a follower cannot tell which other followers are alive and libraries would read from dead ones. No
+ * answer names a {@linkplain PeerPorts foreign} address.
  */
 public final class SentinelCommands {
     /** Covers a usual election, and is shorter than the default timeouts of the libraries. */
@@ -33,14 +35,26 @@ public final class SentinelCommands {
 
     private final Replica replica;
     private final HostPort self;
+    private final PeerPorts ports;
 
-    public SentinelCommands(Replica replica, HostPort self) {
+    public SentinelCommands(Replica replica, HostPort self, PeerPorts ports) {
         this.replica = replica;
         this.self = self;
+        this.ports = ports;
     }
 
-    /** Returns where clients reach the leader, which may be the node at {@code self}. */
-    public static Optional<HostPort> leader(Leadership known, HostPort self) {
+    /** Returns where clients reach this node. */
+    public HostPort self() {
+        return self;
+    }
+
+    /** Returns where clients reach the leader, which may be this node. It is empty for a foreign address. */
+    public Optional<HostPort> leader(Leadership known) {
+        return advertisedLeader(known).filter(address -> ports.refusalOf(address).isEmpty());
+    }
+
+    /** Returns the address that the leader advertises, even a foreign one. */
+    public Optional<HostPort> advertisedLeader(Leadership known) {
         return known.leads() ? Optional.of(self) : Forwarder.leaderAddress(known);
     }
 
@@ -55,9 +69,9 @@ public final class SentinelCommands {
             return REMOVED;
         }
         return switch (request) {
-            case MASTER_ADDRESS -> leader(awaitLeader(), self)
-                .map(at -> Response.texts(List.of(at.host(), Integer.toString(at.port())))).orElse(NO_LEADER);
-            case MASTER -> master(awaitLeader()).orElse(NO_LEADER);
+            case MASTER_ADDRESS -> leader(awaitLeader())
+                .map(at -> Response.texts(List.of(at.host(), Integer.toString(at.port())))).orElseGet(this::noMaster);
+            case MASTER -> master(awaitLeader()).orElseGet(this::noMaster);
             case MASTERS -> new KvReply.Many(KvReply.Shape.ARRAY, master(awaitLeader()).stream().toList());
             case REPLICAS -> KvReply.Many.array();
             case SENTINELS -> sentinels(replica.status());
@@ -65,9 +79,14 @@ public final class SentinelCommands {
         };
     }
 
+    private KvReply noMaster() {
+        return advertisedLeader(replica.leadership()).flatMap(ports::refusalOf)
+            .<KvReply>map(why -> new KvReply.Failure(KvReply.Code.UNAVAILABLE, why)).orElse(NO_LEADER);
+    }
+
     private Leadership awaitLeader() {
         final long startNs = System.nanoTime();
-        while (leader(replica.leadership(), self).isEmpty() && System.nanoTime() - startNs < ELECTION_NS) {
+        while (advertisedLeader(replica.leadership()).isEmpty() && System.nanoTime() - startNs < ELECTION_NS) {
             Threads.pause(POLL_NS);
         }
         return replica.leadership();
@@ -75,7 +94,7 @@ public final class SentinelCommands {
 
     private Optional<KvReply> master(Leadership known) {
         final RaftStatus status = replica.status();
-        return leader(known, self).map(address -> Response.map(
+        return leader(known).map(address -> Response.map(
             "name", Sentinel.MASTER_NAME,
             "ip", address.host(),
             "port", address.port(),
@@ -88,11 +107,12 @@ public final class SentinelCommands {
             "quorum", ReplicationWait.majority(status)));
     }
 
-    private static Stream<RaftStatus.Peer> others(RaftStatus status) {
-        return status.peers().stream().filter(peer -> !peer.advertised().isEmpty());
+    private Stream<RaftStatus.Peer> others(RaftStatus status) {
+        return status.peers().stream().filter(peer -> !peer.advertised().isEmpty())
+            .filter(peer -> ports.refusalOf(HostPort.parse(peer.advertised())).isEmpty());
     }
 
-    private static KvReply sentinels(RaftStatus status) {
+    private KvReply sentinels(RaftStatus status) {
         return new KvReply.Many(KvReply.Shape.ARRAY, others(status).map(peer -> sentinel(status, peer)).toList());
     }
 

@@ -4,7 +4,6 @@ import io.balsa.kv.data.KvReply;
 import io.balsa.kv.resp.Call;
 import io.balsa.kv.resp.NodeRequest;
 import io.balsa.kv.server.admin.ReplicationWait;
-import io.balsa.kv.server.admin.SentinelCommands;
 import io.balsa.kv.server.net.Response;
 import io.balsa.kv.server.pubsub.Subscriber;
 import io.balsa.kv.server.route.ReplyRoom;
@@ -47,8 +46,7 @@ public final class NodeCommands {
                 new ReplicationWait(shared.replica(), shared.node().statusLinks(), client.socket()).answer(wait));
             case NodeRequest.ClientInfo info -> Response.of(new ClientList(shared, client).info());
             case NodeRequest.Clients clients -> Response.of(new ClientList(shared, client).answer(clients, room));
-            case NodeRequest.Sentinel asked ->
-                Response.of(new SentinelCommands(shared.replica(), shared.node().address()).answer(asked));
+            case NodeRequest.Sentinel asked -> Response.of(shared.node().sentinel().answer(asked));
             case NodeRequest.Subscribe subscribe -> subscribe(subscribe);
             case NodeRequest.Unsubscribe unsubscribe -> writer -> client.subscriber().unsubscribe(unsubscribe, writer);
             case NodeRequest.PubSub asked ->

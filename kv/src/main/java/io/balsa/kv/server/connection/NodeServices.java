@@ -4,6 +4,7 @@ import java.util.concurrent.atomic.LongAdder;
 
 import io.balsa.kv.resp.HostPort;
 import io.balsa.kv.resp.NodeRequest;
+import io.balsa.kv.server.admin.SentinelCommands;
 import io.balsa.kv.server.forward.ClientPaths;
 import io.balsa.kv.server.forward.Upstreams;
 import io.balsa.kv.server.pubsub.Channels;
@@ -20,5 +21,6 @@ import io.balsa.kv.server.pubsub.LeaderWatch;
  * @param paths       reports the faults that keep clients from being served
  */
 public record NodeServices(HostPort address, long startedNs, OpenConnections open, LongAdder requests,
-                           Channels channels, LeaderWatch leaderWatch, Upstreams statusLinks, ClientPaths paths) {
+                           Channels channels, LeaderWatch leaderWatch, Upstreams statusLinks, ClientPaths paths,
+                           SentinelCommands sentinel) {
 }

@@ -9,9 +9,7 @@ import java.util.Optional;
 import java.util.concurrent.ConcurrentHashMap;
 
 import io.balsa.admin.NodeStatus;
-import io.balsa.kv.resp.Connector;
 import io.balsa.kv.resp.HostPort;
-import io.balsa.kv.resp.RespConnection;
 import io.balsa.kv.server.Replica;
 import io.balsa.kv.server.route.GrowthGate;
 import io.balsa.raft.RaftStatus;
@@ -27,17 +25,17 @@ public final class FollowerHeaps {
 
     private final Replica replica;
     private final GrowthGate gate;
-    private final Connector connector;
+    private final PeerPorts ports;
     /** The last limit of each member. It is kept while the member is down, since it may return. */
     private final Map<Integer, Long> limits = new HashMap<>();
     private final Map<Integer, String> failures = new ConcurrentHashMap<>();
     private final UnreachablePeers unreachable = new UnreachablePeers(
         "this leader may take more data than that node has heap for", Duration.ofSeconds(10));
 
-    public FollowerHeaps(Replica replica, GrowthGate gate, Connector connector) {
+    public FollowerHeaps(Replica replica, GrowthGate gate, PeerPorts ports) {
         this.replica = replica;
         this.gate = gate;
-        this.connector = connector;
+        this.ports = ports;
     }
 
     /**
@@ -61,8 +59,7 @@ public final class FollowerHeaps {
         boolean known = true;
         for (final RaftStatus.Peer peer : status.peers()) {
             if (peer.connected() && !peer.advertised().isEmpty()) {
-                final Optional<Long> limit =
-                    limitOf(peer.nodeId(), status.clusterId(), HostPort.parse(peer.advertised()));
+                final Optional<Long> limit = limitOf(peer.nodeId(), HostPort.parse(peer.advertised()));
                 limit.ifPresent(bytes -> limits.put(peer.nodeId(), bytes));
                 known &= limit.isPresent();
             }
@@ -81,10 +78,10 @@ public final class FollowerHeaps {
      * if its status names no limit, and empty if no readable status came. An I/O failure is recorded in
      * {@code failures} and {@code unreachable}, and any answer from that peer clears the record.
      */
-    private Optional<Long> limitOf(int peer, long clusterId, HostPort address) {
+    private Optional<Long> limitOf(int peer, HostPort address) {
         final long nowNs = System.nanoTime();
-        try (RespConnection connection = connector.open(address, nowNs + TIMEOUT_NS, nowNs + LOGIN_NS)) {
-            final Optional<NodeStatus> status = PeerStatus.ask(connection, peer, clusterId, TIMEOUT_NS);
+        try {
+            final Optional<NodeStatus> status = ports.statusOf(peer, address, nowNs + TIMEOUT_NS, nowNs + LOGIN_NS);
             unreachable.reached(peer, address);
             failures.remove(peer);
             // An older version names no limit.

@@ -6,9 +6,7 @@ import java.util.Collections;
 import java.util.List;
 import java.util.Optional;
 
-import io.balsa.kv.resp.Connector;
 import io.balsa.kv.resp.HostPort;
-import io.balsa.kv.resp.RespConnection;
 import io.balsa.kv.server.Replica;
 import io.balsa.raft.Leadership;
 
@@ -31,15 +29,15 @@ public final class LeaderPath {
     }
 
     private final Replica replica;
-    private final Connector connector;
+    private final PeerPorts ports;
     private volatile UnreachablePeers unreachable = outagesAfter(MIN_GRACE);
     /** Whether this member has neither reached a leader nor led since {@link #begin}. */
     private volatile boolean isUnproven;
     private volatile Optional<Probe> last = Optional.empty();
 
-    public LeaderPath(Replica replica, Connector connector) {
+    public LeaderPath(Replica replica, PeerPorts ports) {
         this.replica = replica;
-        this.connector = connector;
+        this.ports = ports;
     }
 
     /**
@@ -104,8 +102,8 @@ public final class LeaderPath {
      */
     private Optional<Fault> runProbe(int leader, HostPort address, long nowNs) {
         final long answerByNs = System.nanoTime() + TIMEOUT_NS;
-        try (RespConnection connection = connector.open(address, answerByNs, answerByNs + TIMEOUT_NS)) {
-            PeerStatus.ask(connection, leader, replica.status().clusterId(), TIMEOUT_NS);
+        try {
+            ports.statusOf(leader, address, answerByNs, answerByNs + 2 * TIMEOUT_NS);
         } catch (IOException e) {
             // Kept connections to a full leader still serve, and unready followers would send it yet more clients.
             if (!String.valueOf(e.getMessage()).contains("max number of clients")) {

@@ -11,6 +11,7 @@ import java.util.function.BiConsumer;
 
 import io.balsa.kv.resp.DeniedException;
 import io.balsa.kv.resp.HostPort;
+import io.balsa.kv.resp.OtherClusterException;
 import io.balsa.raft.spi.Causes;
 import io.balsa.raft.spi.GuardedLogger;
 
@@ -47,7 +48,7 @@ final class UnreachablePeers {
 
     /**
      * Records a failed attempt to reach {@code peer}, and returns a text that names peer, port and likely cause. It
-     * logs the outage once, when that has lasted for the grace period, or at once for a {@code DeniedException}.
+     * logs the outage once, when that has lasted for the grace period, or at once for a denial or another cluster.
      *
      * @param wasHurried whether a deadline left the attempt little time. A timeout then keeps the cause of the outage's
      *                   earlier failure
@@ -57,7 +58,8 @@ final class UnreachablePeers {
         final Outage before = outages.getOrDefault(address, new Outage(nowNs, nowNs, cause(failure), false));
         final String cause = wasHurried && failure instanceof SocketTimeoutException ? before.cause : cause(failure);
         final String text = "node " + peer + " cannot be reached at TCP " + address + " (" + cause + ")";
-        final boolean isDue = failure instanceof DeniedException || nowNs - before.sinceNs >= graceNs;
+        final boolean isDue = failure instanceof DeniedException || failure instanceof OtherClusterException
+            || nowNs - before.sinceNs >= graceNs;
         if (isDue && !before.isLogged) {
             log.accept(System.Logger.Level.WARNING, text + "; " + consequence);
         }

@@ -12,7 +12,6 @@ import java.util.concurrent.TimeoutException;
 import java.util.function.BooleanSupplier;
 
 import io.balsa.kv.resp.CallClock;
-import io.balsa.kv.resp.Connector;
 import io.balsa.kv.resp.HostPort;
 import io.balsa.kv.resp.RespConnection;
 import io.balsa.kv.server.net.RareWarning;
@@ -36,19 +35,19 @@ public final class Upstreams implements AutoCloseable {
     /** Measures the silence of a peer. The deadlines of this class go by {@link System#nanoTime}. */
     final CallClock clock;
     private final Map<HostPort, ArrayDeque<Upstream>> idle = new HashMap<>();
-    private final Connector connector;
+    private final PeerPorts ports;
     private final UnreachablePeers unreachable =
         new UnreachablePeers("requests that this node passes on to it fail", Duration.ofSeconds(3));
     private final RareWarning silences = new RareWarning();
     private boolean closed;
 
-    public Upstreams(Connector connector) {
-        this(connector, CallClock.SYSTEM);
+    public Upstreams(PeerPorts ports) {
+        this(ports, CallClock.SYSTEM);
     }
 
-    public Upstreams(Connector connector, CallClock clock) {
+    public Upstreams(PeerPorts ports, CallClock clock) {
         this.clock = clock;
-        this.connector = connector;
+        this.ports = ports;
     }
 
     /**
@@ -113,12 +112,12 @@ public final class Upstreams implements AutoCloseable {
     }
 
     /**
-     * Connects and logs in, and records the success or failure in {@code unreachable}. If the two deadlines are equal,
+     * Opens a connection, and records the success or failure in {@code unreachable}. If the two deadlines are equal,
      * the attempt counts as hurried: a timeout is then reported with the earlier cause of the outage, if there is one.
      */
     private Upstream open(int peer, HostPort address, long answerByNs, long loginByNs) throws IOException {
         try {
-            final RespConnection connection = connector.open(address, answerByNs, loginByNs);
+            final RespConnection connection = ports.open(address, answerByNs, loginByNs);
             unreachable.reached(peer, address);
             return new Upstream(connection, clock);
         } catch (IOException e) {

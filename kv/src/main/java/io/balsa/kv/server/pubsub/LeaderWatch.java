@@ -26,7 +26,7 @@ public final class LeaderWatch implements ReadCompletion {
     private static final long POLL_NS = TimeUnit.MILLISECONDS.toNanos(50);
 
     private final Replica replica;
-    private final HostPort self;
+    private final SentinelCommands sentinel;
     private final Channels channels;
     private final Supplier<Users> users;
     private final long timeoutNs;
@@ -36,9 +36,10 @@ public final class LeaderWatch implements ReadCompletion {
     private volatile boolean probing;
 
     /** Gives this node {@code timeoutNs} to find a leader before its subscribers have to try another node. */
-    public LeaderWatch(Replica replica, HostPort self, Channels channels, Supplier<Users> users, long timeoutNs) {
+    public LeaderWatch(Replica replica, SentinelCommands sentinel, Channels channels, Supplier<Users> users,
+                       long timeoutNs) {
         this.replica = replica;
-        this.self = self;
+        this.sentinel = sentinel;
         this.channels = channels;
         this.users = users;
         this.timeoutNs = timeoutNs;
@@ -61,7 +62,7 @@ public final class LeaderWatch implements ReadCompletion {
     }
 
     private Optional<HostPort> leader() {
-        return SentinelCommands.leader(replica.leadership(), self);
+        return sentinel.leader(replica.leadership());
     }
 
     private void watch(Optional<HostPort> atStart) {
@@ -70,13 +71,13 @@ public final class LeaderWatch implements ReadCompletion {
         ledAtNs = System.nanoTime();
         while (goesOn()) {
             final Optional<HostPort> now = leader();
-            if (now.isPresent()) {
+            if (sentinel.advertisedLeader(replica.leadership()).isPresent()) { // messages come by the log
                 confirmLeader();
-                if (!now.equals(announced)) {
-                    channels.announce("+switch-master",
-                        Sentinel.MASTER_NAME + words(announced.orElse(self)) + words(now.get()));
-                    announced = now;
-                }
+            }
+            if (now.isPresent() && !now.equals(announced)) {
+                channels.announce("+switch-master",
+                    Sentinel.MASTER_NAME + words(announced.orElse(sentinel.self())) + words(now.get()));
+                announced = now;
             }
             if (!now.equals(before)) { // node-redis looks for the master after these, and misses +switch-master
                 channels.announce(now.isPresent() ? "-sdown" : "+sdown",

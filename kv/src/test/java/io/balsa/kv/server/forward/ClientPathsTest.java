@@ -3,10 +3,8 @@ package io.balsa.kv.server.forward;
 import static java.util.concurrent.TimeUnit.SECONDS;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
-import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import java.io.IOException;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
@@ -15,8 +13,6 @@ import java.util.Optional;
 import io.balsa.admin.Hindrance;
 import io.balsa.harness.Poll;
 import io.balsa.kv.resp.Connector;
-import io.balsa.kv.resp.HostPort;
-import io.balsa.kv.resp.RespConnection;
 import io.balsa.kv.server.FakeNodes;
 import io.balsa.kv.server.route.GrowthGate;
 import io.balsa.raft.testkit.FreePorts;
@@ -30,9 +26,10 @@ import org.junit.jupiter.params.provider.CsvSource;
 @Tag("system")
 class ClientPathsTest {
     private final FakeNodes nodes = new FakeNodes(2, Poll.NEVER);
+    private final PeerPorts ports = new PeerPorts(nodes.cluster.member(1), Connector.PLAIN);
     private final ClientPaths paths = new ClientPaths(Optional.empty(),
-        new LeaderPath(nodes.cluster.member(1), Connector.PLAIN),
-        new FollowerHeaps(nodes.cluster.member(1), new GrowthGate(nodes.cluster.machines.get(1)), Connector.PLAIN));
+        new LeaderPath(nodes.cluster.member(1), ports),
+        new FollowerHeaps(nodes.cluster.member(1), new GrowthGate(nodes.cluster.machines.get(1)), ports));
     private final String closed = "127.0.0.1:" + FreePorts.neighbours(1);
 
     @AfterEach
@@ -99,12 +96,13 @@ class ClientPathsTest {
     }
 
     @Test
-    void aNodeOfAnotherClusterIsNoPeerThoughItHasTheSameId() throws IOException {
-        final long timeoutNs = Poll.PATIENCE.toNanos();
-        final long byNs = System.nanoTime() + timeoutNs;
-        try (RespConnection connection = Connector.PLAIN.open(HostPort.parse(nodes.address(0)), byNs, byNs)) {
-            assertTrue(assertThrows(IOException.class, () -> PeerStatus.ask(connection, 0, 1, timeoutNs))
-                .getMessage().startsWith("a node of another cluster answers there"));
+    void aNodeOfAnotherClusterIsNoPeerThoughItHasTheSameId() {
+        try (FakeNodes other = new FakeNodes(1, Poll.NEVER)) {
+            other.cluster.id = 1;
+            nodes.cluster.advertise(0, other.address(0));
+            paths.leader().poll(0);
+            assertHinders(1, "another cluster answers at " + other.address(0) + ", with cluster id 1 instead of ba15a");
+            assertTrue(paths.unreadiness(Instant.EPOCH).isPresent());
         }
     }
 

@@ -124,7 +124,7 @@ class FirewallsTest {
     void aRepeatAfterSilenceTakesNoneOfTheConnectionsThatOtherClientsGiveBack() throws IOException {
         final HostPort leader = HostPort.parse(path.address());
         final long timeoutNs = Poll.PATIENCE.toNanos();
-        try (Upstreams upstreams = new Upstreams(Connector.PLAIN)) {
+        try (Upstreams upstreams = new Upstreams(new PeerPorts(nodes.cluster.member(1), Connector.PLAIN))) {
             final long byNs = System.nanoTime() + timeoutNs;
             final Upstream ofAnother = upstreams.borrow(0, leader, byNs, byNs);
             path.forget(false); // it brings no receipt, however often it is given back

@@ -16,6 +16,7 @@ import io.balsa.kv.resp.Connector;
 import io.balsa.kv.server.FakeCluster;
 import io.balsa.kv.server.FakeCluster.Fate;
 import io.balsa.kv.server.forward.Forwarder;
+import io.balsa.kv.server.forward.PeerPorts;
 import io.balsa.kv.server.forward.Upstreams;
 import io.balsa.kv.server.route.Slot;
 import io.balsa.kv.store.Commands;
@@ -29,7 +30,7 @@ class PipelineTest {
     private static final int KEPT_REPLIES = 1;
 
     private final FakeCluster cluster = new FakeCluster(1, new Sessions.Bounds(8, KEPT_REPLIES, 1 << 20, 64 << 20));
-    private final Upstreams upstreams = new Upstreams(Connector.PLAIN);
+    private final Upstreams upstreams = new Upstreams(new PeerPorts(cluster.member(0), Connector.PLAIN));
     private final SessionPool sessions = new SessionPool(8);
     private final Forwarder forwarder = new Forwarder(cluster.member(0), cluster.machines.get(0), upstreams, 1 << 20);
     private final Pipeline pipeline = new Pipeline(new Router(cluster.member(0), cluster.machines.get(0), forwarder),

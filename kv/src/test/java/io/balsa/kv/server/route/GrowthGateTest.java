@@ -19,6 +19,7 @@ import io.balsa.kv.server.FakeCluster;
 import io.balsa.kv.server.FakeNodes;
 import io.balsa.kv.server.RespSocket;
 import io.balsa.kv.server.forward.FollowerHeaps;
+import io.balsa.kv.server.forward.PeerPorts;
 import io.balsa.kv.store.HeapShare;
 import io.balsa.kv.store.Sessions;
 import io.balsa.raft.testkit.FreePorts;
@@ -140,7 +141,8 @@ final class GrowthGateTest {
     void theLeaderHeedsTheSmallestHeapOfItsFollowers() {
         nodes.cluster.lead(1);
         final GrowthGate gate = new GrowthGate(nodes.cluster.machines.get(1));
-        final FollowerHeaps heaps = new FollowerHeaps(nodes.cluster.member(1), gate, Connector.PLAIN);
+        final FollowerHeaps heaps = new FollowerHeaps(nodes.cluster.member(1), gate,
+            new PeerPorts(nodes.cluster.member(1), Connector.PLAIN));
         assertEquals(LARGE.growth(), gate.limit());
         heaps.ask();
         assertEquals(SMALL.growth(), gate.limit());

@@ -1,0 +1,110 @@
+package io.balsa.kv.server.forward;
+
+import java.io.IOException;
+import java.time.Duration;
+import java.util.HashSet;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
+
+import com.google.gson.JsonParseException;
+import io.balsa.admin.NodeStatus;
+import io.balsa.kv.resp.Connector;
+import io.balsa.kv.resp.HostPort;
+import io.balsa.kv.resp.OtherClusterException;
+import io.balsa.kv.resp.RespConnection;
+import io.balsa.kv.resp.StatusReply;
+import io.balsa.kv.server.Replica;
+import io.balsa.raft.RaftStatus;
+
+/**
+ * Connects to the client ports that members advertise, and refuses those at which another cluster answers. Such an
+ * address counts as <i>foreign</i> until a connection to it passes the check. For any thread.
+ */
+public final class PeerPorts {
+    private static final long SURVEY_TIMEOUT_NS = Duration.ofSeconds(2).toNanos();
+
+    private final Replica replica;
+    private final Connector connector;
+    /** The refusal of each foreign address. {@link #survey} drops those that members have ceased to advertise. */
+    private final Map<HostPort, String> foreign = new ConcurrentHashMap<>();
+
+    private record Checked(RespConnection connection, StatusReply status) {
+    }
+
+    public PeerPorts(Replica replica, Connector connector) {
+        this.replica = replica;
+        this.connector = connector;
+    }
+
+    /** Returns a line with the address and both cluster ids if {@code address} is foreign. Does not wait. */
+    public Optional<String> refusalOf(HostPort address) {
+        return Optional.ofNullable(foreign.get(address));
+    }
+
+    /**
+     * Checks the addresses of all peers, and {@code own}, so that a foreign one is known before its member is elected.
+     * A Redis client that Sentinel has sent there would stay. It blocks.
+     */
+    public void survey(Optional<HostPort> own) {
+        final Set<HostPort> addresses = new HashSet<>();
+        own.ifPresent(addresses::add);
+        for (final RaftStatus.Peer peer : replica.status().peers()) {
+            if (!peer.advertised().isEmpty()) {
+                addresses.add(HostPort.parse(peer.advertised()));
+            }
+        }
+        foreign.keySet().retainAll(addresses);
+        for (final HostPort address : addresses) {
+            final long deadlineNs = System.nanoTime() + SURVEY_TIMEOUT_NS;
+            try {
+                open(address, deadlineNs, deadlineNs).close();
+            } catch (IOException e) {
+                // LeaderPath and FollowerHeaps report the faults of these ports
+            }
+        }
+    }
+
+    /** Connects as {@link Connector#open(HostPort, long, long)} does, with one more round trip for the cluster id. */
+    RespConnection open(HostPort address, long answerByNs, long loginByNs) throws IOException {
+        return check(address, answerByNs, loginByNs).connection;
+    }
+
+    /**
+     * Asks member {@code id} for its status over a new connection. Returns empty if it tells none that this version can
+     * read.
+     *
+     * @throws IOException if the exchange fails or times out, or the status is of another member or another cluster
+     */
+    Optional<NodeStatus> statusOf(int id, HostPort address, long answerByNs, long loginByNs) throws IOException {
+        final Checked checked = check(address, answerByNs, loginByNs);
+        checked.connection.close();
+        try {
+            final Optional<NodeStatus> status = checked.status.json().map(NodeStatus::parse);
+            if (status.isPresent() && status.get().id() != id) {
+                throw new IOException("node " + status.get().id() + " answers there: check --advertise of node " + id);
+            }
+            return status;
+        } catch (JsonParseException e) {
+            return Optional.empty();
+        }
+    }
+
+    private Checked check(HostPort address, long answerByNs, long loginByNs) throws IOException {
+        final long timeoutNs = answerByNs - System.nanoTime();
+        final RespConnection connection = connector.open(address, answerByNs, loginByNs);
+        try {
+            final StatusReply status = StatusReply.ask(connection, Math.min(loginByNs, System.nanoTime() + timeoutNs));
+            status.requireCluster(replica.clusterId(), address);
+            foreign.remove(address);
+            return new Checked(connection, status);
+        } catch (IOException | RuntimeException | Error e) {
+            connection.close();
+            if (e instanceof OtherClusterException) {
+                foreign.put(address, String.valueOf(e.getMessage()));
+            }
+            throw e;
+        }
+    }
+}
