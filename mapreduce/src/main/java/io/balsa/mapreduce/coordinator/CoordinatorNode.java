@@ -26,6 +26,7 @@ import io.balsa.aeron.RequestHandler;
 import io.balsa.aeron.RequestLink;
 import io.balsa.aeron.SealStatus;
 import io.balsa.mapreduce.wire.Answer;
+import io.balsa.mapreduce.wire.ClusterEnvelope;
 import io.balsa.mapreduce.wire.KeyReport;
 import io.balsa.mmap.MmapConfig.Writer;
 import io.balsa.monitor.Monitor;
@@ -192,7 +193,8 @@ public final class CoordinatorNode implements AutoCloseable {
                 coordinator.handler());
             final Endpoint endpoint = Endpoint.parse(options.link());
             link.complete(RequestLink.open(endpoint.host(), endpoint.port(), AeronConfig.defaultDirectoryBase(),
-                options.clusterKey(), KeyReport.answering(seal, requests)));
+                options.clusterKey(),
+                ClusterEnvelope.opening(opened.storage.identity().clusterId(), KeyReport.answering(seal, requests))));
             coordinator.start();
             return new CoordinatorNode(raft, coordinator, link.join(), opened);
         } catch (RuntimeException | Error e) {

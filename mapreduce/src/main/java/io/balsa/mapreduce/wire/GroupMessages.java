@@ -18,6 +18,7 @@ import io.balsa.node.GroupMembers;
  *
  * <pre>
  *  MR.GROUP STATUS              any coordinator: its status as JSON
+ *  MR.GROUP CLUSTER             any coordinator: its cluster id, on a {@link ClusterEnvelope}
  *  MR.GROUP LINKS               the leader: where all members are asked; any other: no words
  *  MR.GROUP HANDOVER from [to]  the leader: an {@link Outcome}
  *  MR.GROUP LIST, ADD, ...      the leader: an {@link Outcome}; see {@link ChangeWords}

@@ -12,7 +12,6 @@ import java.util.concurrent.atomic.AtomicLong;
 import java.util.stream.Stream;
 
 import io.balsa.aeron.Endpoint;
-import io.balsa.aeron.RequestLink;
 import io.balsa.client.shared.HostAddresses;
 
 /**
@@ -52,6 +51,11 @@ final class KnownCoordinators {
 
     List<Endpoint> given() {
         return given;
+    }
+
+    /** Returns whether this address was given, itself or by a name. */
+    boolean isGiven(Endpoint address) {
+        return given.contains(address) || given.stream().anyMatch(name -> hosts.of(name).contains(address));
     }
 
     List<Endpoint> all() {
@@ -108,17 +112,19 @@ final class KnownCoordinators {
 
     /** Asks a coordinator that has just served a request for the members, if that is due. Does not wait. */
     @SuppressWarnings("FutureReturnValueIgnored") // without an answer the known addresses stay
-    void refresh(RequestLink link, Endpoint serving) {
+    void refresh(ClusterLink link, Endpoint serving) {
         final long nowNs = System.nanoTime();
         final long wasDueNs = dueNs.get();
         if (nowNs - wasDueNs >= 0 && dueNs.compareAndSet(wasDueNs, nowNs + REFRESH.toNanos())) {
-            link.ask(serving, LINKS, TIMEOUT).thenApply(GroupMessages::decode).thenAccept(this::learn);
+            link.ask(serving, LINKS, TIMEOUT).thenApply(GroupMessages::decode)
+                .thenApply(words -> words.stream().map(Endpoint::parse).toList())
+                .thenAccept(members -> link.onNamed(serving, members, TIMEOUT, () -> learn(members)));
         }
     }
 
-    private void learn(List<String> members) {
+    private void learn(List<Endpoint> members) {
         if (!members.isEmpty()) {
-            all = Stream.concat(members.stream().map(Endpoint::parse), given.stream()).distinct().toList();
+            all = Stream.concat(members.stream(), given.stream()).distinct().toList();
         }
     }
 }

@@ -13,6 +13,7 @@ import java.util.concurrent.Future;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import java.util.function.Function;
+import java.util.stream.Stream;
 
 import io.balsa.admin.Group;
 import io.balsa.admin.StatusAnswer;
@@ -42,6 +43,7 @@ public final class RemoteCoordination implements Coordination, AutoCloseable {
     private final KnownCoordinators known;
     private final Duration timeout;
     private final RequestLink link;
+    private final ClusterLink clusterLink;
     private final AttemptTimer timer;
     private volatile Endpoint leader;
 
@@ -49,6 +51,7 @@ public final class RemoteCoordination implements Coordination, AutoCloseable {
         this.known = known;
         this.timeout = timeout;
         this.link = link;
+        this.clusterLink = new ClusterLink(link, timer, known::isGiven);
         this.timer = timer;
         leader = known.given().getFirst();
     }
@@ -105,7 +108,7 @@ public final class RemoteCoordination implements Coordination, AutoCloseable {
     /** Asks the known coordinators, and all that they name, for their status. */
     public List<StatusAnswer> statuses(Duration limit) throws InterruptedException {
         final KnownCoordinators.Resolved addresses = known.awaitAddresses(known.all(), LOOK_UP);
-        return new StatusPoll(link, limit, known.given()).of(addresses);
+        return new StatusPoll(link, limit, known, clusterLink.cluster()).of(addresses);
     }
 
     /** Returns where the leader is looked for now. */
@@ -162,6 +165,8 @@ public final class RemoteCoordination implements Coordination, AutoCloseable {
         private final Set<Endpoint> refusers = new HashSet<>();
         /** The leader that the last refusal named, unless that one has answered too. */
         private Optional<Endpoint> silentLeader = Optional.empty();
+        /** The refusal of each address at which another cluster has answered. */
+        private final Map<Endpoint, String> foreign = new LinkedHashMap<>();
         private int silentAttempts;
         private long steppedNs;
         private volatile long deadlineNs;
@@ -234,7 +239,7 @@ public final class RemoteCoordination implements Coordination, AutoCloseable {
                 leader = attempt.member();
             }
             asked = attempt.member();
-            final CompletableFuture<byte[]> question = link.ask(attempt.member(), request, LATEST);
+            final CompletableFuture<byte[]> question = clusterLink.ask(attempt.member(), request, LATEST);
             question.whenComplete((bytes, failure) -> hear(attempt, bytes, failure));
             answer.whenComplete((given, failure) -> question.cancel(false));
         }
@@ -243,6 +248,11 @@ public final class RemoteCoordination implements Coordination, AutoCloseable {
             try {
                 if (failure == null) {
                     onAnswer(attempt, decode.apply(bytes));
+                } else if (failure instanceof OtherCluster) {
+                    synchronized (this) {
+                        foreign.put(attempt.member(), failure.getMessage());
+                    }
+                    onRefused(attempt, Optional.empty());
                 } else if (!(failure instanceof TimeoutException)) { // for that long ago another attempt was made
                     answer.completeExceptionally(new CoordinatorUnavailable(String.valueOf(failure.getMessage())));
                 }
@@ -254,12 +264,20 @@ public final class RemoteCoordination implements Coordination, AutoCloseable {
         private void onAnswer(Failover.Attempt<Endpoint> attempt, T given) {
             final Optional<String> elsewhere = redirect.apply(given);
             if (elsewhere.isPresent()) {
-                if (bringsForward(attempt, elsewhere.filter(hint -> !hint.isEmpty()).map(Endpoint::parse))) {
-                    goOn();
+                synchronized (this) {
+                    foreign.remove(attempt.member());
                 }
+                final Optional<Endpoint> hint = elsewhere.filter(text -> !text.isEmpty()).map(Endpoint::parse);
+                clusterLink.onNamed(attempt.member(), hint.stream().toList(), LATEST, () -> onRefused(attempt, hint));
             } else if (answer.complete(given)) {
                 leader = attempt.member();
-                known.refresh(link, attempt.member());
+                known.refresh(clusterLink, attempt.member());
+            }
+        }
+
+        private void onRefused(Failover.Attempt<Endpoint> attempt, Optional<Endpoint> hint) {
+            if (bringsForward(attempt, hint)) {
+                goOn();
             }
         }
 
@@ -277,8 +295,8 @@ public final class RemoteCoordination implements Coordination, AutoCloseable {
         private synchronized String unavailable() {
             final List<Endpoint> addresses = known.all();
             final String length = limit.toMillis() < 1_000 ? limit.toMillis() + " ms" : limit.toSeconds() + " s";
-            final Optional<String> obstacle =
-                known.candidates(0).stream().flatMap(each -> link.obstacle(each).stream()).findFirst();
+            final Optional<String> obstacle = Stream.concat(foreign.values().stream(),
+                known.candidates(0).stream().flatMap(each -> link.obstacle(each).stream())).findFirst();
             if (obstacle.isPresent()) {
                 return "no leader of the coordinators has answered for " + length + "; " + obstacle.get();
             }

@@ -11,6 +11,7 @@ import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.OptionalLong;
 import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
@@ -25,7 +26,7 @@ import io.balsa.aeron.RequestLink;
 
 /** Asks coordinators for their status, all at once, and also the members that their answers name. For one use. */
 final class StatusPoll {
-    private static final byte[] STATUS = GroupMessages.encode(List.of(GroupMessages.GROUP, GroupMessages.STATUS));
+    static final byte[] STATUS = GroupMessages.encode(List.of(GroupMessages.GROUP, GroupMessages.STATUS));
     /** What the others get once each cluster's leader, and all that it hears, have answered. */
     private static final long GRACE_NS = TimeUnit.MILLISECONDS.toNanos(500);
     /** Replaces the grace for an address that no answer names, since it may belong to a second cluster. */
@@ -33,7 +34,10 @@ final class StatusPoll {
 
     private final RequestLink link;
     private final Duration timeout;
-    private final List<Endpoint> given;
+    private final KnownCoordinators known;
+    /** The cluster of the addresses that were learned before this poll; empty if it is unknown. */
+    private final String learnedIn;
+    private final List<StatusAnswer> foreign = new ArrayList<>();
     private final BlockingQueue<Map.Entry<Endpoint, String>> arrivals = new LinkedBlockingQueue<>();
     private final Set<Endpoint> asked = new HashSet<>();
     private final Set<Endpoint> silent = new LinkedHashSet<>();
@@ -48,10 +52,11 @@ final class StatusPoll {
         }
     }
 
-    StatusPoll(RequestLink link, Duration timeout, List<Endpoint> given) {
+    StatusPoll(RequestLink link, Duration timeout, KnownCoordinators known, OptionalLong learnedIn) {
         this.link = link;
         this.timeout = timeout;
-        this.given = given;
+        this.known = known;
+        this.learnedIn = learnedIn.isPresent() ? Long.toHexString(learnedIn.getAsLong()) : "";
     }
 
     /** Returns the answers in the order of ids, and then the addresses that gave none. */
@@ -72,11 +77,12 @@ final class StatusPoll {
         }
         // Behind published ports a coordinator answers at a given address, and is silent at the one that peers name.
         named.forEach((address, member) -> {
-            if (answers.containsKey(member) && !given.contains(address)) {
+            if (answers.containsKey(member) && !known.given().contains(address)) {
                 silent.remove(address);
             }
         });
         final List<StatusAnswer> all = new ArrayList<>(answers.values());
+        all.addAll(foreign);
         silent.forEach(address -> all
             .add(new StatusAnswer.Unreachable(link.obstacle(address).orElse(address + " does not answer"))));
         return all;
@@ -98,6 +104,14 @@ final class StatusPoll {
     private void take(Endpoint address, String json) {
         final NodeStatus node = NodeStatus.parse(json);
         final Identity identity = Identity.inClusterOf(node, node.id());
+        final String expected = named.containsKey(address) ? named.get(address).cluster : learnedIn;
+        if (!known.isGiven(address) && !expected.isEmpty() && !identity.cluster.isEmpty()
+            && !expected.equals(identity.cluster)) {
+            silent.remove(address);
+            foreign.add(new StatusAnswer.Answered(address.toString(), json)); // a second cluster fails a check
+            foreign.add(new StatusAnswer.Unreachable(OtherCluster.describe(address, identity.cluster, expected)));
+            return;
+        }
         if (silent.remove(address) || !answers.containsKey(identity)) {
             answers.put(identity, new StatusAnswer.Answered(address.toString(), json));
         }
@@ -119,7 +133,7 @@ final class StatusPoll {
         final List<String> complete = nodes.stream().filter(NodeStatus::leads)
             .filter(node -> node.peers().stream().allMatch(peer -> !peer.connected() || hasAnswered(node, peer)))
             .map(NodeStatus::clusterId).toList();
-        return nodes.stream().map(NodeStatus::clusterId).allMatch(complete::contains);
+        return !nodes.isEmpty() && nodes.stream().map(NodeStatus::clusterId).allMatch(complete::contains);
     }
 
     private boolean hasAnswered(NodeStatus node, NodeStatus.Peer peer) {

@@ -23,6 +23,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import java.util.function.UnaryOperator;
 
+import io.balsa.admin.StatusAnswer;
 import io.balsa.aeron.ClusterKey;
 import io.balsa.aeron.Endpoint;
 import io.balsa.harness.Poll;
@@ -101,6 +102,22 @@ final class CoordinatorNodeTest {
             assertEquals(0, remote.group().list().leader());
             Poll.await("the client learns the members", () -> remote.addresses().size() > 1);
             assertEquals(List.of(published, Endpoint.parse(node.address())), remote.addresses());
+        }
+    }
+
+    @Test
+    void anAdvertisedAddressOfAnotherServiceShowsAsAFault() throws InterruptedException {
+        final int others = FreePorts.neighbours(3);
+        try (CoordinatorNode other = CoordinatorNode.start(new CoordinatorNode.Options(0,
+            new TreeMap<>(Map.of(0, "127.0.0.1:" + others)), "127.0.0.1:" + (others + 2), dir.resolve("other"), true,
+            false, Coordinator.LEASE));
+             CoordinatorNode node = CoordinatorNode.start(options(true), Endpoint.parse(other.address()));
+             RemoteCoordination remote = connect(node)) {
+            assertEquals(0, remote.group().list().leader());
+            Poll.await("the client learns the members", () -> remote.addresses().size() > 1);
+            final List<StatusAnswer> answers = remote.statuses(Poll.PATIENCE);
+            assertEquals(2, StatusAnswer.statuses(answers).size());
+            assertTrue(answers.toString().contains("another cluster answers at " + other.address()), answers::toString);
         }
     }
 

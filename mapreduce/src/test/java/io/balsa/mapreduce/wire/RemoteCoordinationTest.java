@@ -1,5 +1,6 @@
 package io.balsa.mapreduce.wire;
 
+import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
@@ -7,9 +8,12 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import java.net.InetAddress;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.Arrays;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import java.util.stream.Stream;
 
@@ -21,6 +25,8 @@ import io.balsa.harness.Poll;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Who asks coordinators bears what they are like: slow, silent, gone, without a leader. */
 @Tag("system")
@@ -28,12 +34,16 @@ final class RemoteCoordinationTest {
     private static final Request QUESTION = new Request.Look(0);
     private static final Answer ANSWER = new Answer.Nothing(7, false);
     private static final Duration ATTEMPT = Duration.ofSeconds(1);
+    private static final long OURS = 0xA;
+    private static final long THEIRS = 0xB;
 
     @TempDir
     private Path dir;
     private final ManualTimer timer = new ManualTimer();
     /** Answers each copy of a request that a {@link #holding} coordinator has got, in the order of arrival. */
     private final List<Consumer<Answer>> held = new CopyOnWriteArrayList<>();
+    private final AtomicInteger served = new AtomicInteger();
+    private volatile long cluster = THEIRS;
 
     @Test
     void anAnswerThatTakesLongerThanAnAttemptIsHeard() {
@@ -76,7 +86,7 @@ final class RemoteCoordinationTest {
             final CompletableFuture<Answer> answer = remote.ask(QUESTION);
             timer.pass(ATTEMPT);
             refuse(0, leader.address().toString());
-            timer.pass(ATTEMPT);
+            passUntil(answer::isDone);
             assertAnswered(answer);
         }
     }
@@ -87,7 +97,7 @@ final class RemoteCoordinationTest {
              RequestLink follower = answering(new Answer.NotLeader(inner.address().toString()));
              RemoteCoordination remote = connect(Poll.NEVER, follower, published)) {
             final CompletableFuture<Answer> answer = remote.ask(QUESTION);
-            Poll.await("the hint is followed", () -> timer.waiting() == 2 && !held.isEmpty());
+            Poll.await("the hint is followed", () -> timer.waiting() == 4 && !held.isEmpty());
             timer.pass(ATTEMPT);
             assertAnswered(answer);
         }
@@ -99,7 +109,7 @@ final class RemoteCoordinationTest {
              RequestLink follower = answering(new Answer.NotLeader(silent.address().toString()));
              RemoteCoordination remote = connect(ATTEMPT, follower)) {
             final CompletableFuture<Answer> answer = remote.ask(QUESTION);
-            Poll.await("the hint is followed", () -> timer.waiting() == 2 && !held.isEmpty());
+            Poll.await("the hint is followed", () -> timer.waiting() == 4 && !held.isEmpty());
             timer.pass(ATTEMPT);
             final String message = failure(answer);
             assertTrue(message.contains("a leader at " + silent.address() + ", which has not answered"), message);
@@ -178,6 +188,70 @@ final class RemoteCoordinationTest {
         }
     }
 
+    @ParameterizedTest
+    @ValueSource(booleans = {true, false})
+    void aHintAtAnotherClusterIsRefusedUntilTheAddressIsRight(boolean opensEnvelopes) {
+        try (RequestLink leader = leader(opensEnvelopes);
+             RequestLink follower = answering(new Answer.NotLeader(leader.address().toString()));
+             RemoteCoordination remote = connect(ATTEMPT, follower)) {
+            final CompletableFuture<Answer> answer = remote.ask(QUESTION);
+            Poll.await("a pause follows two attempts and two inquiries", () -> timer.waiting() == 5);
+            timer.pass(ATTEMPT);
+            assertNamesBoth(failure(answer), leader);
+            assertEquals(0, served.get());
+
+            cluster = OURS;
+            assertAnswered(remote.ask(QUESTION));
+        }
+    }
+
+    @Test
+    void aClusterThatTakesOverACheckedAddressTakesNoRequest() {
+        cluster = OURS;
+        try (RequestLink leader = leader(true); RequestLink given = holding();
+             RequestLink own = link(RequestHandler.NONE)) {
+            final ClusterLink link = new ClusterLink(own, timer, given.address()::equals);
+            link.onNamed(given.address(), List.of(leader.address()), Poll.NEVER, () -> {});
+            Poll.await("the id is told", () -> link.cluster().isPresent());
+            link.ask(leader.address(), RequestCodec.encode(QUESTION), Poll.PATIENCE).join();
+            cluster = THEIRS;
+            assertNamesBoth(link.ask(leader.address(), RequestCodec.encode(QUESTION), Poll.PATIENCE)
+                .handle((bytes, failure) -> String.valueOf(failure)).join(), leader);
+            assertEquals(1, served.get());
+        }
+    }
+
+    @Test
+    void aGivenAddressLeadsToAClusterThatWasFoundedAnew() {
+        try (RequestLink leader = leader(true);
+             RequestLink follower = link((request, reply) -> ClusterEnvelope.opening(cluster,
+                 oldest(copy -> copy.accept(new Answer.NotLeader(leader.address().toString()))))
+                 .onRequest(request, reply));
+             RemoteCoordination remote = connect(Poll.NEVER, follower)) {
+            assertAnswered(remote.ask(QUESTION));
+            cluster = OURS;
+            final CompletableFuture<Answer> answer = remote.ask(QUESTION);
+            passUntil(answer::isDone);
+            assertAnswered(answer);
+        }
+    }
+
+    @Test
+    void aVersionThatTellsNoIdPasses() {
+        try (RequestLink leader = link(oldest(copy -> copy.accept(ANSWER)));
+             RequestLink follower = answering(new Answer.NotLeader(leader.address().toString()));
+             RequestLink old = link(oldest(copy -> copy.accept(new Answer.NotLeader(follower.address().toString()))));
+             RemoteCoordination remote = connect(Poll.NEVER, old)) {
+            final CompletableFuture<Answer> answer = remote.ask(QUESTION);
+            passUntil(answer::isDone);
+            assertAnswered(answer);
+        }
+    }
+
+    private static void assertNamesBoth(String refusal, RequestLink foreign) {
+        assertTrue(refusal.contains(foreign.address() + ", with cluster id b instead of a"), refusal);
+    }
+
     /** Waits for the copy with this number, from 0, and returns what answers it. */
     private Consumer<Answer> copy(int number) {
         Poll.await("copy " + number + " arrives", () -> held.size() > number);
@@ -217,10 +291,41 @@ final class RemoteCoordinationTest {
     }
 
     private RequestLink coordinator(Consumer<Consumer<Answer>> onCopy) {
-        return link((request, reply) -> {
-            if (!GroupMessages.isQuestion(request)) { // as an older coordinator, which names no members
+        return link(ClusterEnvelope.opening(OURS, oldest(onCopy)));
+    }
+
+    /** Ignores all questions about the group, and so tells neither its members nor its id. */
+    private static RequestHandler oldest(Consumer<Consumer<Answer>> onCopy) {
+        return (request, reply) -> {
+            if (!GroupMessages.isQuestion(request) && ClusterEnvelope.clusterOf(request).isEmpty()) {
                 onCopy.accept(answer -> reply.send(AnswerCodec.encode(answer)));
             }
+        };
+    }
+
+    /** Answers as a leader of {@link #cluster}, and counts its requests. */
+    private RequestLink leader(boolean opensEnvelopes) {
+        final RequestHandler jobs = oldest(copy -> {
+            served.incrementAndGet();
+            copy.accept(ANSWER);
+        });
+        final RequestHandler older = (request, reply) -> {
+            if (Arrays.equals(request, StatusPoll.STATUS)) {
+                reply.send(("{\"clusterId\":\"" + Long.toHexString(cluster) + "\"}").getBytes(UTF_8));
+            } else if (Arrays.equals(request, ClusterEnvelope.QUESTION)) {
+                reply.send(GroupMessages.encode(List.of("REFUSED", "unknown")));
+            } else {
+                jobs.onRequest(request, reply);
+            }
+        };
+        return link((request, reply) -> (opensEnvelopes ? ClusterEnvelope.opening(cluster, older) : older)
+            .onRequest(request, reply));
+    }
+
+    private void passUntil(BooleanSupplier condition) {
+        Poll.await("the search ends", () -> {
+            timer.pass(ATTEMPT.dividedBy(10));
+            return condition.getAsBoolean();
         });
     }
 
