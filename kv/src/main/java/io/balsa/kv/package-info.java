@@ -17,6 +17,7 @@
  * BALSA.NODES                   host:port at which clients reach the other members
  * BALSA.KEY [proof]             a challenge; with the proof that the client holds the cluster key, OK and all rights
  * BALSA.AS user password        after BALSA.KEY: the next requests are passed on for the client with these two numbers
+ * BALSA.CLUSTER                 the cluster id as a signed integer; after BALSA.DIRECT it needs no login
  * BALSA.USERS [change]          how often the users were changed; after BALSA.KEY, with a change: 1, or 0 if outdated
  * BALSA.RANGE prefix limit [after]
  *                               1 if keys were left out, else 0; then the keys of the prefix, after the key given

@@ -87,9 +87,17 @@ final class SearchRoute {
         }
     }
 
-    /** A node tells its cluster id only after the login. */
-    private boolean canFollowWithoutLogin(KvReply.Failure notLeader) {
-        return hintOf(notLeader).filter(hint -> cluster.isPresent() || nodes.isGiven(hint)).isPresent();
+    /** Tells whether the hint can be checked or needs no check. Nodes up to 1.2.0 tell their id only after a login. */
+    private boolean canFollowWithoutLogin(KvReply.Failure notLeader, RespConnection connection, long deadlineNs)
+        throws IOException {
+        final Optional<HostPort> hint = hintOf(notLeader);
+        if (hint.isEmpty() || nodes.isGiven(hint.get())) {
+            return hint.isPresent();
+        }
+        if (cluster.isEmpty() && connection.ask(deadlineNs, "BALSA.CLUSTER") instanceof KvReply.Int(long id)) {
+            cluster = OptionalLong.of(id);
+        }
+        return cluster.isPresent();
     }
 
     /** Asks {@link #node} for its cluster id, if the addresses that it has named need one. */

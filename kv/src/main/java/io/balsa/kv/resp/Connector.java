@@ -10,7 +10,6 @@ import java.security.cert.CertificateNotYetValidException;
 import java.util.Optional;
 import java.util.concurrent.TimeUnit;
 import java.util.function.LongSupplier;
-import java.util.function.Predicate;
 import javax.net.ssl.SSLException;
 
 import io.balsa.aeron.ClusterKey;
@@ -43,6 +42,12 @@ public record Connector(Optional<TlsContext> tls, Login login) {
         }
     }
 
+    /** Decides whether a client follows a node's NOTLEADER without a login at that node, which it may ask for more. */
+    @FunctionalInterface
+    public interface HintRule {
+        boolean accepts(KvReply.Failure notLeader, RespConnection connection, long deadlineNs) throws IOException;
+    }
+
     /** Connects and logs in, with {@code deadlineNs} as both deadlines of {@link #open(HostPort, long, long)}. */
     public RespConnection open(HostPort address, long deadlineNs) throws IOException {
         return open(address, deadlineNs, deadlineNs);
@@ -66,12 +71,11 @@ public record Connector(Optional<TlsContext> tls, Login login) {
      *
      * @param resolved one of {@link HostPort#allResolved}; the certificate must name the host of {@code address}
      * @param leavesFor if present, the node is asked who leads before it gets a password, which saves a slow check at a
-     *     follower. It tells whether the caller would follow that hint without a login here. The connection may still
-     *     be to a follower, as with any other login, or if the node knows no leader
+     *     follower. The connection may still be to a follower, as with any other login, or if it knows no leader
      * @throws NotLeaderException if the node names a leader that {@code leavesFor} accepts
      */
     public RespConnection open(HostPort address, InetSocketAddress resolved, long answerByNs, long loginByNs,
-                               Optional<Predicate<KvReply.Failure>> leavesFor)
+                               Optional<HintRule> leavesFor)
         throws IOException {
         final long timeoutNs = answerByNs - System.nanoTime();
         final LongSupplier nextAnswerByNs = () -> Math.min(loginByNs, System.nanoTime() + timeoutNs);
@@ -105,10 +109,10 @@ public record Connector(Optional<TlsContext> tls, Login login) {
      * Throws {@code NotLeaderException} if the node names a leader that {@code leavesFor} accepts. It sends
      * {@code BALSA.USERS}, the one request for the leader that needs no login.
      */
-    private static void requireLeader(RespConnection connection, Predicate<KvReply.Failure> leavesFor, long deadlineNs)
+    private static void requireLeader(RespConnection connection, HintRule leavesFor, long deadlineNs)
         throws IOException {
         if (connection.ask(deadlineNs, "BALSA.USERS") instanceof KvReply.Failure hint
-            && hint.code() == KvReply.Code.NOTLEADER && leavesFor.test(hint)) {
+            && hint.code() == KvReply.Code.NOTLEADER && leavesFor.accepts(hint, connection, deadlineNs)) {
             throw new NotLeaderException(hint.message());
         }
     }

@@ -86,10 +86,11 @@ public sealed interface Request permits Request.Immediate, Request.Plain, Reques
     /**
      * Names the requests without arguments about the node or connection: QUIT, and the {@code BALSA.} commands. STATUS
      * and NODES describe the node and its group, and AGE asks for the staleness of the last read. DIRECT turns
-     * forwarding to the leader off. SHARED says that the connection carries several clients' requests.
+     * forwarding to the leader off. SHARED says that the connection carries several clients' requests. CLUSTER asks for
+     * the cluster id.
      */
     enum Control implements Request {
-        STATUS, NODES, AGE, DIRECT, SHARED, QUIT
+        STATUS, NODES, AGE, CLUSTER, DIRECT, SHARED, QUIT
     }
 
     /** Changes or queries a setting of this connection. */

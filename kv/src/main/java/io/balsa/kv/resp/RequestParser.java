@@ -100,6 +100,7 @@ public final class RequestParser {
         ofText("WAIT", 2, 2, NodeWords::waitForCopies, LISTED),
         ofText("WAITAOF", 3, 3, NodeWords::waitForDisks, LISTED),
         refused("CLUSTER", "This instance has cluster support disabled"),
+        fixed("BALSA.CLUSTER", 0, Control.CLUSTER),
         fixed("BALSA.NODES", MANY, Control.NODES),
         fixed("BALSA.STATUS", MANY, Control.STATUS),
         ofBytes("BALSA.MEMBER", 0, MANY, GroupWords::member),

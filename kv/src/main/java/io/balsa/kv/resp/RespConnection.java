@@ -107,7 +107,7 @@ public final class RespConnection implements AutoCloseable {
      * Sends one command behind any buffered ones, and returns the next reply. That is this command's reply only if no
      * other command was buffered or unanswered.
      */
-    KvReply ask(long deadlineNs, String... words) throws IOException {
+    public KvReply ask(long deadlineNs, String... words) throws IOException {
         send(Stream.of(words).map(word -> word.getBytes(UTF_8)).toList());
         flush();
         return receive(deadlineNs);

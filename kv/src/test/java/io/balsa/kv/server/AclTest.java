@@ -60,7 +60,8 @@ class AclTest {
         final long entries = nodes.cluster.applied();
         for (final String line : List.of("GET k", "SET k v", "KEYS *", "SCAN 0", "DBSIZE", "PING", "INFO", "MULTI",
             "BALSA.STATUS", "BALSA.NODES", "BALSA.OPEN", "BALSA.CLOSE 1", "BALSA.DO 1 1 0 GET k", "BALSA.RANGE k 1",
-            "BALSA.READINDEX", "BALSA.READS STALE", "BALSA.MEMBER LIST", "BALSA.USERS", "ACL WHOAMI")) {
+            "BALSA.READINDEX", "BALSA.READS STALE", "BALSA.MEMBER LIST", "BALSA.USERS", "BALSA.CLUSTER",
+            "ACL WHOAMI")) {
             assertEquals(NOAUTH, ask(stranger, line), line);
         }
         for (final String line : ADMINISTRATION) {

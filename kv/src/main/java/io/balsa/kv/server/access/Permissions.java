@@ -66,7 +66,7 @@ public final class Permissions {
 
     /**
      * Records that this connection's requests are no longer forwarded to the leader. From now on the client may read
-     * the users' version without authenticating.
+     * the users' version and the cluster id without authenticating.
      */
     public void noteDirectMode() {
         direct = true;
@@ -118,6 +118,8 @@ public final class Permissions {
             case Request.Immediate answer -> answer.reply() instanceof KvReply.Failure ? null : unlessKnown(users);
             case Request.Control control -> switch (control) {
                 case QUIT, DIRECT, SHARED -> null;
+                // it goes with the hint at the leader, which a direct connection gets before its login
+                case CLUSTER -> direct ? null : unlessKnown(users);
                 case STATUS, NODES, AGE -> unlessKnown(users);
             };
             case Request.OfConnection about -> about instanceof Request.OfConnection.Reset ? null : unlessKnown(users);

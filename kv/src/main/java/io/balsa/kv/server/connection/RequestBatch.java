@@ -339,6 +339,7 @@ final class RequestBatch {
     private boolean accept(Control control) {
         switch (control) {
             case STATUS, NODES -> last = control;
+            case CLUSTER -> slots.add(Slot.answered(new KvReply.Int(shared.replica().clusterId())));
             case AGE -> {
                 ages.set(slots.size());
                 slots.add(Slot.answered(KvReply.Ok.OK));
