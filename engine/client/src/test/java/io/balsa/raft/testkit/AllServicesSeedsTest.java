@@ -96,7 +96,7 @@ class AllServicesSeedsTest {
     void indexesTermsAndSequencesCrossTheLimitsOfAnInt(int bits) {
         final Set<OldAge.Counter> crossed = EnumSet.noneOf(OldAge.Counter.class);
         final long first = Long.getLong("seeds.first", 100L * bits);
-        for (long seed = first; seed < first + Integer.getInteger("seeds", 6); seed++) {
+        for (long seed = first; seed < first + Integer.getInteger("seeds", 10); seed++) {
             final SimCluster<Long> cluster = new SimCluster<>(simulationOf(seed).withReplay(one -> "mvn -q -pl"
                 + " engine/client -am verify -Dtest='AllServicesSeedsTest#indexes*' -Dseeds=1 -Dseeds.first=" + one),
                 seed, false);
