@@ -41,6 +41,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.EnumSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Starts real members, on UDP of the loopback interface and in temporary directories. */
@@ -116,6 +117,24 @@ final class BalsaNodeTest {
              RaftNode<Long> cured = wiped.rebuild(false).start(new Counter())) {
             Poll.await("all vote, and none reports trouble", () -> List.of(first, second, cured).stream()
                 .allMatch(node -> node.status().voter() && node.status().quorumTrouble().isEmpty()));
+        }
+    }
+
+    @ParameterizedTest
+    @EnumSource(Durability.class)
+    void aNewGroupThatForgotToBootstrapServesOnceItFollowsTheAdvice(Durability durability) throws IOException {
+        final Map<Integer, String> members = Loopback.members(2);
+        final BalsaNode first = BalsaNode.of(0, members, dir(0)).durability(durability);
+        final BalsaNode second = BalsaNode.of(1, members, dir(1)).durability(durability);
+        try (RaftNode<Long> one = first.start(new Counter()); RaftNode<Long> other = second.start(new Counter())) {
+            Poll.await("both name the cure", () -> List.of(one, other).stream().allMatch(node -> node.status()
+                .quorumTrouble().orElse("").endsWith("each member on a new directory with BalsaNode.bootstrap(true)")));
+        }
+        Files.move(dir(0), dir(2));
+        Files.move(dir(1), dir(3));
+        try (RaftNode<Long> one = first.bootstrap(true).start(new Counter());
+             RaftNode<Long> other = second.bootstrap(true).start(new Counter())) {
+            assertTrue(commit(List.of(one, other)) > 0);
         }
     }
 

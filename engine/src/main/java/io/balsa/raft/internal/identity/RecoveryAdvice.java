@@ -15,6 +15,8 @@ import java.util.stream.Collectors;
 final class RecoveryAdvice {
     private static final Comparator<Voter> BY_LOG =
         Comparator.comparingLong(Voter::lastTerm).thenComparingLong(Voter::lastIndex);
+    private static final String OPTIONS_WHEN_EMPTY =
+        "BalsaNode.rebuild(true), RaftConfig.unsafeRecovery and the group's members, cluster id and durability";
 
     /** What one voter needs before the recovery can begin. */
     enum Need {
@@ -74,13 +76,13 @@ final class RecoveryAdvice {
         return Optional.of(cause + " ended without a clean stop or lost their data, and may lack entries that they"
             + " acknowledged (MEMORY_QUORUM). An unsafe recovery goes on with the longest log that is left, and loses"
             + " the writes that no disk kept"
-            + step(Need.START, "Start ", ", on an empty directory if the old one is lost, or check the network")
+            + step(Need.START, "Start ", ", or check the network. A voter whose directory is lost needs "
+                + OPTIONS_WHEN_EMPTY)
             + step(Need.OPTION, "Restart ", " once with RaftConfig.unsafeRecovery")
             + step(Need.REBUILD, "Restart ", " once with BalsaNode.rebuild(true) and RaftConfig.unsafeRecovery")
             + warningOfLoss()
             + step(Need.EMPTY_DIRECTORY, "Restart ", " on an empty directory, since the present one has never voted"
-                + " and cannot take part: move it away, and give BalsaNode.rebuild(true), RaftConfig.unsafeRecovery"
-                + " and the group's members, cluster id and durability"));
+                + " and cannot take part: move it away, and give " + OPTIONS_WHEN_EMPTY));
     }
 
     /** Warns if a directory that must be moved away holds a better log than all that stay. */

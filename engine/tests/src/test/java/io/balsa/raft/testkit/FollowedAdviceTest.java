@@ -125,6 +125,18 @@ class FollowedAdviceTest {
     }
 
     @Test
+    void aVoterWhoseDirectoryIsLostNeedsOneStart() {
+        ALL.forEach(lab::crash);
+        List.of(0, 1).forEach(id -> obey(id, "RaftConfig.unsafeRecovery"));
+        lab.sleep(SETTLE_MS);
+        obey(2, trouble(0));
+        lab.sleep(SETTLE_MS);
+        assertEquals(Set.of(2), emptied);
+        assertTrue(ALL.stream().allMatch(lab::isVoter), trouble(0));
+        commit();
+    }
+
+    @Test
     void aNewcomerThatHasMissedItsPromotionComesBack() {
         makeALearner();
         final int leader = leader();
@@ -223,7 +235,7 @@ class FollowedAdviceTest {
     private void obey(int id, String sentence) {
         boolean changesSomething = !lab.isUp(id);
         lab.stop(id);
-        if (sentence.contains(" away")) {
+        if (sentence.contains(" away") || sentence.contains(" is lost")) {
             changesSomething |= emptied.add(id);
             disk(id).rebuild(true);
             disk(id).format(sentence.contains("durability(MEMORY_QUORUM)") || sentence.endsWith("and durability")
