@@ -56,7 +56,7 @@ final class RangeCommands {
             final Sequence<Element> ranked = TypedKeys.ranked(keys, set);
             final Span span = range.in(ranked);
             if (removes) {
-                TypedKeys.removeAll(keys, arguments.get(0), set, span.cut(ranked), span.length());
+                TypedKeys.removeRanks(keys, arguments.get(0), set, ranked, span);
             }
             return new KvReply.Int(span.length());
         };

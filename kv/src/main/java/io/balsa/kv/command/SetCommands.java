@@ -50,7 +50,7 @@ final class SetCommands {
         // By the digest alone, a client that puts its member back would get the same one for ever.
         final List<Element> chosen =
             new Draw(Digest.of(set.digest(), keys.now())).distinct(keys.work(), set.elements(), count);
-        TypedKeys.removeAll(keys, arguments.get(0), set, chosen, chosen.size());
+        TypedKeys.removeAll(keys, arguments.get(0), set, chosen.size(), () -> set.withoutAll(chosen));
         return arguments.size() == 2 ? Replies.set(keys, chosen)
             : Replies.bulk(chosen.isEmpty() ? null : chosen.getFirst().name());
     }

@@ -156,9 +156,10 @@ final class SortedSetCommands {
 
     private static Sequence<Element> take(Keyspace keys, byte[] key, boolean highest, long count) {
         final SortedSetValue set = TypedKeys.sortedSet(keys, key);
-        final Sequence<Element> taken = Span.atEnd(highest, count, set.size()).cut(TypedKeys.ranked(keys, set));
-        Replies.requireRoom(2L * taken.size());
-        TypedKeys.removeAll(keys, key, set, taken, taken.size());
-        return taken;
+        final Sequence<Element> ranked = TypedKeys.ranked(keys, set);
+        final Span span = Span.atEnd(highest, count, set.size());
+        Replies.requireRoom(2L * span.length());
+        TypedKeys.removeRanks(keys, key, set, ranked, span);
+        return span.cut(ranked);
     }
 }

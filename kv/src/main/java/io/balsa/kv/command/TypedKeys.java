@@ -1,5 +1,7 @@
 package io.balsa.kv.command;
 
+import java.util.function.Supplier;
+
 import io.balsa.kv.data.Element;
 import io.balsa.kv.data.ElementTable;
 import io.balsa.kv.data.HashValue;
@@ -78,9 +80,17 @@ final class TypedKeys {
         }
     }
 
-    /** Removes so many of a key's elements. */
-    static void removeAll(Keyspace keys, byte[] key, TableValue before, Iterable<Element> present, int count) {
-        if (count > 0 && count == before.size()) {
+    /** Removes a span of the {@link #ranked} members of a key. */
+    static void removeRanks(Keyspace keys, byte[] key, SortedSetValue before, Sequence<Element> ranked, Span span) {
+        removeAll(keys, key, before, span.length(), () -> before.withoutRanks(ranked, span.from(), span.to()));
+    }
+
+    /** Removes so many of a key's elements. It asks for the {@code rest} once the memory for that is charged. */
+    static void removeAll(Keyspace keys, byte[] key, TableValue before, int count, Supplier<TableValue> rest) {
+        if (count == 0) {
+            return;
+        }
+        if (count == before.size()) {
             keys.remove(key);
             return;
         }
@@ -88,11 +98,7 @@ final class TypedKeys {
             final long depth = Long.SIZE - Long.numberOfLeadingZeros(before.size() / count) + 1L;
             keys.work().keep(Work.NODE_BYTES * Math.min(before.size(), depth * count));
         }
-        TableValue after = before;
-        for (final Element element : present) {
-            after = after.without(element);
-        }
-        resize(keys, key, before, after);
+        resize(keys, key, before, rest.get());
     }
 
     /** Stores the result of a STORE command over any value and expiry, and answers its size. */

@@ -121,6 +121,42 @@ public final class ElementTable {
         return changed(elements().removed(place), sum, heapBytes - withNode(present));
     }
 
+    /**
+     * Tells whether the removal of so many elements builds a new table of the rest. Above a third, single removals
+     * would copy nearly every node, and their command is charged the memory of a whole table.
+     */
+    boolean isRebuiltWithout(int count) {
+        return !isPacked() && count > size / 3;
+    }
+
+    /** Removes distinct elements of this table one by one, so the new table shares the other nodes. */
+    ElementTable withoutEach(Iterable<Element> present) {
+        ElementTable after = this;
+        for (final Element element : present) {
+            after = after.without(element);
+        }
+        return after;
+    }
+
+    /** Removes distinct elements of this table, which may come in any order. */
+    ElementTable withoutAll(List<Element> present) {
+        if (!isRebuiltWithout(present.size())) {
+            return withoutEach(present);
+        }
+        final List<Element> unwanted = new ArrayList<>(present);
+        unwanted.sort(Element::compareByBucket);
+        final List<Element> rest = new ArrayList<>(size - unwanted.size());
+        int next = 0;
+        for (final Element element : elements()) {
+            if (next < unwanted.size() && Element.compareByBucket(element, unwanted.get(next)) == 0) {
+                next++;
+            } else {
+                rest.add(element);
+            }
+        }
+        return of(rest, mostPacked);
+    }
+
     private ElementTable changed(Sequence<Element> after, long sum, long bytes) {
         return new ElementTable(after, mostPacked, sum, bytes);
     }

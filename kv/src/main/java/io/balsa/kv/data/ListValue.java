@@ -54,6 +54,12 @@ public final class ListValue implements Value {
 
     private ListValue spliced(int from, int to, Sequence<byte[]> added) {
         Objects.checkFromToIndex(from, to, size());
+        final Sequence<byte[]> after = Packer.ITEMS.spliced(items, from, to, added);
+        return new ListValue(after, to - from > after.size() ? terms(after, 0) : splicedPolynomial(from, to, added),
+            heapBytes + Packer.ITEMS.growth(items, from, to, after));
+    }
+
+    private long splicedPolynomial(int from, int to, Sequence<byte[]> added) {
         final Sequence<byte[]> removed = items.slice(from, to);
         final int shift = added.size() - removed.size();
         long kept = polynomial - terms(removed, from);
@@ -62,8 +68,7 @@ public final class ListValue implements Value {
                 : terms(items.slice(to, size()), to);
             kept += moved * power(shift) - moved;
         }
-        final Sequence<byte[]> after = Packer.ITEMS.spliced(items, from, to, added);
-        return new ListValue(after, kept + terms(added, from), heapBytes + Packer.ITEMS.growth(items, from, to, after));
+        return kept + terms(added, from);
     }
 
     private static long terms(Iterable<byte[]> items, int firstPosition) {

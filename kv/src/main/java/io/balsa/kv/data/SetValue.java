@@ -20,6 +20,11 @@ public record SetValue(ElementTable table) implements TableValue {
         return new SetValue(table.without(present));
     }
 
+    /** Removes distinct members of this set. */
+    public SetValue withoutAll(List<Element> present) {
+        return new SetValue(table.withoutAll(present));
+    }
+
     @Override
     public ValueType type() {
         return ValueType.SET;

@@ -34,14 +34,18 @@ public final class SortedSetValue implements TableValue {
     }
 
     private static Sequence<Element> byScore(ElementTable table) {
-        final List<Element> members = new ArrayList<>(table.elements().size());
-        table.elements().forEach(members::add);
-        return byScore(members);
+        return byScore(listOf(table.elements()));
     }
 
     private static Sequence<Element> byScore(List<Element> members) {
         members.sort(Element::compareByScore);
         return Sequence.of(members);
+    }
+
+    private static List<Element> listOf(Sequence<Element> members) {
+        final List<Element> all = new ArrayList<>(members.size());
+        members.forEach(all::add);
+        return all;
     }
 
     static SortedSetValue ofParts(List<byte[]> parts) {
@@ -92,6 +96,18 @@ public final class SortedSetValue implements TableValue {
     public SortedSetValue without(Element present) {
         final ElementTable after = table.without(present);
         return after.isPacked() ? of(after) : new SortedSetValue(after, ranked.removed(rank(ranked, present)));
+    }
+
+    /**
+     * Removes the members from one rank up to another, which is left out.
+     *
+     * @param all what {@link #ranked} has returned, so that a packed set is sorted once
+     */
+    public SortedSetValue withoutRanks(Sequence<Element> all, int from, int to) {
+        final Sequence<Element> rest = all.slice(0, from).followedBy(all.slice(to, size()));
+        final ElementTable after = table.isRebuiltWithout(to - from)
+            ? ElementTable.of(listOf(rest), table.mostPacked()) : table.withoutEach(all.slice(from, to));
+        return new SortedSetValue(after, after.isPacked() ? null : rest);
     }
 
     @Override

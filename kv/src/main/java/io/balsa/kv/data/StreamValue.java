@@ -96,8 +96,9 @@ public final class StreamValue implements Value {
 
     private StreamValue spliced(int from, int to, List<byte[]> added, StreamId last) {
         final Sequence<byte[]> after = Packer.ENTRIES.spliced(entries, from, to, Packer.ENTRIES.sequenceOf(added));
-        return new StreamValue(after, last, sum + digests(added) - digests(entries.slice(from, to)),
-            heapBytes + Packer.ENTRIES.growth(entries, from, to, after));
+        final long sumAfter =
+            to - from > after.size() ? digests(after) : sum + digests(added) - digests(entries.slice(from, to));
+        return new StreamValue(after, last, sumAfter, heapBytes + Packer.ENTRIES.growth(entries, from, to, after));
     }
 
     private static long digests(Iterable<byte[]> encoded) {
