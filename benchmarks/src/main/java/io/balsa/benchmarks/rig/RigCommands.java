@@ -48,7 +48,7 @@ public final class RigCommands {
         void run() throws Exception;
     }
 
-    /** Ends with status 2 for a wrong command line. */
+    /** Ends with status 2 for a wrong command line, and with 1 if a system has failed in every start. */
     public static void main(String[] args) throws Exception {
         final Benchmark benchmark;
         try {
@@ -131,13 +131,14 @@ public final class RigCommands {
     @Command(description = "The rate of many groups on three hosts, beside other engines.", showDefaultValues = true)
     Benchmark groups(@Mixin GroupsPlan.Rates plan) {
         plan.check();
-        return () -> GroupsReport.rates(plan, GroupsJob.runAll(plan, plan.systems, words), System.out);
+        return () -> GroupsJob.runAll(plan, plan.systems, words, all -> GroupsReport.rates(plan, all, System.out));
     }
 
     @Command(name = GroupsPlan.Costs.COMMAND, showDefaultValues = true,
         description = "What many groups cost three host processes: idle, loaded, after a kill, and beside a fault.")
     Benchmark groupCosts(@Mixin GroupsPlan.Costs plan) {
         plan.check();
-        return () -> GroupsReport.costs(plan, GroupsJob.runAll(plan, List.of(Contender.SEALED), words), System.out);
+        return () -> GroupsJob.runAll(plan, List.of(Contender.SEALED), words,
+            all -> GroupsReport.costs(plan, all, System.out));
     }
 }

@@ -32,6 +32,7 @@ final class JobProcess implements AutoCloseable {
     private final List<Cell> cells = new ArrayList<>();
     private final List<Watched> openLoops = new ArrayList<>();
     private boolean waits;
+    private boolean hasFailed;
 
     private record Watched(Cell cell, Watch.Seen seen) {}
 
@@ -48,6 +49,16 @@ final class JobProcess implements AutoCloseable {
         }
     }
 
+    String title() {
+        return job.title();
+    }
+
+    /** Returns whether the process has failed, or has reported nothing but failed measurements. */
+    boolean hasFailed() {
+        return hasFailed
+            || (!cells.isEmpty() && cells.stream().allMatch(cell -> cell.values().containsKey("failure")));
+    }
+
     boolean waits() {
         return waits;
     }
@@ -62,10 +73,12 @@ final class JobProcess implements AutoCloseable {
             }
             waits = read(round);
             if (!waits && process.awaitExit() != 0) {
+                hasFailed = true;
                 System.err.println("rig: " + job.title() + " failed with status " + process.status() + ", see above");
             }
         } catch (IOException e) {
             System.err.println("rig: " + job.title() + " failed: " + e.getMessage());
+            hasFailed = true;
             waits = false;
             kill();
         } finally {

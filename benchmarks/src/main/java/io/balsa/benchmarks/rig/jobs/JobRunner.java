@@ -6,8 +6,10 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.Random;
+import java.util.TreeMap;
 import java.util.concurrent.CopyOnWriteArrayList;
 
 import io.balsa.benchmarks.rig.peers.Ports;
@@ -23,6 +25,7 @@ public final class JobRunner {
     private final Random order;
     private final Thread measuring = Thread.currentThread();
     private final List<JobProcess> running = new CopyOnWriteArrayList<>();
+    private final Map<String, Boolean> alwaysFailedByTitle = new TreeMap<>();
     private boolean ending;
 
     public JobRunner(Path dir, Random order) {
@@ -68,12 +71,26 @@ public final class JobRunner {
             final List<Cell> cells = new ArrayList<>();
             for (JobProcess process : running) {
                 cells.addAll(process.cells());
+                alwaysFailedByTitle.merge(process.title(), process.hasFailed(), Boolean::logicalAnd);
             }
             return cells;
         } finally {
             CloseHelper.closeAll(running);
             running.clear();
         }
+    }
+
+    /** Ends the rig with status 1 if a job has failed in all its starts. The caller reports the others first. */
+    public void exitIfAnyAlwaysFailed() {
+        final List<String> titles = alwaysFailed();
+        if (!titles.isEmpty()) {
+            System.err.println("rig: these failed in every start: " + String.join("; ", titles) + "; see above");
+            System.exit(1);
+        }
+    }
+
+    List<String> alwaysFailed() {
+        return alwaysFailedByTitle.keySet().stream().filter(alwaysFailedByTitle::get).toList();
     }
 
     public <T> List<T> shuffled(List<T> items) {

@@ -73,7 +73,9 @@ public final class Rig {
         Build.obstacle(plan.baselines()).ifPresent(JobRunner::refuse);
         JobRunner.prepareFolder(plan.dir()).ifPresent(JobRunner::refuse);
         final String surroundings = Surroundings.describe(plan);
-        report(plan, new Rig(plan, args).measureAll(), surroundings);
+        final Rig rig = new Rig(plan, args);
+        report(plan, rig.measureAll(), surroundings);
+        rig.runner.exitIfAnyAlwaysFailed();
     }
 
     private static void reportEarlierRuns(Plan plan) throws IOException {

@@ -25,7 +25,7 @@ import org.junit.jupiter.api.io.TempDir;
 /** Gives turns to processes that only read the clock. */
 @Tag("system")
 final class JobRunnerTest {
-    /** Takes as many turns as its last argument says, and then fails. */
+    /** Takes as many turns as its last argument says, and then fails if that number is even. */
     static final class Clocked {
         private Clocked() {
         }
@@ -35,7 +35,7 @@ final class JobRunnerTest {
                 Turn.awaitNext(() -> {});
                 System.out.println(new Cell(Map.of("ns", String.valueOf(System.nanoTime()))).line());
             }
-            System.exit(1);
+            System.exit(1 - Integer.parseInt(args[2]) % 2);
         }
     }
 
@@ -55,6 +55,15 @@ final class JobRunnerTest {
         }
         assertEquals(Set.of("balsa sealed", "sealed balsa"), orders);
         assertEquals(0, dir.toFile().list().length);
+    }
+
+    @Test
+    void onlyASystemThatFailsInEveryStartFailsTheRig(@TempDir Path dir) throws Exception {
+        System.setProperty("rig.own", Jvm.CLASS_PATH);
+        final JobRunner runner = new JobRunner(dir, new Random(1));
+        runner.run(List.of(job(Contender.BALSA, 1), job(Contender.SEALED, 0)), Poll.NEVER.toNanos());
+        runner.run(List.of(job(Contender.BALSA, 0), job(Contender.SEALED, 2)), Poll.NEVER.toNanos());
+        assertEquals(List.of("sealed"), runner.alwaysFailed());
     }
 
     @Test

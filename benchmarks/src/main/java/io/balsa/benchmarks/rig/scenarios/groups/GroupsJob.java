@@ -6,6 +6,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
 import java.util.Random;
+import java.util.function.Consumer;
 import java.util.logging.Level;
 import java.util.logging.Logger;
 
@@ -27,7 +28,7 @@ public final class GroupsJob {
     }
 
     /** Shuffles the systems within each repeat. The processes get the {@code words} that the plan was parsed from. */
-    public static Results runAll(GroupsPlan plan, List<Contender> systems, List<String> words)
+    public static void runAll(GroupsPlan plan, List<Contender> systems, List<String> words, Consumer<Results> report)
         throws IOException, InterruptedException {
         Build.obstacle(plan.baselines()).ifPresent(JobRunner::refuse);
         JobRunner.prepareFolder(plan.dir).ifPresent(JobRunner::refuse);
@@ -44,7 +45,8 @@ public final class GroupsJob {
                 cells.addAll(runner.run(jobs, GroupsPlan.ns(plan.plannedSeconds() + SPARE_SECONDS)));
             }
         }
-        return new Results(cells);
+        report.accept(new Results(cells));
+        runner.exitIfAnyAlwaysFailed();
     }
 
     /** Arguments: the directory on disk, the one in memory, the system, and the rig's command line. */
