@@ -103,7 +103,9 @@ class AllServicesSeedsTest {
             cluster.add(new OldAge<>(cluster, simulationOf(seed).machine().get(), 1L << bits, crossed::add));
             cluster.run();
         }
-        assertEquals(EnumSet.allOf(OldAge.Counter.class), crossed);
+        if (Integer.getInteger("seeds", 0) != 1) { // a replayed seed need not cross all
+            assertEquals(EnumSet.allOf(OldAge.Counter.class), crossed);
+        }
     }
 
     @Test
