@@ -153,6 +153,7 @@ final class Rebuilds<R> implements SimWorkload<R> {
     private boolean isWell(SimNode<R> node) {
         final String trouble = troubleOf(node);
         return !trouble.contains(NEVER_VOTES) && !trouble.contains("no leader can be elected")
+            && !trouble.contains("no quorum can be formed")
             && (node.disk().isVoter() || listing(lastCommitted(), node.id()).filter(Member::votes).isEmpty());
     }
 
