@@ -39,6 +39,10 @@ final class UnsafeRecovery implements Rows.Table {
     public void clear(int row) {
         votingRows &= ~(1L << row);
         recoveringRows &= ~(1L << row);
+        if ((namedRows & 1L << row) != 0) {
+            // That voter is a stranger now, and may have the best log. The next reports show who still lists it.
+            namingStrangersRows |= recoveringRows;
+        }
         namedRows &= ~(1L << row);
         namingStrangersRows &= ~(1L << row);
         lastIndex[row] = 0;

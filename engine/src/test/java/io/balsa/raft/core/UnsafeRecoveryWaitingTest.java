@@ -32,6 +32,18 @@ class UnsafeRecoveryWaitingTest {
     }
 
     @Test
+    @DisplayName("a voter that another member names is still awaited after its row was released")
+    void aReleasedVoterIsStillAwaited() {
+        final UnsafeRecovery recovery = heardBothVoters();
+        recovery.onVoters(0, 0b100, false);
+        recovery.clear(2);
+        recovery.onVoters(1, 0, false);
+        assertFalse(recovery.isDue());
+        recovery.onVoters(0, 0, false);
+        assertTrue(recovery.isDue());
+    }
+
+    @Test
     @DisplayName("once it has begun it is not due a second time")
     void itBeginsOnce() {
         final UnsafeRecovery recovery = heardBothVoters();
