@@ -136,13 +136,17 @@ final class Group {
      * removes some, so two successive configurations list at most {@link Rows#MAX} together. The rows therefore suffice
      * if this server or its leader is among those. A newcomer that replays a full group from before the time of both
      * lacks one row. It has no say in that group, and leaves the peer out.
+     *
+     * <p>A wiped server takes the present members for the founders, so its first entry is no such step. Those members
+     * give up their rows if necessary, and get new ones when the log lists them.
      */
     private long maskOf(int server) {
         final int row = rows.rowOf(server);
         if (row >= 0) {
             return 1L << row;
         }
-        final boolean hasRoom = rows.makeRoom(peer -> !needs(peer));
+        final boolean hasRoom = rows.makeRoom(peer -> !needs(peer))
+            || rows.makeRoom(peer -> peer != state.leaderId && !Configurations.names(newest(), peer));
         return hasRoom || needs(state.selfId) ? 1L << rows.give(server) : 0;
     }
 

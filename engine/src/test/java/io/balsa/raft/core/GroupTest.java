@@ -122,6 +122,16 @@ class GroupTest {
     }
 
     @Test
+    @DisplayName("a wiped server that is started with the members of a full group replays founders that have left")
+    void aWipedServerOfAFullGroupReplaysItsFounders() {
+        final Group group = group(new Founders(IntStream.rangeClosed(SELF, Rows.MAX).toArray()));
+        state.leaderId = 2;
+        group.append(1, Roster.of(SELF, 100, 101));
+        assertEquals(0, rows.rowOf(2));
+        assertEquals(2, Long.bitCount(group.memberRows()));
+    }
+
+    @Test
     @DisplayName("a newcomer replays a full group that lacks its leader, and then has rows for all members")
     void aNewcomerReplaysAFullGroup() {
         final Group group = group(Roster.of());
