@@ -80,6 +80,8 @@ public final class SegmentPreparer implements Runnable {
     /** Whether the writer has found the next file lost. It is a flag since only the preparer sets {@link #prepared}. */
     private volatile boolean isNextLost;
     private volatile boolean refused;
+    /** Whether {@code refused} got a warning of its own. A lack of descriptors gets that of {@code shortage}. */
+    private boolean isRefusalLogged;
     /** The disk {@linkplain IndexMap location} from which the segments must be kept. */
     private volatile long needed;
     // The segments before completeBefore are truncated, and the front is freed up to the disk location givenBack.
@@ -329,7 +331,10 @@ public final class SegmentPreparer implements Runnable {
             prepare(segment);
         } catch (IOException | RuntimeException | Error e) {
             // Every error is caught: if the preparer ended, the log would report for ever that it is merely busy.
-            if (!refused || FileFailures.lacksDescriptors(e)) {
+            if (FileFailures.lacksDescriptors(e)) {
+                shortage.report();
+            } else if (!isRefusalLogged) {
+                isRefusalLogged = true;
                 warn("the next segment cannot be allocated; the log will refuse entries when this one is full, and "
                     + "goes on when there is space", e);
             }
@@ -341,7 +346,8 @@ public final class SegmentPreparer implements Runnable {
     }
 
     private void publishReady(int segment) {
-        if (refused) {
+        if (isRefusalLogged) {
+            isRefusalLogged = false;
             LOGGER.log(System.Logger.Level.INFO, "there is space for the log again in " + runDirectory);
         }
         prepared = segment;

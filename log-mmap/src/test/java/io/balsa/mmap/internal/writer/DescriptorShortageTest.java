@@ -52,6 +52,7 @@ class DescriptorShortageTest {
     private Path dir;
     private volatile BooleanSupplier refuses = () -> false;
     private volatile boolean failsForces;
+    private volatile boolean isFull;
 
     private final PlainDisk disk = new PlainDisk() {
         @Override
@@ -65,6 +66,11 @@ class DescriptorShortageTest {
             if (failsForces) {
                 throw new IOException(NO_DESCRIPTOR);
             }
+        }
+
+        @Override
+        public long usableBytes(Path file) throws IOException {
+            return isFull ? 0 : super.usableBytes(file);
         }
 
         private Path admit(Path file) throws IOException {
@@ -96,6 +102,11 @@ class DescriptorShortageTest {
         }
     }
 
+    private static boolean isCalledBy(Class<?> type) {
+        return StackWalker.getInstance()
+            .walk(frames -> frames.anyMatch(frame -> frame.getClassName().equals(type.getName())));
+    }
+
     private void assertRecovers(long lastIndex) {
         assertEquals(List.of(), Seams.verifyLog(dir));
         Directories.use(dir,
@@ -107,7 +118,9 @@ class DescriptorShortageTest {
     void eachOpenOfARollACompactionAndAReuseMayFail(Form form, boolean isPooled) {
         final Set<String> callers = ConcurrentHashMap.newKeySet();
         final long lastIndex;
-        try (LogLines lines = new LogLines(DescriptorShortage.class); MmapStorage storage = open(form, isPooled)) {
+        try (LogLines lines = new LogLines(DescriptorShortage.class);
+             LogLines ofPreparer = new LogLines(SegmentPreparer.class);
+             MmapStorage storage = open(form, isPooled)) {
             final RaftLog log = storage.log();
             log.expectBytes(4L * Directories.SMALL.segmentBytes());
             refuses = () -> callers.add(StackWalker.getInstance().walk(frames -> frames.toList().toString()));
@@ -119,6 +132,7 @@ class DescriptorShortageTest {
             refuses = () -> false;
             lastIndex = log.lastIndex();
             assertEquals(1, lines.all().size(), lines.all()::toString);
+            assertEquals(List.of(), ofPreparer.all());
         }
         for (final String caller : List.of("Journal.open", "StaleBytes.begin", "SegmentPreparer.remove")) {
             assertTrue(callers.toString().contains(caller), caller);
@@ -142,6 +156,36 @@ class DescriptorShortageTest {
             assertEquals(2, Snapshots.save(storage.snapshots(), 2).index());
         }
         assertRecovers(5);
+    }
+
+    @Test
+    void noEntryOfANewSegmentCountsBeforeItsNameIsForced() {
+        try (MmapStorage storage = open(Form.MAPPED_BATCHES, false)) {
+            final RaftLog log = storage.log();
+            refuses = () -> isCalledBy(LogWriter.class) && isCalledBy(DirectoryForces.class);
+            while (log.forcedIndex() == log.lastIndex()) {
+                assertEquals(1, Directories.segments(dir).size());
+                Directories.append(log, 1, LENGTH);
+                Directories.pollUntil(log, "the entry counts or waits",
+                    () -> log.forcedIndex() == log.lastIndex() || log.roomFor(0) == RaftLog.Room.DISK_FULL);
+            }
+            assertEquals(2, Directories.segments(dir).size());
+            refuses = () -> false;
+            Directories.pollUntil(log, "the entry counts", () -> log.forcedIndex() == log.lastIndex());
+        }
+    }
+
+    @Test
+    void aDiskThatFillsDuringAShortageGetsItsOwnWarning() {
+        try (LogLines lines = new LogLines(SegmentPreparer.class);
+             MmapStorage storage = open(Form.MAPPED_BATCHES, false)) {
+            final RaftLog log = storage.log();
+            refuses = () -> isCalledBy(SegmentPreparer.class);
+            append(log, SEGMENT);
+            Directories.pollUntil(log, "an open fails", Directories.partOf(log, SegmentPreparer.class)::isRefused);
+            isFull = true;
+            Directories.pollUntil(log, "the log warns", () -> lines.all().toString().contains("0 are free"));
+        }
     }
 
     @Test
