@@ -9,6 +9,7 @@ import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Optional;
+import java.util.OptionalLong;
 import java.util.Set;
 import java.util.concurrent.TimeUnit;
 
@@ -102,7 +103,7 @@ public final class ClientCalls implements AutoCloseable {
         final long deadlineNs = System.nanoTime() + timeout.toNanos();
         try (RespConnection connection = AnyAddress.open(address.allResolved(), timeout,
             (each, share) -> connector.open(address, each, System.nanoTime() + share.toNanos(), deadlineNs,
-                Optional.empty()))) {
+                Optional.empty(), OptionalLong.empty()))) {
             final KvReply reply = ask(connection, List.of(ascii(command)), deadlineNs);
             if (reply instanceof KvReply.Failure failure) {
                 throw new CallException(failure.code() == KvReply.Code.UNAVAILABLE ? Fate.UNAVAILABLE : Fate.REFUSED,

@@ -74,7 +74,7 @@ final class SearchRoute {
         }
         final long timeoutNs = answerByNs - System.nanoTime();
         final RespConnection connection = connector.open(node, address(), answerByNs, loginByNs,
-            wantsLeader ? Optional.of(this::canFollowWithoutLogin) : Optional.empty());
+            wantsLeader ? Optional.of(this::canFollowWithoutLogin) : Optional.empty(), cluster);
         try {
             if (cluster.isPresent()) {
                 StatusReply.ask(connection, Math.min(loginByNs, System.nanoTime() + timeoutNs))

@@ -8,6 +8,7 @@ import java.security.cert.CertificateException;
 import java.security.cert.CertificateExpiredException;
 import java.security.cert.CertificateNotYetValidException;
 import java.util.Optional;
+import java.util.OptionalLong;
 import java.util.concurrent.TimeUnit;
 import java.util.function.LongSupplier;
 import javax.net.ssl.SSLException;
@@ -63,7 +64,7 @@ public record Connector(Optional<TlsContext> tls, Login login) {
      * @throws DeniedException when a certificate, the password or the key is refused, or the node requires TLS
      */
     public RespConnection open(HostPort address, long answerByNs, long loginByNs) throws IOException {
-        return open(address, address.resolved(), answerByNs, loginByNs, Optional.empty());
+        return open(address, address.resolved(), answerByNs, loginByNs, Optional.empty(), OptionalLong.empty());
     }
 
     /**
@@ -72,10 +73,13 @@ public record Connector(Optional<TlsContext> tls, Login login) {
      * @param resolved one of {@link HostPort#allResolved}; the certificate must name the host of {@code address}
      * @param leavesFor if present, the node is asked who leads before it gets a password, which saves a slow check at a
      *     follower. The connection may still be to a follower, as with any other login, or if it knows no leader
+     * @param cluster the id that a learned address must show. The caller still checks it after the login, since nodes
+     *     up to 1.2.0 tell none before
+     * @throws OtherClusterException if the node tells another id before it gets a password, or after it refuses the key
      * @throws NotLeaderException if the node names a leader that {@code leavesFor} accepts
      */
     public RespConnection open(HostPort address, InetSocketAddress resolved, long answerByNs, long loginByNs,
-                               Optional<HintRule> leavesFor)
+                               Optional<HintRule> leavesFor, OptionalLong cluster)
         throws IOException {
         final long timeoutNs = answerByNs - System.nanoTime();
         final LongSupplier nextAnswerByNs = () -> Math.min(loginByNs, System.nanoTime() + timeoutNs);
@@ -83,8 +87,11 @@ public record Connector(Optional<TlsContext> tls, Login login) {
             final RespConnection connection = new RespConnection(address, resolved, tls, answerByNs);
             try {
                 requireOk(address, connection.ask(nextAnswerByNs.getAsLong(), "BALSA.DIRECT"));
-                if (leavesFor.isPresent() && login instanceof Login.Password) {
-                    requireLeader(connection, leavesFor.get(), nextAnswerByNs.getAsLong());
+                if (login instanceof Login.Password) {
+                    requireCluster(connection, address, cluster, nextAnswerByNs.getAsLong());
+                    if (leavesFor.isPresent()) {
+                        requireLeader(connection, leavesFor.get(), nextAnswerByNs.getAsLong());
+                    }
                 }
                 switch (login) {
                     case Login.None none -> {
@@ -93,7 +100,14 @@ public record Connector(Optional<TlsContext> tls, Login login) {
                     case Login.Password(String user, String password) ->
                         requireOk(address, connection.ask(Math.min(loginByNs, answerByNs + MAX_LOGIN_NS),
                             "AUTH", user, password));
-                    case Login.Key(ClusterKey key) -> prove(key, connection, address, nextAnswerByNs);
+                    case Login.Key(ClusterKey key) -> {
+                        try {
+                            prove(key, connection, address, nextAnswerByNs);
+                        } catch (DeniedException e) {
+                            requireCluster(connection, address, cluster, nextAnswerByNs.getAsLong());
+                            throw e;
+                        }
+                    }
                 }
                 return connection;
             } catch (IOException | RuntimeException | Error e) {
@@ -102,6 +116,16 @@ public record Connector(Optional<TlsContext> tls, Login login) {
             }
         } catch (SSLException e) {
             throw explained(e);
+        }
+    }
+
+    /** Checks the id without a login, which another cluster would refuse as if the credentials were wrong. */
+    private static void requireCluster(RespConnection connection, HostPort address, OptionalLong expected,
+                                       long deadlineNs)
+        throws IOException {
+        if (expected.isPresent() && connection.ask(deadlineNs, "BALSA.CLUSTER") instanceof KvReply.Int(long found)
+            && found != expected.getAsLong()) {
+            throw new OtherClusterException(address, found, expected.getAsLong());
         }
     }
 

@@ -13,6 +13,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 
+import io.balsa.aeron.ClusterKey;
 import io.balsa.harness.Poll;
 import io.balsa.kv.KvClient;
 import io.balsa.kv.KvException;
@@ -127,6 +128,27 @@ class OtherClusterTest {
                         theirs.address(0));
                 }
             }
+        }
+    }
+
+    @ParameterizedTest
+    @ValueSource(ints = {GuardedNodes.LEADER, GuardedNodes.FOLLOWER})
+    void aClusterThatRefusesTheLoginIsFoundToBeForeign(int member) throws IOException {
+        try (GuardedNodes theirs = new GuardedNodes(GuardedNodes.keyed(GuardedNodes.CHEAP))) {
+            theirs.cluster.id = shop.cluster.id;
+            final HostPort address = HostPort.parse(theirs.address(member));
+            staging.cluster.advertise(0, theirs.address(member));
+            try (ClientCalls calls = new ClientCalls(List.of(HostPort.parse(staging.address(1))), Duration.ofMillis(5),
+                clock, new Connector(Optional.empty(), new Connector.Login.Password("ours", "secret")))) {
+                assertNamesBoth(assertThrows(CallException.class, () -> calls.read(new Call.ReadIndex())),
+                    theirs.address(member));
+            }
+            final PeerPorts ports = new PeerPorts(staging.cluster.member(1),
+                new Connector(Optional.empty(), new Connector.Login.Key(ClusterKey.generate())));
+            Poll.await("Sentinel knows the address", () -> {
+                ports.survey(Optional.empty());
+                return ports.refusalOf(address).isPresent();
+            });
         }
     }
 

@@ -5,6 +5,7 @@ import java.time.Duration;
 import java.util.HashSet;
 import java.util.Map;
 import java.util.Optional;
+import java.util.OptionalLong;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 
@@ -92,18 +93,26 @@ public final class PeerPorts {
     }
 
     private Checked check(HostPort address, long answerByNs, long loginByNs) throws IOException {
+        try {
+            final Checked checked = connect(address, answerByNs, loginByNs);
+            foreign.remove(address);
+            return checked;
+        } catch (OtherClusterException e) {
+            foreign.put(address, String.valueOf(e.getMessage()));
+            throw e;
+        }
+    }
+
+    private Checked connect(HostPort address, long answerByNs, long loginByNs) throws IOException {
         final long timeoutNs = answerByNs - System.nanoTime();
-        final RespConnection connection = connector.open(address, answerByNs, loginByNs);
+        final RespConnection connection = connector.open(address, address.resolved(), answerByNs, loginByNs,
+            Optional.empty(), OptionalLong.of(replica.clusterId()));
         try {
             final StatusReply status = StatusReply.ask(connection, Math.min(loginByNs, System.nanoTime() + timeoutNs));
             status.requireCluster(replica.clusterId(), address);
-            foreign.remove(address);
             return new Checked(connection, status);
         } catch (IOException | RuntimeException | Error e) {
             connection.close();
-            if (e instanceof OtherClusterException) {
-                foreign.put(address, String.valueOf(e.getMessage()));
-            }
             throw e;
         }
     }
