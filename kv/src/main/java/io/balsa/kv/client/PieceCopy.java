@@ -10,7 +10,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.function.Function;
-import java.util.stream.Stream;
 
 import io.balsa.kv.client.RedisCopy.Fate;
 import io.balsa.kv.command.RdbPayload;
@@ -20,7 +19,8 @@ import io.balsa.kv.data.StreamId;
 
 /**
  * Copies a key that is too large for RESTORE. The pieces go to a scratch key that is renamed at the end, so readers
- * see all of the value or nothing. The scratch key expires, in case the copy is interrupted.
+ * see all of the value or nothing. The scratch key expires, in case the copy is interrupted. Replies are
+ * read one element at a time, since a page of long elements exceeds the heap.
  */
 final class PieceCopy {
     static final long NO_EXPIRY = -1;
@@ -32,6 +32,10 @@ final class PieceCopy {
 
     /** Names the commands for a type, and how many words one element has; the entries of a stream differ. */
     private record Kind(String read, String add, String size, int width) {
+    }
+
+    /** Describes a reply whose words have yet to be read. The cursor after the last page is 0. */
+    private record Page(String nextCursor, int words) {
     }
 
     private static final Map<String, Kind> KINDS = Map.of(
@@ -68,7 +72,8 @@ final class PieceCopy {
             return new Fate.Refused(RdbPayload.HAS_GROUPS);
         }
         try {
-            final Optional<Fate> refusal = isStream ? fillStream(key) : fill(key, kind);
+            final Optional<Fate> refusal = isStream ? fillStream(key)
+                : type.equals("string") ? fillString(key) : fill(key, kind);
             return refusal.isPresent() ? refusal.get() : rename(key, kind, replace);
         } catch (CallException e) {
             if (isStream && e.getMessage().contains(" needs level ")) { // the other types can still be copied
@@ -84,11 +89,12 @@ final class PieceCopy {
     private Optional<Fate> fill(byte[] key, Kind kind) throws IOException {
         piece.clear();
         pieceBytes = 0;
-        RedisConnection.Step step = null;
+        String cursor = "0";
         do {
-            step = read(key, kind, step == null ? "0" : step.cursor());
-            for (int i = 0; i + kind.width <= step.found().size(); i += kind.width) {
-                final List<byte[]> element = step.found().subList(i, i + kind.width);
+            final Page page = beginPage(key, kind, cursor);
+            cursor = page.nextCursor;
+            for (int i = 0; i + kind.width <= page.words; i += kind.width) {
+                final List<byte[]> element = kind.width == 1 ? List.of(nextWord()) : List.of(nextWord(), nextWord());
                 final int bytes = element.stream().mapToInt(word -> word.length).sum();
                 if (bytes > Limits.KEY_BYTES + Limits.VALUE_BYTES
                     || element.stream().anyMatch(word -> word.length > Limits.VALUE_BYTES)) {
@@ -100,8 +106,23 @@ final class PieceCopy {
                     write(kind);
                 }
             }
-        } while (!step.isLast());
+        } while (!cursor.equals("0"));
         write(kind);
+        return Optional.empty();
+    }
+
+    private Optional<Fate> fillString(byte[] key) throws IOException {
+        final byte[] value = source.ask(KvReply.Bulk.class, "GET", key).value();
+        if (value == null) {
+            return Optional.of(CHANGED);
+        }
+        if (value.length > Limits.VALUE_BYTES) {
+            return Optional.of(TOO_WIDE);
+        }
+        if (HyperLogLogs.isOne(value)) {
+            return Optional.of(new Fate.Refused("the type HyperLogLog is not supported"));
+        }
+        write(new ArrayList<>(List.of(words("SET", scratch, value))));
         return Optional.empty();
     }
 
@@ -110,24 +131,27 @@ final class PieceCopy {
         final List<List<byte[]>> commands = new ArrayList<>();
         StreamId copiedId = null;
         long bytes = 0;
-        List<KvReply> entries;
+        int entries;
         do {
             // Redis takes a range without its start only from 6.2 on.
-            entries = source.ask(KvReply.Many.class, "XRANGE", key,
-                copiedId == null ? "-" : copiedId.next().text(), "+", "COUNT", ELEMENTS_AT_ONCE).items();
-            for (final KvReply entry : entries) {
-                final List<KvReply> idAndWords = RedisConnection.expect(KvReply.Many.class, entry).items();
-                copiedId = idOf(idAndWords.getFirst());
+            source.send(
+                words("XRANGE", key, copiedId == null ? "-" : copiedId.next().text(), "+", "COUNT", ELEMENTS_AT_ONCE));
+            entries = source.beginArray();
+            for (int i = 0; i < entries; i++) {
+                copiedId = idOf(source.beginPair());
                 if (copiedId.isAbove(lastId)) {
                     return Optional.of(CHANGED);
                 }
                 final List<byte[]> add = new ArrayList<>(words("XADD", scratch, copiedId.text()));
-                add.addAll(RedisConnection.strings(idAndWords.getLast()));
                 // A word counts generously, so that their number stays within a command's too.
-                final long length = add.stream().mapToLong(word -> word.length + Limits.COMMAND_OVERHEAD).sum();
-                if (length > Limits.KEY_BYTES + Limits.VALUE_BYTES
-                    || add.stream().anyMatch(word -> word.length > Limits.VALUE_BYTES)) {
-                    return Optional.of(TOO_WIDE);
+                long length = add.stream().mapToLong(word -> word.length + Limits.COMMAND_OVERHEAD).sum();
+                for (int left = source.beginArray(); left > 0; left--) {
+                    final byte[] word = nextWord();
+                    length += word.length + Limits.COMMAND_OVERHEAD;
+                    if (length > Limits.KEY_BYTES + Limits.VALUE_BYTES || word.length > Limits.VALUE_BYTES) {
+                        return Optional.of(TOO_WIDE);
+                    }
+                    add.add(word);
                 }
                 commands.add(add);
                 bytes += length;
@@ -136,7 +160,7 @@ final class PieceCopy {
                     bytes = 0;
                 }
             }
-        } while (!entries.isEmpty() && !StreamId.HIGHEST.equals(copiedId));
+        } while (entries > 0 && !StreamId.HIGHEST.equals(copiedId));
         if (!lastId.equals(copiedId)) { // the newest entry was deleted, and its id must not come again
             final byte[] id = (lastId.equals(StreamId.LOWEST) ? lastId.next() : lastId).text();
             commands.addAll(List.of(words("XADD", scratch, id, "", ""), words("XDEL", scratch, id)));
@@ -156,24 +180,33 @@ final class PieceCopy {
         }
     }
 
+    /** Reads no further than the named field, since whole entries follow. */
     private KvReply streamInfo(byte[] key, String name) throws IOException {
-        final List<KvReply> info = source.ask(KvReply.Many.class, "XINFO", "STREAM", key).items();
-        final int place = info.indexOf(new KvReply.Bulk(name.getBytes(US_ASCII)));
-        return place < 0 || place + 1 == info.size() ? KvReply.Bulk.ABSENT : info.get(place + 1);
+        source.send(words("XINFO", "STREAM", key));
+        for (int left = source.beginArray(); left >= 2; left -= 2) {
+            final String field = new String(nextWord(), US_ASCII);
+            final KvReply value = source.receive();
+            if (field.equals(name)) {
+                return value;
+            }
+        }
+        return KvReply.Bulk.ABSENT;
     }
 
-    private RedisConnection.Step read(byte[] key, Kind kind, String cursor) throws IOException {
-        return switch (kind.read) {
-            case "GET" -> new RedisConnection.Step("0",
-                Stream.ofNullable(source.ask(KvReply.Bulk.class, kind.read, key).value()).toList());
-            case "LRANGE" -> {
-                final long next = Long.parseLong(cursor) + ELEMENTS_AT_ONCE;
-                final List<byte[]> items =
-                    RedisConnection.strings(source.ask(KvReply.Many.class, kind.read, key, cursor, next - 1));
-                yield new RedisConnection.Step(items.isEmpty() ? "0" : Long.toString(next), items);
-            }
-            default -> source.scan(kind.read, key, cursor, "COUNT", ELEMENTS_AT_ONCE);
-        };
+    /** Asks for the elements at {@code cursor}, and reads up to their first word. */
+    private Page beginPage(byte[] key, Kind kind, String cursor) throws IOException {
+        if (kind.read.equals("LRANGE")) {
+            final long next = Long.parseLong(cursor) + ELEMENTS_AT_ONCE;
+            source.send(words(kind.read, key, cursor, next - 1));
+            final int items = source.beginArray();
+            return new Page(items == 0 ? "0" : Long.toString(next), items);
+        }
+        source.send(words(kind.read, key, cursor, "COUNT", ELEMENTS_AT_ONCE));
+        return new Page(new String(RedisConnection.string(source.beginPair()), US_ASCII), source.beginArray());
+    }
+
+    private byte[] nextWord() throws IOException {
+        return RedisConnection.string(source.receive());
     }
 
     private void write(Kind kind) {

@@ -33,6 +33,8 @@ public final class RedisConnection implements AutoCloseable {
     private final Socket socket;
     private final ReplyReader replies;
     private final RespWriter writer;
+    /** The values that remain of a reply which is read in parts. */
+    private long unread;
 
     /** Connects and logs in; throws a {@link CallException} when the server refuses the login or the database. */
     public RedisConnection(HostPort address, int database, Connector access, Duration timeout) throws IOException {
@@ -85,14 +87,48 @@ public final class RedisConnection implements AutoCloseable {
         }
     }
 
+    /** Sends a command, after it has skipped the rest of a reply that was read in parts. */
     void send(List<byte[]> command) throws IOException {
+        while (unread > 0) {
+            read(() -> replies.nextPart(length -> unread += length));
+        }
         writer.strings(command);
     }
 
+    /** Reads the next reply, or the next item after {@link #beginArray}. */
     KvReply receive() throws IOException {
+        return read(replies::next);
+    }
+
+    /** Reads the head of an array and returns its length, so that the caller can hold one item at a time. */
+    int beginArray() throws IOException {
+        final int[] length = {0};
+        final Optional<KvReply> other = read(() -> replies.nextPart(items -> length[0] = items));
+        if (other.isPresent()) {
+            throw unexpected(other.get());
+        }
+        unread += length[0];
+        return length[0];
+    }
+
+    /** Reads the head of an array of two items, and returns the first. */
+    KvReply beginPair() throws IOException {
+        if (beginArray() != 2) {
+            throw notRedis();
+        }
+        return receive();
+    }
+
+    @FunctionalInterface
+    private interface Read<T> {
+        T run() throws IOException;
+    }
+
+    private <T> T read(Read<T> read) throws IOException {
         writer.flush();
+        unread = Math.max(0, unread - 1);
         try {
-            return replies.next();
+            return read.run();
         } catch (EOFException e) {
             throw new IOException("it closed the connection", e);
         } catch (ProtocolException e) {
@@ -132,7 +168,7 @@ public final class RedisConnection implements AutoCloseable {
         return new Step(new String(string(items.get(0)), US_ASCII), strings(items.get(1)));
     }
 
-    static List<byte[]> strings(KvReply reply) throws IOException {
+    private static List<byte[]> strings(KvReply reply) throws IOException {
         final List<byte[]> strings = new ArrayList<>();
         for (final KvReply item : expect(KvReply.Many.class, reply).items()) {
             strings.add(string(item));
@@ -149,9 +185,13 @@ public final class RedisConnection implements AutoCloseable {
 
     static <R extends KvReply> R expect(Class<R> expected, KvReply reply) throws IOException {
         if (!expected.isInstance(reply)) {
-            throw reply instanceof KvReply.Failure failure ? new IOException(failure.message()) : notRedis();
+            throw unexpected(reply);
         }
         return expected.cast(reply);
+    }
+
+    private static IOException unexpected(KvReply reply) {
+        return reply instanceof KvReply.Failure failure ? new IOException(failure.message()) : notRedis();
     }
 
     private static IOException notRedis() {

@@ -77,6 +77,8 @@ public final class RedisCopy {
             listener.accept(key, new Fate.Refused("its name is longer than " + Limits.KEY_BYTES + " bytes"));
         } else if (dump == null || (ttl <= 0 && ttl != PieceCopy.NO_EXPIRY)) {
             return; // it has expired since the scan
+        } else if (HyperLogLogs.mayBeIn(dump)) {
+            largeKeys.add(key); // that copy sees the plain value
         } else if (dump.length <= Limits.VALUE_BYTES) {
             restores.add(replace ? words("RESTORE", key, Math.max(ttl, 0), dump, "REPLACE")
                 : words("RESTORE", key, Math.max(ttl, 0), dump));

@@ -7,6 +7,8 @@ import java.io.InputStream;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
+import java.util.function.IntConsumer;
 import java.util.function.LongPredicate;
 
 import io.balsa.kv.data.Decimal;
@@ -87,6 +89,22 @@ public final class ReplyReader {
         replyBytes = 0;
         madeLargeEstimate = false;
         return reply;
+    }
+
+    /**
+     * Waits for the next value, but reads only the head of an array. It then gives the number of items to
+     * {@code arrayLength} and returns nothing, and the items follow as if they were replies. Any exception leaves the
+     * reader unusable.
+     */
+    public Optional<KvReply> nextPart(IntConsumer arrayLength) throws IOException {
+        final LineBuffer line = input.line();
+        final boolean isArray = line.type() == '*';
+        final KvReply value = processLine(line);
+        if (isArray) {
+            arrayLength.accept(value == null ? arrays.pop().length : 0);
+            return Optional.empty();
+        }
+        return Optional.of(value == null ? next() : value);
     }
 
     /**

@@ -18,6 +18,7 @@ import java.util.Random;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
+import io.balsa.harness.Jvm;
 import io.balsa.kv.Certificates;
 import io.balsa.kv.data.Limits;
 import io.balsa.kv.redis.SampleKeys;
@@ -29,6 +30,8 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Imports from a redis-server of any version. */
 @Tag("processes")
@@ -96,6 +99,38 @@ class ImportCommandTest {
         redis.pipeline(IntStream.range(0, 40).mapToObj(i -> List.of("SETRANGE", "k" + i, "1000000", "x")).toList());
         assertImport(0, "copied 40 kept 0 refused 0");
         redis.assertHasTheSame(balsa, "k39");
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"RPUSH k", "SADD k", "HSET k field#", "ZADD k #", "XADD k * field"})
+    void aPageOfLongElementsMayExceedTheHeap(String command) throws Exception {
+        for (int i = 0; i < 40; i++) {
+            redis.ask((command.replace("#", "" + i) + " " + i + "x".repeat(1_000_000)).split(" ", -1));
+        }
+        final String said = Jvm.withFlags(Main.class, "-Xmx32m", "-XX:+UseSerialGC", Jvm.QUICK_START)
+            .with("import", "--from", "127.0.0.1:" + redis.port(), "--cluster", "127.0.0.1:" + balsa.port(),
+                "--timeout", "60s")
+            .run().expect(0).output();
+        assertTrue(said.contains("copied 1 kept 0 refused 0"), said);
+    }
+
+    @Test
+    void aRefusalInTheMiddleOfAPageLeavesTheConnectionInStep() throws IOException {
+        final String wide = noise(Limits.VALUE_BYTES + 1);
+        redis.ask("RPUSH", "list", "a", wide, "b");
+        redis.ask("XADD", "stream", "*", "a", wide, "b", "c");
+        redis.ask("XADD", "stream", "*", "d", "e");
+        assertImport(1, "copied 0 kept 0 refused 2");
+    }
+
+    @Test
+    void aHyperLogLogIsNamedAndASimilarTextIsCopied() throws IOException {
+        redis.ask("PFADD", "sparse", "a");
+        redis.pipeline(List.of(SampleKeys.command("PFADD", "dense", IntStream.range(0, 5_000).mapToObj(i -> "" + i))));
+        redis.ask("SETEX", "text", "9000", "HYLL is how such a value begins");
+        assertImport(1, "copied 1 kept 0 refused 2");
+        assertImport(1, "key \"dense\" is not copied: the type HyperLogLog");
+        redis.assertHasTheSame(balsa, "text");
     }
 
     @Test
