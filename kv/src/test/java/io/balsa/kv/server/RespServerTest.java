@@ -12,6 +12,8 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.TreeSet;
+import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.logging.Logger;
 
 import io.balsa.harness.Poll;
 import io.balsa.kv.ManualClock;
@@ -536,10 +538,17 @@ class RespServerTest {
             assertEquals("+PONG", younger.ask("PING"));
             Poll.await("a connection is idle for a second",
                 () -> !used.ask("CLIENT", "LIST").toString().matches("(?s).*name=vanished age=\\d+ idle=0 .*"));
+            final List<String> logged = new CopyOnWriteArrayList<>();
+            final Logger logger = Logger.getLogger(RespServer.class.getName());
+            logger.setFilter(line -> logged.add(line.getMessage()));
             try (RespSocket newcomer = connect()) {
                 assertEquals("+PONG", newcomer.ask("PING"));
                 assertEquals("closed", vanished.read());
                 assertEquals("+PONG", younger.ask("PING"));
+                assertTrue(younger.ask("INFO").toString().contains("evicted_clients:1\r\n"));
+                Poll.await("the warning", () -> logged.toString().contains("replaces the longest idle one"));
+            } finally {
+                logger.setFilter(null);
             }
         }
     }

@@ -157,7 +157,7 @@ final class NodeInfo {
         field("total_commands_processed", node.requests().sum());
         field("rejected_connections", node.open().refused());
         field("evicted_keys", 0);
-        field("evicted_clients", shared.budget().evicted() + shared.pipelines().evicted());
+        field("evicted_clients", shared.budget().evicted() + shared.pipelines().evicted() + node.open().replaced());
         field("pubsub_channels", node.channels().count(false));
         field("pubsub_patterns", node.channels().count(true));
     }

@@ -13,6 +13,7 @@ import java.util.concurrent.atomic.AtomicLong;
 import java.util.stream.Collectors;
 
 import io.balsa.kv.server.net.Origin;
+import io.balsa.kv.server.net.RareWarning;
 
 /**
  * Tracks the client connections of a node, and limits their number to {@code places}. It keeps strangers from taking
@@ -34,6 +35,9 @@ public final class OpenConnections {
     /** The number of connections that were added and have not ended, including evicted ones. */
     private final AtomicInteger alive = new AtomicInteger();
     private final AtomicLong refused = new AtomicLong();
+    private final AtomicLong replaced = new AtomicLong();
+    private final RareWarning refusals = new RareWarning();
+    private final RareWarning replacements = new RareWarning();
 
     public OpenConnections(int places) {
         this.places = places;
@@ -51,6 +55,11 @@ public final class OpenConnections {
     /** Returns how often {@code makeRoom} has returned false. */
     long refused() {
         return refused.get();
+    }
+
+    /** Returns how many connections {@code makeRoom} has evicted. */
+    long replaced() {
+        return replaced.get();
     }
 
     /** Returns a live view of the connections that hold a place. */
@@ -90,8 +99,21 @@ public final class OpenConnections {
             .or(() -> longestIdle(nowNs))
             .filter(oldest -> alive.get() - places < (long) places
                 * (oldest.origin().equals(newcomer) ? 1 : EVICTED_PER_PLACE));
-        victim.ifPresentOrElse(this::evict, refused::incrementAndGet);
-        return victim.isPresent();
+        if (victim.isEmpty()) {
+            refused.incrementAndGet();
+            refusals.log(nowNs, full("a new client is refused"));
+            return false;
+        }
+        replaced.incrementAndGet();
+        replacements.log(nowNs, full("a new client replaces "
+            + (victim.get().isStranger() ? "one that has yet to log in" : "the longest idle one")));
+        evict(victim.get());
+        return true;
+    }
+
+    private String full(String consequence) {
+        return "all " + places + " client connections are taken: " + consequence
+            + "; shrink the clients' pools, or raise --max-connections and the limit of open files";
     }
 
     /** Returns the longest idle connection among those without a subscription, if it was idle for {@code IDLE_NS}. */
