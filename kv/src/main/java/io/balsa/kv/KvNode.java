@@ -13,6 +13,7 @@ import java.util.OptionalLong;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.Consumer;
 
 import io.balsa.aeron.AeronConfig;
 import io.balsa.aeron.ClusterKey;
@@ -67,7 +68,8 @@ public final class KvNode implements AutoCloseable {
      * @param electionTimeout   see {@link RaftConfig#electionTimeout()}
      * @param heartbeatInterval see {@link RaftConfig#heartbeatInterval()}
      * @param requestDeadline   how long a client's request may look for a leader that answers it
-     * @param maxConnections    clients beyond are refused; fewer are admitted where file descriptors are short
+     * @param maxConnections    a client beyond replaces an idle one or is refused; fewer are admitted where file
+     *                          descriptors are short
      * @param aeronDirectory    where to make the folder of the buffers that peers' frames pass through, in memory; if
      *                          absent, {@code /dev/shm}, or the folder for temporary files where there is none
      * @param disk              what the node does with its disk
@@ -299,6 +301,16 @@ public final class KvNode implements AutoCloseable {
     }
 
     /**
+     * Returns why {@link #start} would refuse these options on this host, a line for each reason, and changes nothing.
+     * It reads neither log nor snapshots, and the node may be running.
+     *
+     * @param warnings gets likely mistakes, and obstacles that may be gone by the start, such as a taken port
+     */
+    public static List<String> check(Options options, Consumer<String> warnings) {
+        return new StartCheck(options, warnings).run();
+    }
+
+    /**
      * Starts a node; it serves when this returns, as soon as its group has a leader. A directory belongs to the node
      * and to the member ids it was made for; the members' addresses may change.
      *
@@ -326,7 +338,7 @@ public final class KvNode implements AutoCloseable {
                 final HostPort advertised = NodeParts.advertised(options, raftAddress, clients.getLocalPort());
                 node.advertise(advertised.toString());
                 final ClientPlaces places = ClientPlaces.of(options.maxConnections(), Descriptors.ofThisProcess());
-                final StartNotices notices = StartNotices.of(options, node, places);
+                final StartNotices notices = StartNotices.of(options, node, places, advertised);
                 final long usersIndex = NodeParts.usersIndex(options, node.storage());
                 final RaftNode<KvReply> raft = node.start(machine);
                 try {

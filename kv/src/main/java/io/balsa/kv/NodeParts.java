@@ -34,12 +34,7 @@ final class NodeParts {
     static BalsaNode member(KvNode.Options options) {
         options.members().values().forEach(Endpoint::parse); // its message stands alone, without the member's id
         final Optional<Storage.Identity> found = MmapStorage.identityOf(options.dir());
-        if (!options.members().containsKey(options.id()) && MmapStorage.isEmpty(options.dir())) {
-            throw new IllegalArgumentException("id " + options.id() + " is not among the members "
-                + options.members().keySet() + ", and the directory " + options.dir()
-                + " is empty: name all --members, "
-                + "this node too, or a node of a cluster that it is to --join");
-        }
+        requirePlace(options);
         final BalsaNode member = BalsaNode.of(options.id(), options.members(), options.dir())
             .clusterId(found.map(Storage.Identity::clusterId).orElseGet(() -> clusterId(options)))
             .bootstrap(options.bootstrap())
@@ -63,6 +58,16 @@ final class NodeParts {
         options.durability().ifPresent(member::durability);
         options.clusterKey().ifPresent(member::clusterKey);
         return member;
+    }
+
+    /** Refuses a node whose address neither the options nor a directory can tell. */
+    static void requirePlace(KvNode.Options options) {
+        if (!options.members().containsKey(options.id()) && MmapStorage.isEmpty(options.dir())) {
+            throw new IllegalArgumentException("id " + options.id() + " is not among the members "
+                + options.members().keySet() + ", and the directory " + options.dir()
+                + " is empty: name all --members, "
+                + "this node too, or a node of a cluster that it is to --join");
+        }
     }
 
     /** Reads the TLS files, and throws {@link IllegalArgumentException} when they cannot be used. */

@@ -22,7 +22,7 @@ final class StartNotices {
         this.identity = identity;
     }
 
-    static StartNotices of(KvNode.Options options, OpenNode node, ClientPlaces places) {
+    static StartNotices of(KvNode.Options options, OpenNode node, ClientPlaces places, HostPort advertised) {
         final StartNotices notices = new StartNotices(options, node.storage().identity());
         notices.lines.addAll(DirectoryNotices.of("node " + options.id(), options.dir(), node, options.rebuild()));
         if (node.preparation() == OpenNode.Preparation.FORMATTED
@@ -43,6 +43,7 @@ final class StartNotices {
             ClientReach.warning(new HostPort(options.respHost(), options.respPort()),
                 node.members().values().stream().map(HostPort::parse).toList()).ifPresent(notices.lines::add);
         }
+        ClientReach.ofAdvertised(advertised).ifPresent(notices.lines::add);
         places.notice().ifPresent(notices.lines::add);
         ExposedPort.atStart(options).ifPresent(notices.lines::add);
         notices.addRoutine(node.transport().description());

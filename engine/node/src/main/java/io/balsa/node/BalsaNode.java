@@ -27,6 +27,7 @@ import io.balsa.raft.RaftConfig;
 import io.balsa.raft.RaftHost;
 import io.balsa.raft.RaftNode;
 import io.balsa.raft.WarmUp;
+import io.balsa.raft.shared.Refusals;
 import io.balsa.raft.spi.Causes;
 import io.balsa.raft.spi.Durability;
 import io.balsa.raft.spi.GroupId;
@@ -376,6 +377,28 @@ public final class BalsaNode {
     }
 
     /**
+     * Returns why {@link #start} would refuse these settings, a line for each reason, and changes nothing. A service
+     * can thus check new settings while its member runs. It compares them with the directory's owner, but opens neither
+     * the log nor a port, and leaves out the checks of a host.
+     */
+    public List<String> check() {
+        final Refusals refusals = new Refusals();
+        refusals.check(this::givenRaftConfig);
+        if (hosting.isEmpty() && members.containsKey(id)) {
+            refusals.check(() -> networkConfig(0, members));
+        }
+        refusals.check(this::requireOneWayToStart);
+        refusals.check(() -> {
+            final NodeDirectory directory = NodeDirectory.look(dir, id, chooseClusterId(Optional.empty()), durability);
+            directory.requireFiles(rebuild);
+            if (givenRaftConfig().unsafeRecovery()) {
+                directory.requireNeedOfRecovery();
+            }
+        });
+        return refusals.reasons();
+    }
+
+    /**
      * Opens the directory and the ports without starting the member, for callers that inspect the storage first or keep
      * it. For a state on disk, call {@link #open(OnDisk)}: this method refuses to empty such a member's directory.
      *
@@ -414,17 +437,33 @@ public final class BalsaNode {
      * threads that open or delete the same group.
      */
     private OpenNode openAll(Optional<OnDisk> state) {
-        final SortedSet<Integer> ids = new TreeSet<>(members.keySet());
-        if (!members.containsKey(id) && !MmapStorage.isEmpty(dir)) {
-            ids.add(id); // the directory will say where it is
-        }
-        final boolean recovers = raftConfig(raftBuilder(ids), ids).unsafeRecovery();
+        final boolean recovers = givenRaftConfig().unsafeRecovery();
         if (hosting.isPresent() && MmapStorage.isEmpty(dir)) {
             checkGivenMembers.run();
         }
         if (hosting.isEmpty() && members.containsKey(id)) {
             networkConfig(0, members); // so that wrong addresses show before the directory is touched
         }
+        requireOneWayToStart();
+        LibraryVersions.require();
+        MmapStorage.requireJvmFlags();
+        final OptionalLong clusterId = chooseClusterId(state);
+        if (hosting.isEmpty()) {
+            return openParts(state, clusterId, recovers);
+        }
+        return hosting.get().generations().open(new GroupId(groupName, generation, clusterId.orElseThrow()),
+            () -> openParts(state, clusterId, recovers));
+    }
+
+    private RaftConfig givenRaftConfig() {
+        final SortedSet<Integer> ids = new TreeSet<>(members.keySet());
+        if (!members.containsKey(id) && !MmapStorage.isEmpty(dir)) {
+            ids.add(id); // the directory will say where it is
+        }
+        return raftConfig(raftBuilder(ids), ids);
+    }
+
+    private void requireOneWayToStart() {
         if (bootstrap && rebuild) {
             throw new IllegalArgumentException("bootstrap and rebuild: a new group is bootstrapped, a member of an old "
                 + "one is rebuilt; ask for one of them");
@@ -433,16 +472,12 @@ public final class BalsaNode {
             throw new IllegalArgumentException("joining: a server that joins a group neither founds nor rebuilds it; "
                 + "leave bootstrap and rebuild out for a newcomer, and leave joining out to rebuild a listed voter");
         }
-        LibraryVersions.require();
-        MmapStorage.requireJvmFlags();
-        final OptionalLong clusterId = clusterIds.choose(() -> MmapStorage.identityOf(dir)
+    }
+
+    private OptionalLong chooseClusterId(Optional<OnDisk> state) {
+        return clusterIds.choose(() -> MmapStorage.identityOf(dir)
             .map(Storage.Identity::clusterId).or(() -> state.flatMap(StateMark::of).map(StateMark::clusterId)),
             BalsaNode::warn);
-        if (hosting.isEmpty()) {
-            return openParts(state, clusterId, recovers);
-        }
-        return hosting.get().generations().open(new GroupId(groupName, generation, clusterId.orElseThrow()),
-            () -> openParts(state, clusterId, recovers));
     }
 
     /**

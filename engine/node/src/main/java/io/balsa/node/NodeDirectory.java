@@ -7,6 +7,7 @@ import java.util.OptionalLong;
 
 import io.balsa.mmap.LogStats;
 import io.balsa.mmap.MmapStorage;
+import io.balsa.mmap.shared.DataFolder;
 import io.balsa.raft.shared.WrongDurability;
 import io.balsa.raft.spi.Durability;
 import io.balsa.raft.spi.RaftException;
@@ -51,6 +52,15 @@ record NodeDirectory(Path path, int nodeId, long clusterId, Durability durabilit
                     : "it is chosen when a cluster is made; leave it out, or make a new cluster"));
         }
         return new NodeDirectory(path, nodeId, owner.clusterId(), owner.durability());
+    }
+
+    /** Refuses a directory that lacks a volume, or that holds files without a vote file and is not to be rebuilt. */
+    void requireFiles(boolean rebuilds) {
+        DataFolder.requireVolumes(path);
+        if (!rebuilds && !MmapStorage.isEmpty(path) && !MmapStorage.isFormatted(path)) {
+            throw new RaftException("directory " + path + " holds files, but no term and vote; give the node a "
+                + "directory of its own, or start it with BalsaNode.rebuild(true) if it has lost them");
+        }
     }
 
     /** Refuses an unsafe recovery under {@code FORCED}, where every acknowledged entry is on disk. */

@@ -17,6 +17,7 @@ import io.balsa.cli.Clusters;
 import io.balsa.cli.DataDirectory;
 import io.balsa.cli.Hexadecimal;
 import io.balsa.cli.ParentCommand;
+import io.balsa.cli.RepeatedIds;
 import io.balsa.cli.UsageException;
 import io.balsa.kv.Backup;
 import io.balsa.kv.RestoredCluster;
@@ -26,8 +27,10 @@ import io.balsa.raft.core.Role;
 import io.balsa.raft.shared.SystemPaths;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
+import picocli.CommandLine.Spec;
 
 /** The whole store in a file, and a new cluster from it. */
 @Command(name = "backup", description = "Saves the whole store to a file, or makes a new cluster from one.",
@@ -132,6 +135,9 @@ final class BackupCommand extends ParentCommand {
             + "that has been started: use 'node --rebuild'. Start the nodes with 'node', without --bootstrap, or with "
             + "'cluster'.")
     static final class Restore implements Callable<Integer> {
+        @Spec
+        private CommandSpec spec;
+
         @Parameters(paramLabel = "FILE", description = BackupPipes.FROM)
         private Path file;
 
@@ -168,6 +174,7 @@ final class BackupCommand extends ParentCommand {
 
         @Override
         public Integer call() {
+            RepeatedIds.refuse(spec, "--members");
             if ((id == null) != (members == null)) {
                 throw new UsageException("--id and --members belong together");
             }

@@ -4,7 +4,7 @@ import java.util.ArrayList;
 import java.util.List;
 
 import io.balsa.cli.ConstantName;
-import io.balsa.kv.KvNode.Options;
+import io.balsa.kv.OptionsBuilder;
 import io.balsa.raft.spi.Durability;
 import picocli.CommandLine.Option;
 
@@ -24,9 +24,11 @@ final class DurabilityOptions {
             + "of all nodes")
     private boolean unsafeRecover;
 
-    Options addTo(Options options) {
-        final Options chosen = options.withUnsafeRecovery(unsafeRecover);
-        return durability == null ? chosen : chosen.withDurability(durability);
+    void addTo(OptionsBuilder options) {
+        options.unsafeRecovery(unsafeRecover);
+        if (durability != null) {
+            options.durability(durability);
+        }
     }
 
     /** The same options for another process. */

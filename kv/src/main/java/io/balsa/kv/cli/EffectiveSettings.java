@@ -59,6 +59,7 @@ record EffectiveSettings(CommandSpec command, Options options) {
             "snapshot-every", (options.disk().snapshotEvery() >> 20) + "MiB",
             "keep-log", (options.disk().keepLog() >> 20) + "MiB",
             "log-segment", (options.disk().logSegment() >> 20) + "MiB",
+            "max-connections", Integer.toString(options.maxConnections()),
             "log-writer", ConstantName.of(options.disk().logWriter()));
         return Optional.ofNullable(
             option.type() == boolean.class ? "false" : ofEngine.getOrDefault(name, option.defaultValue()));

@@ -2,6 +2,7 @@ package io.balsa.kv.cli;
 
 import java.nio.file.Path;
 import java.util.Optional;
+import java.util.regex.Pattern;
 
 import io.balsa.cli.DataDirectory;
 import io.balsa.cli.PathReader;
@@ -11,18 +12,19 @@ import io.balsa.raft.spi.RaftException;
 import picocli.CommandLine.Model.OptionSpec;
 
 /**
- * Checks a setting for quotes and a {@code ~}, which a shell would interpret and which a node takes literally. A value
- * may be a misplaced secret, so messages repeat only paths that exist.
+ * Checks a setting for quotes, a {@code ~} and variables, which a shell would interpret and which a node takes
+ * literally. A value may be a misplaced secret, so messages repeat only paths that exist.
  */
 final class LiteralSettings {
     /** Includes the typographic ones, which come with text copied from a page. */
     private static final String QUOTES = "'\"\u2018\u201C";
+    private static final Pattern VARIABLE = Pattern.compile("\\$[A-Za-z_{(]");
 
     private LiteralSettings() {
     }
 
     /**
-     * Returns a warning for a quoted name, or for such a path that is in use.
+     * Returns a warning for a quoted name or a variable, or for a path in use that begins with one of these signs.
      *
      * @throws IllegalArgumentException for such a path that leads to no data
      */
@@ -31,13 +33,15 @@ final class LiteralSettings {
         final boolean isQuoted = !value.isEmpty() && QUOTES.indexOf(value.charAt(0)) >= 0;
         final Class<?> type = option.auxiliaryTypes()[0];
         final String fault = setting.origin() + ": " + (isQuoted ? "the quotes count as part of '" + name + "'"
-            : "the ~ in '" + name + "' is not expanded");
+            : "the " + (value.startsWith("~") ? "~" : "$") + " in '" + name + "' is not expanded");
         if (type == String.class && isQuoted) {
             return Optional.of(fault + "; remove them"
                 + (name.equals("cluster-name") ? ", unless the cluster was founded with them" : ""));
         }
-        if (type != Path.class || !(isQuoted || value.startsWith("~"))) {
-            return Optional.empty();
+        if (type != Path.class || !(isQuoted || value.startsWith("~") || VARIABLE.matcher(value).lookingAt())) {
+            return VARIABLE.matcher(value).find()
+                ? Optional.of(fault + "; write the variable's value, unless the node already runs with this text")
+                : Optional.empty();
         }
         final String cure =
             isQuoted ? "remove them (a file of settings also takes one pair of double quotes)" : "write the full path";

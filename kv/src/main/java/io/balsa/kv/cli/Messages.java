@@ -19,6 +19,10 @@ final class Messages {
         System.err.println(Routine.MARK + line(message));
     }
 
+    static void warning(String message) {
+        info("warning: " + message);
+    }
+
     static void error(String message) {
         info(message.lines().findFirst().orElse("no reason was given"));
     }

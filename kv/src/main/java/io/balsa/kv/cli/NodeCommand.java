@@ -5,8 +5,11 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.TreeMap;
 import java.util.concurrent.Callable;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.atomic.AtomicReference;
+import java.util.function.Consumer;
 import java.util.logging.Logger;
 
 import io.balsa.admin.Newcomer;
@@ -18,6 +21,7 @@ import io.balsa.cli.DataDirectory;
 import io.balsa.cli.MemberEnd;
 import io.balsa.cli.MemberLog;
 import io.balsa.cli.MemberOptions;
+import io.balsa.cli.RepeatedIds;
 import io.balsa.cli.UsageException;
 import io.balsa.kv.Credentials;
 import io.balsa.kv.KvClient;
@@ -26,11 +30,14 @@ import io.balsa.kv.KvGroup;
 import io.balsa.kv.KvNode;
 import io.balsa.kv.KvNode.Options;
 import io.balsa.kv.OptionsBuilder;
+import io.balsa.kv.resp.HostPort;
 import io.balsa.mmap.MmapStorage;
 import io.balsa.monitor.cli.HttpOptions;
 import io.balsa.node.ExitStatus;
 import io.balsa.node.GroupMembers;
+import io.balsa.raft.RaftConfig;
 import io.balsa.raft.RaftNode;
+import io.balsa.raft.shared.Refusals;
 import io.balsa.raft.shared.SystemPaths;
 import io.balsa.raft.spi.Causes;
 import io.balsa.raft.spi.LogCorruptException;
@@ -58,7 +65,8 @@ final class NodeCommand implements Callable<Integer> {
     private String config; // may be empty, which sets the file of the environment aside
 
     @Option(names = NodeSettings.PRINT,
-        description = "print the effective settings and their origins, without secrets, and start nothing")
+        description = "print the effective settings and their origins, without secrets, name what a start would "
+            + "refuse (status 2), and change nothing")
     private boolean printsConfig;
 
     @Option(names = "--id", required = true, paramLabel = "N", description = "this node")
@@ -93,6 +101,11 @@ final class NodeCommand implements Callable<Integer> {
     @Option(names = "--advertise", paramLabel = "HOST:PORT",
         description = "where other nodes send clients of this one (default: --resp-bind and --resp-port)")
     private String advertise;
+
+    @Option(names = "--max-connections", paramLabel = "N",
+        description = "how many clients may be connected; a further one replaces an idle one, or is refused. Each "
+            + "needs up to two open files (default: 1024)")
+    private Integer maxConnections;
 
     @Option(names = "--cluster-name", defaultValue = "balsa", paramLabel = "NAME",
         description = "tells clusters apart, the same on every node (default: ${DEFAULT-VALUE})")
@@ -194,6 +207,7 @@ final class NodeCommand implements Callable<Integer> {
     private KvNode start() {
         try {
             final Options given = options();
+            RepeatedIds.checkMember(spec, given.dir(), Messages::warning);
             new EffectiveSettings(spec, given).beyondCommandLine()
                 .ifPresent(line -> Messages.info("settings from file and environment: " + line));
             final Credentials credentials = tls.credentials(given.clusterKey());
@@ -228,11 +242,36 @@ final class NodeCommand implements Callable<Integer> {
     }
 
     private int printConfig() {
-        try {
-            new EffectiveSettings(spec, options()).asFile().forEach(Results::line);
-            return ExitStatus.OK;
-        } catch (final IllegalArgumentException e) {
-            throw new UsageException(e.getMessage());
+        final Refusals refusals = new Refusals();
+        final Consumer<Runnable> attempt = step -> {
+            try {
+                refusals.check(step);
+            } catch (final UsageException e) {
+                refusals.add(e.getMessage());
+            }
+        };
+        final Options options = readOptions(attempt);
+        if (refusals.reasons().isEmpty()) { // a value that could not be read may be a misplaced secret
+            new EffectiveSettings(spec, options).asFile().forEach(Results::line);
+        }
+        attempt.accept(() -> RepeatedIds.checkMember(spec, options.dir(), Messages::warning));
+        discover.forEach(address -> attempt.accept(() -> HostPort.parse(address)));
+        attempt.accept(() -> checkJoin(options));
+        // An empty directory learns its durability from the peers, and that decides whether a recovery is allowed.
+        final boolean asksPeers =
+            !MmapStorage.isFormatted(options.dir()) && !(discover.isEmpty() && member.join().isEmpty());
+        KvNode.check(asksPeers ? options.withUnsafeRecovery(false) : options, Messages::warning).forEach(refusals::add);
+        refusals.reasons().forEach(Messages::error);
+        return refusals.reasons().isEmpty() ? ExitStatus.OK : ExitStatus.USAGE;
+    }
+
+    /** Refuses what {@link #joined} would refuse whatever the cluster answers. */
+    private void checkJoin(Options options) {
+        if (member.newcomer(id, members, options.dir()).isPresent()) {
+            member.join().forEach(HostPort::parse);
+            if (!member.rebuild() && discover.isEmpty()) {
+                final Options unused = options.toBuilder().joining(true).build();
+            }
         }
     }
 
@@ -265,24 +304,44 @@ final class NodeCommand implements Callable<Integer> {
     }
 
     private Options options() {
-        final OptionsBuilder builder =
-            Options.builder(id, member.places(id, members), respPort, SystemPaths.absolute(dir));
-        clusterKey.load().ifPresent(builder::clusterKey);
-        tls.files().ifPresent(builder::tls);
-        http.settings().filter(settings -> !httpIsOptional || ClusterPages.isStillFree(settings.port()))
-            .ifPresent(builder::http);
-        member.clusterId().ifPresent(builder::clusterId);
-        final Options defaults = builder.mtu(member.mtu()).udpOffload(member.udpOffload()).build();
-        Options options = defaults
-            .withBootstrap(bootstrap)
-            .withRebuild(member.rebuild())
-            .withDisk(disk.or(defaults.disk()))
-            .withClusterName(clusterName)
-            .withAddresses(member.bind(), respBind, Optional.ofNullable(advertise))
-            .withTimeouts(timing.electionTimeoutOr(defaults.electionTimeout()),
-                timing.heartbeatOr(defaults.heartbeatInterval()), defaults.requestDeadline());
-        options = durability.addTo(options);
-        return aeronDir == null ? options : options.withAeronDirectory(SystemPaths.absolute(aeronDir));
+        return readOptions(Runnable::run);
+    }
+
+    /** Gives each step to {@code attempt}. If that catches a failure, the step's settings keep their defaults. */
+    private Options readOptions(Consumer<Runnable> attempt) {
+        final Options defaults = Options.builder(0, Map.of(), 0, SystemPaths.absolute(dir)).id(id).build();
+        attempt.accept(() -> RaftConfig.of(id, List.of(id))); // refuses a wrong id before any peer is asked
+        final Map<Integer, String> places = new TreeMap<>();
+        member.places(id, members).forEach((node, address) -> attempt.accept(() -> {
+            HostPort.parse(address);
+            places.put(node, address);
+        }));
+        final List<Consumer<OptionsBuilder>> steps = List.of(
+            builder -> builder.members(places),
+            builder -> builder.respHost(respBind).respPort(respPort),
+            builder -> clusterKey.load().ifPresent(builder::clusterKey),
+            builder -> tls.files().ifPresent(builder::tls),
+            builder -> http.settings()
+                .filter(settings -> !httpIsOptional || ClusterPages.isStillFree(settings.port()))
+                .ifPresent(builder::http),
+            builder -> member.clusterId().ifPresent(builder::clusterId),
+            builder -> builder.mtu(member.mtu()).udpOffload(member.udpOffload()),
+            builder -> builder.bootstrap(bootstrap).rebuild(member.rebuild()).clusterName(clusterName),
+            builder -> builder.disk(disk.or(defaults.disk())),
+            builder -> member.bind().ifPresent(builder::raftBind),
+            builder -> Optional.ofNullable(advertise).ifPresent(builder::respAdvertised),
+            builder -> Optional.ofNullable(maxConnections).ifPresent(builder::maxConnections),
+            builder -> builder.electionTimeout(timing.electionTimeoutOr(defaults.electionTimeout()))
+                .heartbeatInterval(timing.heartbeatOr(defaults.heartbeatInterval())),
+            durability::addTo,
+            builder -> Optional.ofNullable(aeronDir).map(SystemPaths::absolute).ifPresent(builder::aeronDirectory));
+        final AtomicReference<Options> options = new AtomicReference<>(defaults);
+        steps.forEach(step -> attempt.accept(() -> {
+            final OptionsBuilder builder = options.get().toBuilder();
+            step.accept(builder);
+            options.set(builder.build());
+        }));
+        return options.get();
     }
 
     private void awaitParent() {

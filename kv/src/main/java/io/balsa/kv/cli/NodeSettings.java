@@ -67,7 +67,7 @@ final class NodeSettings implements IParameterPreprocessor {
             collect(words, options.keySet());
             options.forEach((name, option) -> Optional.ofNullable(added.get(name))
                 .flatMap(setting -> LiteralSettings.check(name, setting, option))
-                .ifPresent(warning -> Messages.info("warning: " + warning)));
+                .ifPresent(Messages::warning));
         } catch (final IllegalArgumentException e) {
             throw new ParameterException(command.commandLine(), e.getMessage(), e);
         }

@@ -35,7 +35,7 @@ final class NodeSettingsTest {
 
     @TempDir
     private Path dir;
-    private final Map<String, String> environment = new HashMap<>();
+    private final Map<String, String> environment = new HashMap<>(Map.of("BALSA_NODE_RAFT", "127.0.0.1:9000"));
 
     @Test
     void anOptionOverridesAVariableAndThatOverridesTheFile() throws IOException {
@@ -116,6 +116,8 @@ final class NodeSettingsTest {
         dir = '/secret #1'          | remove them
         dir = ~/secret              | write the full path
         dir = "~secret/x"           | write the full path
+        dir = $HOME/secret          | the $ in 'dir' is not expanded
+        tls-key = ${KEYS}/secret    | write the full path
         aeron-dir = ~/secret        | write the full path
         cluster-key-file = 'secret' | remove them
         tls-key = ~/secret          | write the full path
@@ -130,7 +132,14 @@ final class NodeSettingsTest {
     void onlyThePathInForceIsChecked() throws IOException {
         environment.put("BALSA_NODE_DIR", "~/data");
         assertTrue(print(2, REQUIRED).startsWith("balsa: BALSA_NODE_DIR: the ~"));
-        assertFalse(print(0, REQUIRED + "aeron-dir = ./~/it's", "--dir", "data").contains("warning"));
+        assertFalse(print(0, REQUIRED + "aeron-dir = ./~/it's", "--dir", "data").contains("not expanded"));
+    }
+
+    @Test
+    void aVariableInAnotherPlaceDrawsAWarning() throws IOException {
+        assertTrue(print(0, REQUIRED + "cluster-name = $NAME").contains(":4: the $ in 'cluster-name' is not expanded"));
+        assertTrue(print(0, REQUIRED + "aeron-dir = " + dir + "/${USER}").contains(":4: the $ in 'aeron-dir'"));
+        assertFalse(print(0, REQUIRED + "cluster-name = us$").contains("not expanded"));
     }
 
     @Test
@@ -138,7 +147,7 @@ final class NodeSettingsTest {
         final String said = print(0, REQUIRED + "cluster-name = 'shop'");
         assertTrue(said.startsWith("balsa: warning: " + file() + ":4: the quotes"), said);
         assertTrue(said.contains("cluster-name = 'shop'"), said);
-        assertFalse(print(0, REQUIRED + "cluster-name = \"shop\"").contains("warning"));
+        assertFalse(print(0, REQUIRED + "cluster-name = \"shop\"").contains("the quotes"));
     }
 
     @Test
@@ -146,7 +155,7 @@ final class NodeSettingsTest {
     void dataAtTheLiteralPlaceStaysInUseWithAWarning() throws Exception {
         final Supplier<Launch> node =
             () -> Jvm.withFlags(Main.class).with("node", "--print-config", "--config", file()).in(dir);
-        for (final String path : List.of("'/volume'", "~/data")) {
+        for (final String path : List.of("'/volume'", "~/data", "$HOME/data")) {
             Files.writeString(file(), "id = 1\nresp-port = 7001\ndir = " + path);
             final Path literal = Files.createDirectories(dir.toRealPath().resolve(path));
             node.get().run().expect(2);

@@ -70,7 +70,7 @@ final class PathOptionsTest {
         final Path file = Files.writeString(dir.resolve("conf"), "dir = \"\"\n");
         assertEnds(ExitStatus.USAGE, file + ":1: Invalid value for option '--dir': the path is empty",
             NODE + "--config " + file);
-        assertEnds(ExitStatus.OK, "dir = " + dir, NODE + "--dir " + dir + " --config ");
+        assertEnds(ExitStatus.OK, "dir = " + dir, NODE + "--dir " + dir + "/data --config ");
     }
 
     @Test

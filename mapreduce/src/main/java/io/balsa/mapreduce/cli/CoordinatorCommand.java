@@ -27,6 +27,7 @@ import io.balsa.cli.LogWriterOption;
 import io.balsa.cli.MemberEnd;
 import io.balsa.cli.MemberLog;
 import io.balsa.cli.MemberOptions;
+import io.balsa.cli.RepeatedIds;
 import io.balsa.cli.UsageException;
 import io.balsa.mapreduce.coordinator.Coordinator;
 import io.balsa.mapreduce.coordinator.CoordinatorNode;
@@ -42,12 +43,17 @@ import io.balsa.raft.RaftNode;
 import io.balsa.raft.shared.SystemPaths;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
+import picocli.CommandLine.Spec;
 
 /** One coordinator, until SIGTERM, or with --lab until its jobs have ended. */
 @Command(name = "coordinator", description = "Runs one coordinator of a service: one alone, or one of three.")
 final class CoordinatorCommand implements Callable<Integer> {
     private static final long LOOK_MS = 100;
+
+    @Spec
+    private CommandSpec spec;
 
     @Option(names = "--id", defaultValue = "0", paramLabel = "N",
         description = "this coordinator (default: ${DEFAULT-VALUE})")
@@ -110,6 +116,7 @@ final class CoordinatorCommand implements Callable<Integer> {
     private int run(Optional<MonitorServer> server) throws InterruptedException {
         final Optional<Endpoint> advertised = advertised();
         final Path data = SystemPaths.absolute(dir);
+        RepeatedIds.checkMember(spec, data, warning -> Main.say("warning: " + warning));
         final Optional<ClusterKey> clusterKey = key.load();
         final Optional<Newcomer> newcomer = member.newcomer(id, members, data);
         final boolean hadData = !MmapStorage.isEmpty(data);

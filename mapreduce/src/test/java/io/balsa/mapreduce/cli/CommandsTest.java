@@ -97,6 +97,8 @@ final class CommandsTest {
             saysInOneLine(2, "--advertise: clients cannot reach a coordinator at " + wildcard, "coordinator",
                 "--advertise", wildcard, "--dir", dir + "/c");
         }
+        saysInOneLine(2, "--members gives id 0 to 127.0.0.1:1 and 127.0.0.1:3", "coordinator", "--bootstrap",
+            "--members", "0=127.0.0.1:1,0=127.0.0.1:3", "--dir", dir + "/c");
         saysInOneLine(2, "id 7 is not among the members", "coordinator", "--id", "7", "--dir", dir + "/c");
     }
 

@@ -14,6 +14,7 @@ import io.balsa.cli.ConstantName;
 import io.balsa.cli.DataDirectory;
 import io.balsa.cli.Hexadecimal;
 import io.balsa.cli.ParentCommand;
+import io.balsa.cli.RepeatedIds;
 import io.balsa.cli.UsageException;
 import io.balsa.node.BackupFile;
 import io.balsa.node.ExitStatus;
@@ -21,8 +22,10 @@ import io.balsa.node.Restore;
 import io.balsa.raft.spi.Durability;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
+import picocli.CommandLine.Spec;
 import picocli.CommandLine.UseDefaultConverter;
 
 /** Saves the state of an embedded group to a file, and founds a new group from one. */
@@ -87,6 +90,9 @@ final class GroupBackupCommand extends ParentCommand {
             + "that it printed there, before any member is started. Never restore a member of a group that has "
             + "started: rebuild it.")
     static final class Found implements Runnable {
+        @Spec
+        private CommandSpec spec;
+
         @Parameters(paramLabel = "FILE", description = BackupPipes.FROM)
         private Path file;
 
@@ -115,6 +121,8 @@ final class GroupBackupCommand extends ParentCommand {
 
         @Override
         public void run() {
+            RepeatedIds.refuse(spec, "--members");
+            RepeatedIds.refuse(spec, "--dir");
             final Restore.Group group;
             try {
                 group = BackupPipes.read(file, source -> {
