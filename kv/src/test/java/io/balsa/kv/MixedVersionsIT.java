@@ -426,6 +426,7 @@ class MixedVersionsIT {
     private void serveTogether(int level) throws Exception {
         foundWithTheFormerVersion(level);
         leadsAndRebuilds(0, 1); // the former version, of which there is one
+        assertSuppliesScripts(2, 0);
 
         cluster.runs(2, former);
         restart(2, PATIENT); // on a directory of today's
@@ -440,6 +441,21 @@ class MixedVersionsIT {
         restart(2, PATIENT);
         handOver(0);
         assertEquals(level, cluster.awaitNumber(0, "level", level, PATIENCE), "nobody has asked for more");
+    }
+
+    /** Checks that a follower's script runs at a leader that has lost it, in a pipeline and in a transaction. */
+    private void assertSuppliesScripts(int follower, int leader) throws IOException {
+        try (RespSocket client = new RespSocket(cluster.respPort(follower));
+             RespSocket atLeader = new RespSocket(cluster.respPort(leader))) {
+            final String sha = client.ask("SCRIPT", "LOAD", "return redis.call('incr', 'runs')").toString();
+            assertEquals("+OK", atLeader.ask("SCRIPT", "FLUSH"));
+            client.add("EVALSHA", sha, "0").add("INCR", "runs").add("EVALSHA", sha, "0").send();
+            assertEquals(List.of(1L, 2L, 3L), client.read(3));
+            assertEquals("+OK", atLeader.ask("SCRIPT", "FLUSH"));
+            client.add("MULTI").add("EVALSHA", sha, "0").add("EVALSHA", sha, "0").add("EXEC").send();
+            assertEquals(List.of(4L, 5L), client.read(4).getLast());
+            expected.put("runs", "5");
+        }
     }
 
     private void leadsAndRebuilds(int leader, int follower) throws Exception {

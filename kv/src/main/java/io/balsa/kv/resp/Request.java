@@ -23,8 +23,14 @@ public sealed interface Request permits Request.Immediate, Request.Plain, Reques
     /**
      * Holds a command that runs under the client's own session and sequence number. The client has the replies up to
      * and including number {@code acknowledged}.
+     *
+     * @param ifCached whether a missing script refuses the command before the log, which leaves its number free
      */
-    record InSession(long client, long sequence, long acknowledged, Command command) implements Request {
+    record InSession(long client, long sequence, long acknowledged, Command command, boolean ifCached)
+        implements Request {
+        public InSession(long client, long sequence, long acknowledged, Command command) {
+            this(client, sequence, acknowledged, command, false);
+        }
     }
 
     /** Asks for all keys that match a pattern (KEYS), which fails if they are too many. */

@@ -74,14 +74,17 @@ public final class StoreWords {
     }
 
     /**
-     * Parses BALSA.DO, BALSA.REVISION or a request that {@code command} knows. Returns null for any other, including
-     * BALSA.RANGE and WATCH. Throws a {@link CommandException} if the request is malformed or too large. Outside
-     * BALSA.DO, a read that can bypass the log becomes a {@code Call.Point}, and any other command a
+     * Parses BALSA.DO, BALSA.TRY, BALSA.REVISION or a request that {@code command} knows. Returns null for any other,
+     * including BALSA.RANGE and WATCH. Throws a {@link CommandException} if the request is malformed or too large.
+     * Outside a session, a read that can bypass the log becomes a {@code Call.Point}, and any other command a
      * {@code Call.Update}.
      */
     static Request operation(String name, List<byte[]> words) {
         if (name.equals("BALSA.DO")) {
-            return inSession(words);
+            return inSession(words, false);
+        }
+        if (name.equals("BALSA.TRY")) {
+            return words.size() == 1 ? new Request.Immediate(KvReply.Ok.OK) : inSession(words, true);
         }
         if (words.size() == 1 && name.equals("BALSA.REVISION")) {
             return new Request.Plain(new Call.Revision());
@@ -159,7 +162,7 @@ public final class StoreWords {
      * Parses {@code BALSA.DO client sequence acknowledged command...}. Throws if the request is malformed or too large,
      * the sequence number is below 1, or {@code command} does not know the inner command.
      */
-    private static Request inSession(List<byte[]> words) {
+    private static Request inSession(List<byte[]> words, boolean ifCached) {
         if (words.size() < 5) {
             throw new CommandException("BALSA.DO takes a client id, a sequence number, the highest sequence number "
                 + "whose reply the client has, and a command");
@@ -174,7 +177,7 @@ public final class StoreWords {
             throw new CommandException("sequence numbers start at 1");
         }
         return new Request.InSession(number("client", words.get(1)), sequence, number("acknowledged", words.get(3)),
-            command);
+            command, ifCached);
     }
 
     /**

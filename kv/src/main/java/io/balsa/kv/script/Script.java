@@ -22,10 +22,12 @@ import io.balsa.kv.script.lua.LuaTable;
 /**
  * Runs one compiled script, each time with new globals.
  *
+ * @param source   its text, for a leader that lacks it; never changed
  * @param readOnly whether its first line declares the flag {@code no-writes}
  * @param bytes    what it costs in the cache
  */
-record Script(String sha, LuaFunction body, boolean readOnly, long bytes) {
+@SuppressWarnings("ArrayRecordComponent") // never compared
+record Script(String sha, byte[] source, LuaFunction body, boolean readOnly, long bytes) {
     private static final int ENTRY_BYTES = 256;
     private static final Set<String> FLAGS = Set.of("", "no-writes", "allow-oom", "allow-stale", "no-cluster",
         "allow-cross-slot-keys");
@@ -40,7 +42,7 @@ record Script(String sha, LuaFunction body, boolean readOnly, long bytes) {
         final boolean readOnly = start > 0 && flags(text.substring(0, start)).contains("no-writes");
         try {
             final LuaFunction body = Chunk.compile(text.substring(start), budget);
-            return new Script(sha1(source), body, readOnly, ENTRY_BYTES + budget.allocated());
+            return new Script(sha1(source), source, body, readOnly, ENTRY_BYTES + source.length + budget.allocated());
         } catch (LuaException error) {
             throw LuaException.of("Error compiling script (new function): " + error.value());
         }

@@ -6,13 +6,16 @@ import java.util.List;
 import java.util.Locale;
 import java.util.concurrent.ThreadLocalRandom;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.locks.ReentrantLock;
 import java.util.function.LongSupplier;
 
+import io.balsa.kv.command.CommandException;
 import io.balsa.kv.data.Decimal;
 import io.balsa.kv.data.KvReply;
 import io.balsa.kv.script.lua.Budget;
 import io.balsa.kv.script.lua.LuaException;
 import org.jspecify.annotations.NullMarked;
+import org.jspecify.annotations.Nullable;
 
 /** Answers EVAL, EVALSHA, their read-only forms and SCRIPT. A node has one instance, which any thread may call. */
 @NullMarked
@@ -27,15 +30,17 @@ public final class Scripts {
     private static final int HEAP_PARTS = 16;
     private static final int MAX_QUOTE_LENGTH = 128;
     private static final List<String> HELP = List.of("SCRIPT <subcommand> [<arg> ...]. Subcommands are:",
-        "EXISTS <sha1> [<sha1> ...]", "    Tell which scripts the leader has in its cache.",
-        "FLUSH [ASYNC|SYNC]", "    Empty the leader's cache.",
-        "LOAD <script>", "    Put a script into the leader's cache and return its SHA-1.");
+        "EXISTS <sha1> [<sha1> ...]", "    Tell which scripts this node has in its cache.",
+        "FLUSH [ASYNC|SYNC]", "    Empty the caches of this node and the leader.",
+        "LOAD <script>", "    Put a script into the caches of this node and the leader, and return its SHA-1.");
 
     private final long steps;
     private final long runBytes;
     private final ScriptCache cache;
     private final LongSupplier seeds;
     private final LongSupplier clockNs;
+    /** Lets one connection compile at a time, since each may take {@code TREE_BYTES}. */
+    private final ReentrantLock compiling = new ReentrantLock();
 
     public Scripts() {
         this(STEPS, withinHeap(RUN_BYTES), withinHeap(CACHE_BYTES), () -> ThreadLocalRandom.current().nextLong(),
@@ -58,7 +63,7 @@ public final class Scripts {
      * Returns the reply to a request. After a reply that is an error, the script's earlier writes stand.
      *
      * @param words the whole request, name first
-     * @throws io.balsa.kv.command.CommandException if the script exceeds a bound; the caller discards its writes
+     * @throws CommandException if the script exceeds a bound; the caller discards its writes
      */
     public KvReply execute(List<byte[]> words, ScriptHost host) {
         final String name = lowerCase(words.getFirst());
@@ -73,6 +78,37 @@ public final class Scripts {
         } catch (StackOverflowError overflow) { // with a small -Xss, the stack ends before the bound on depth
             throw Budget.exceeded("the thread's stack");
         }
+    }
+
+    /** Returns the text of a cached script, which the caller must leave unchanged, or null. It counts as a use. */
+    public byte @Nullable [] source(byte[] sha) {
+        final Script script = cache.find(lowerCase(sha));
+        return script == null ? null : script.source();
+    }
+
+    /** Caches a script that was sent to another node, if it compiles. The call may block. */
+    public void keep(byte[] source) {
+        if (cache.find(Script.sha1(source)) != null) {
+            return;
+        }
+        compiling.lock();
+        try {
+            load(source);
+        } catch (LuaException | CommandException | StackOverflowError invalid) {
+            // the client gets this error from the leader
+        } finally {
+            compiling.unlock();
+        }
+    }
+
+    /** Returns the reply to SCRIPT EXISTS. */
+    public KvReply exist(List<byte[]> shas) {
+        return new KvReply.Many(KvReply.Shape.ARRAY, shas.stream().map(this::exists).toList());
+    }
+
+    /** Empties the cache. */
+    public void clear() {
+        cache.clear();
     }
 
     private KvReply evaluate(String name, List<byte[]> words, ScriptHost host) {
@@ -122,8 +158,7 @@ public final class Scripts {
         return switch (lowerCase(words.getFirst())) {
             case "load" -> arguments.size() != 1 ? wrongArity("script|load")
                 : new KvReply.Bulk(load(arguments.getFirst()).sha().getBytes(ISO_8859_1));
-            case "exists" -> arguments.isEmpty() ? wrongArity("script|exists")
-                : new KvReply.Many(KvReply.Shape.ARRAY, arguments.stream().map(this::exists).toList());
+            case "exists" -> arguments.isEmpty() ? wrongArity("script|exists") : exist(arguments);
             case "flush" -> flush(arguments);
             case "kill" -> ReplyBuilder.failure("NOTBUSY No scripts in execution right now.");
             case "help" -> KvReply.Many.array(HELP.stream().map(KvReply.Text::new).toArray(KvReply[]::new));
@@ -135,8 +170,13 @@ public final class Scripts {
         return cache.find(lowerCase(sha)) == null ? KvReply.Int.ZERO : KvReply.Int.ONE;
     }
 
+    /** Tells whether SCRIPT FLUSH takes these words. */
+    public static boolean areFlushOptions(List<byte[]> options) {
+        return options.size() <= 1 && options.stream().allMatch(option -> lowerCase(option).matches("a?sync"));
+    }
+
     private KvReply flush(List<byte[]> options) {
-        if (options.size() > 1 || !options.stream().allMatch(option -> lowerCase(option).matches("a?sync"))) {
+        if (!areFlushOptions(options)) {
             return KvReply.Failure.error("SCRIPT FLUSH only support SYNC|ASYNC option");
         }
         cache.clear();

@@ -70,7 +70,7 @@ public final class Needs {
     }
 
     /** Returns the position of the command's name after all {@link #IF} prefixes. Throws if no name follows them. */
-    static int afterConditions(List<byte[]> words) {
+    public static int afterConditions(List<byte[]> words) {
         int first = 0;
         while (CommandTable.name(words.get(first)).equals(IF)) {
             first += IF_WORDS;

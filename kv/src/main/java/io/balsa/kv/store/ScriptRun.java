@@ -242,7 +242,7 @@ public final class ScriptRun extends Execution {
     /**
      * Runs EVAL or a relative through {@code scripts}, and returns its reply. A NOSCRIPT reply without new writes is
      * thrown as a {@link CommandException}, which undoes the whole transaction: the client has loaded the script, and
-     * cannot know that the leader changed.
+     * cannot know that it was evicted.
      */
     private KvReply callScript(String name, List<byte[]> words) {
         final int writesBefore = writes.size();

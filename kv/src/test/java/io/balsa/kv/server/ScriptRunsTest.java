@@ -88,7 +88,7 @@ final class ScriptRunsTest extends AtLevel2 {
 
     @Test
     void aScriptLostWithItsLeaderLeavesNoHalfTransaction() throws IOException {
-        final Object sha = follower.ask("SCRIPT", "LOAD", ADD);
+        final Object sha = leader.ask("SCRIPT", "LOAD", ADD);
         cluster.lead(1);
         assertBegins("-NOSCRIPT", say(follower, "MULTI; SET a 1; EVALSHA " + sha + " 1 k; EXEC"));
         assertEquals("0", say(follower, "DBSIZE"));
@@ -116,12 +116,12 @@ final class ScriptRunsTest extends AtLevel2 {
 
     @Test
     void aNewLeaderWithoutTheScriptGivesTheKeptReply() throws IOException {
-        final String sha = follower.ask("SCRIPT", "LOAD", ADD).toString();
+        final String sha = leader.ask("SCRIPT", "LOAD", ADD).toString();
         final String request = "BALSA.DO " + say(leader, "BALSA.OPEN") + " 1 0 EVALSHA " + sha + " 1 k";
         assertEquals("1", say(leader, request));
         cluster.lead(1);
-        assertEquals("1", say(leader, request));
-        assertBegins("-NOSCRIPT", say(leader, "EVALSHA " + sha + " 1 k"));
+        assertEquals("1", say(follower, request));
+        assertBegins("-NOSCRIPT", say(follower, "EVALSHA " + sha + " 1 k"));
     }
 
     @Test

@@ -21,6 +21,7 @@ import io.balsa.kv.resp.StoreWords;
 import io.balsa.kv.server.access.Permissions;
 import io.balsa.kv.server.net.ClientSocket;
 import io.balsa.kv.server.net.SocketLoop;
+import io.balsa.kv.server.pipeline.ScriptSupply;
 import io.balsa.kv.server.pubsub.Subscriber;
 import io.balsa.kv.server.route.ExpectedReplies;
 import io.balsa.kv.server.route.ReplyRoom;
@@ -283,7 +284,9 @@ final class RequestBatch {
         switch (request) {
             case Request.Immediate immediate -> slots.add(Slot.answered(immediate.reply()));
             case Request.InSession inSession -> {
-                slots.add(Slot.inSession(inSession).setShared(isShared));
+                final boolean needsText = inSession.ifCached() && shared.router().lacksScriptOf(inSession.command());
+                slots.add(needsText ? Slot.answered(ScriptSupply.TEXT_NEEDED)
+                    : Slot.inSession(inSession).setShared(isShared));
                 return !slots.getLast().endsBatch();
             }
             case Request.Plain plain when BlockingPop.waits(plain.call()) || BlockingRead.waits(plain.call()) -> {

@@ -28,8 +28,11 @@ import io.balsa.kv.store.PackedReply;
  * <i>receipt</i> is an OK that the leader sends at once, however long the calls take, to show that the connection is
  * alive.
  */
-final class RemoteRoute implements Route {
+public final class RemoteRoute implements Route {
     private static final byte[] DO = "BALSA.DO".getBytes(StandardCharsets.US_ASCII);
+    private static final byte[] TRY = "BALSA.TRY".getBytes(StandardCharsets.US_ASCII);
+    private static final byte[] SCRIPT = "SCRIPT".getBytes(StandardCharsets.US_ASCII);
+    private static final byte[] LOAD = "LOAD".getBytes(StandardCharsets.US_ASCII);
     private static final byte[] OPEN = "BALSA.OPEN".getBytes(StandardCharsets.US_ASCII);
     private static final byte[] SHARED = "BALSA.SHARED".getBytes(StandardCharsets.US_ASCII);
     private static final byte[] CLOSE = "BALSA.CLOSE".getBytes(StandardCharsets.US_ASCII);
@@ -49,6 +52,8 @@ final class RemoteRoute implements Route {
     /** The requests buffered or sent in this round, including the notices about sharing and the caller. */
     private long sent;
     private long received;
+    /** The number of the request that asks whether the leader knows {@code BALSA.TRY}, or 0 if this round has none. */
+    private long questionPosition;
     private boolean broken;
     /** Whether to ask for a receipt (see {@link Upstream}), since this round may be slow, or costly to repeat. */
     private boolean needsReceipt;
@@ -119,11 +124,38 @@ final class RemoteRoute implements Route {
      */
     @Override
     public Attempt submit(long client, long sequence, long acknowledged, Command command) {
+        return sendInSession(DO, client, sequence, acknowledged, command);
+    }
+
+    /**
+     * Tells whether the leader is known to take {@link #submitIfCached}. The first call for a connection buffers that
+     * question, whose answer serves the later rounds.
+     */
+    public boolean checksScripts() {
+        if (!upstream.isAskedForTry) {
+            upstream.isAskedForTry = true;
+            connection.send(List.of(TRY));
+            questionPosition = ++sent;
+        }
+        return upstream.knowsTry;
+    }
+
+    /** Buffers a command as {@code submit} does. The leader refuses it if it lacks a script that the command names. */
+    public Attempt submitIfCached(long client, long sequence, long acknowledged, Command command) {
+        return sendInSession(TRY, client, sequence, acknowledged, command);
+    }
+
+    /** Buffers a SCRIPT LOAD, whose reply is discarded. The leader finishes it before the next write. */
+    public void load(byte[] source) {
+        send(List.of(SCRIPT, LOAD, source));
+    }
+
+    private Attempt sendInSession(byte[] name, long client, long sequence, long acknowledged, Command command) {
         // For a retry, a session may have kept only its newest reply.
         needsReceipt |= client == lastClient || command.runsAtLeader() || command.needs(Needs.EFFORT);
         lastClient = client;
         final List<byte[]> words = new ArrayList<>(command.arguments().size() + 6);
-        words.add(DO);
+        words.add(name);
         words.add(Decimal.format(client));
         words.add(Decimal.format(sequence));
         words.add(Decimal.format(acknowledged));
@@ -225,6 +257,9 @@ final class RemoteRoute implements Route {
                 final long pollByNs = System.nanoTime() + Upstreams.POLL_NS;
                 final KvReply reply = connection.receive(Math.min(pollByNs, deadlineNs + waitedNs));
                 received++;
+                if (received == questionPosition) {
+                    upstream.knowsTry = reply.equals(KvReply.Ok.OK);
+                }
                 return reply;
             } catch (SocketTimeoutException e) {
                 if (System.nanoTime() >= deadlineNs + waitedNs) {

@@ -93,6 +93,7 @@ public final class Pipeline {
     private final Route nonBlockingRoute;
     private final ConnectionReads reads;
     private final SessionPool sessions;
+    private final ScriptSupply scripts;
     /** The time that a batch may take. It is a duration, from which {@code deadlineNs} is computed. */
     private final long requestTimeoutNs;
     private final CallClock clock;
@@ -134,6 +135,7 @@ public final class Pipeline {
         this.nonBlockingRoute = router.local(reads, shared);
         this.reads = reads;
         this.sessions = sessions;
+        this.scripts = router.newScriptSupply();
         this.requestTimeoutNs = requestTimeoutNs;
         this.clock = clock;
     }
@@ -248,6 +250,7 @@ public final class Pipeline {
     private void start() {
         running = true;
         wasOutdated = false;
+        scripts.beginBatch();
         hasRoom = false;
         next = 0;
         deadlineNs = clock.nowNs() + requestTimeoutNs;
@@ -376,6 +379,7 @@ public final class Pipeline {
         begun = false;
         final Optional<Route> chosen = underWay ? Optional.of(nonBlockingRoute) : chooseRoute();
         if (chosen.isEmpty()) {
+            slots.get(next).runsElsewhere = slots.get(next).runsAtLeader();
             updateSession(judge(slots.get(next), NO_LEADER), slots, next);
             return;
         }
@@ -420,6 +424,7 @@ public final class Pipeline {
     /** Hands out replies from {@code next} on, up to the first slot that has none. */
     private void answerKnown(List<Slot> slots, Answers answers) throws IOException {
         while (next < slots.size() && slots.get(next).reply != null) {
+            scripts.answered(slots.get(next));
             handOut(slots, answers);
         }
     }
@@ -451,6 +456,7 @@ public final class Pipeline {
     private void submit(Route route, List<Slot> slots, int first) {
         final boolean isLocal = route.equals(nonBlockingRoute) || route.equals(blockingRoute);
         Slot lastWrite = null;
+        scripts.beginRound();
         for (int i = first; i < slots.size(); i++) {
             final Slot slot = slots.get(i);
             if (slot.reply != null) {
@@ -467,10 +473,11 @@ public final class Pipeline {
                 return; // its memory is judged by the state that the writes before it leave
             }
             lastWrite = slot.isHarmless() ? lastWrite : slot;
+            slot.runsElsewhere |= !isLocal && slot.runsAtLeader();
             slot.attempt = switch (slot.call) {
                 case Call.Update update -> {
                     final long acknowledged = slot.numberedHere ? session.acknowledged() : slot.acknowledged;
-                    yield route.resubmit(slot.client, slot.sequence, acknowledged, update.command(),
+                    yield scripts.submit(route, slot, acknowledged, update.command(),
                         Math.max(slot.outdated, wasOutdated ? 1 : 0));
                 }
                 case Call.Look look -> route.submit(look);
@@ -483,6 +490,9 @@ public final class Pipeline {
             }
             if (slot.attempt.isRefused()) {
                 return; // what comes later must not overtake it
+            }
+            if (scripts.endsRound()) {
+                return;
             }
         }
     }
@@ -502,6 +512,7 @@ public final class Pipeline {
                     slot.outdated++;
                     wasOutdated = true;
                 }
+                scripts.refused(refused.failure());
                 final boolean elsewhereOnly = direct && refused.failure().code() == Code.NOTLEADER;
                 yield refused.mayRetry() && !late && !elsewhereOnly ? Verdict.AGAIN : refuse(slot, refused.failure());
             }

@@ -24,6 +24,7 @@ import io.balsa.kv.server.script.ScriptCalls;
 import io.balsa.kv.server.script.ScriptRoute;
 import io.balsa.kv.server.script.ScriptRunner;
 import io.balsa.kv.server.script.ScriptThread;
+import io.balsa.kv.server.script.ScriptUses;
 import io.balsa.kv.store.Command;
 import io.balsa.kv.store.Footprint;
 import io.balsa.kv.store.KvStateMachine;
@@ -62,6 +63,16 @@ public final class Router {
     /** Sets the function that answers a script's INFO and PUBSUB calls. */
     public void answerScriptsBy(Function<NodeRequest, KvReply> answers) {
         scripts.askNodeBy(answers);
+    }
+
+    /** Tells whether {@code command} names the SHA-1 of a script that this member lacks. */
+    public boolean lacksScriptOf(Command command) {
+        return new ScriptUses(command, scripts.cache()).namesMissing();
+    }
+
+    /** Returns a new supply of this member's scripts, for one pipeline. */
+    ScriptSupply newScriptSupply() {
+        return new ScriptSupply(scripts.cache());
     }
 
     public Forwarder forwarder() {

@@ -3,6 +3,7 @@
  * <pre>
  * Pipeline     submits the slots of one connection, retries them, and gives the replies in order
  * Router       chooses the route of a round: to this member, or to the leader
+ * ScriptSupply keeps the scripts that this member passes on, and gives them to a leader that lacks them
  * SessionPool  keeps sessions for the clients that bring none
  * KeyWaiters   queues the clients whose commands block on a key
  * </pre>

@@ -24,6 +24,8 @@ public final class Slot {
     public boolean unknown;
     /** How often the effects of this slot's script were rejected as outdated when their entry was applied. */
     public int outdated;
+    /** Whether the command runs at the leader, and was meant for another member in some round. */
+    public boolean runsElsewhere;
     /** The attempt in flight, or null. */
     public Route.Attempt attempt;
     /** The reply, or null until it is known. The pipeline overwrites it with OK after handing it out. */

@@ -22,6 +22,11 @@ public final class ScriptCalls {
     private final Scripts scripts = new Scripts();
     private volatile Function<NodeRequest, KvReply> node = request -> NOT_ALLOWED;
 
+    /** Returns the member's scripts. Their cache serves whether it leads or follows. */
+    public Scripts cache() {
+        return scripts;
+    }
+
     public void askNodeBy(Function<NodeRequest, KvReply> answers) {
         node = answers;
     }

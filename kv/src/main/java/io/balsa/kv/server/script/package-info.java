@@ -5,6 +5,7 @@
  * ScriptRunner  runs one script at a time on the speculative state, and proposes its effects
  * WriteOrder    offers scripts and plain writes to the log in one order
  * InFlight      lists the entries that await their commit, and builds the speculative state from them
+ * ScriptUses    finds the scripts that a command loads or names, for a member that passes it on
  * </pre>
  *
  * <h2>The speculative state</h2>
