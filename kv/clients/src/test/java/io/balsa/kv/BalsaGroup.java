@@ -29,6 +29,13 @@ final class BalsaGroup implements LockStore {
             IntStream.range(0, cluster.size()).filter(node -> node != leader && node != killed).min().orElseThrow());
     }
 
+    /** Moves the leadership to {@code node}, unless that leads already. */
+    void lead(int node) throws IOException, InterruptedException {
+        if (cluster.awaitLeader(PATIENCE).node() != node) {
+            cluster.run("leader", "move", "" + node, "--cluster", String.join(",", cluster.respAddresses())).expect(0);
+        }
+    }
+
     @Override
     public void killLeader(Duration stall) throws Exception {
         killed = cluster.awaitLeader(PATIENCE).node();

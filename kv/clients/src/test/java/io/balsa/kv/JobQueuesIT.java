@@ -20,8 +20,10 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
-/** Runs BullMQ and RQ unchanged, and kills leaders while they work. */
+/** Runs BullMQ, Bee-Queue and RQ unchanged, and moves and kills leaders while they work. */
 @Tag("clients")
 @Timeout(900)
 class JobQueuesIT {
@@ -45,6 +47,24 @@ class JobQueuesIT {
                     assertEquals(1L, LockStore.ask(group.clientPort(), "HEXISTS", "bull:" + queue + ":" + id,
                         "finishedOn"), id);
                 }
+            }
+        }
+    }
+
+    /** These programs never send a script again while their connections last. They stay at nodes 0 and 1. */
+    @ParameterizedTest
+    @ValueSource(strings = {"flows", "bees"})
+    void scriptsOutliveAHandOverAndAKill(String program) throws Exception {
+        try (BalsaGroup group = new BalsaGroup(dir)) {
+            group.lead(0);
+            try (Jobs jobs = new Jobs(Interpreters.node("loaded-once.js", with(group, program)))) {
+                jobs.awaitProgress();
+                group.lead(2);
+                jobs.awaitProgress();
+                group.killLeader(Duration.ZERO);
+                jobs.awaitProgress();
+                jobs.finish();
+                assertEquals(List.of(), jobs.added.stream().filter(id -> !jobs.done.contains(id)).toList(), "lost");
             }
         }
     }
