@@ -134,7 +134,8 @@ final class ScriptRunsTest extends AtLevel2 {
 
     @Test
     void anErrorOfAScriptIsNeverTakenForARefusal() throws IOException {
-        assertEquals("-SEQUENCE no", eval("redis.call('incr', 'k') return redis.error_reply('SEQUENCE no')"));
+        assertEquals("-SEQUENCE no",
+            eval("return redis.call('incr', 'k') == 1 and redis.error_reply('SEQUENCE no') or 'ran again'"));
         assertEquals("1", say(follower, "GET k"));
     }
 
