@@ -41,7 +41,7 @@ class ClusterConsoleIT {
 
     @Test
     void routineStaysInTheFileAndADeathIsShown() throws Exception {
-        start();
+        start("--max-connections", "77");
         final List<String> out = cluster.output().lines().limit(2).toList();
         assertTrue(out.getLast().startsWith("ready leader=0 term="), out::toString);
         ProcessHandle.of(Long.parseLong(out.getFirst().split(" ")[3])).orElseThrow().destroyForcibly();
@@ -49,6 +49,7 @@ class ClusterConsoleIT {
         final String console = consoleAtTheEnd();
         assertTrue(console.contains("watch the cluster at http://"), console);
         assertTrue(console.contains("ended with status 137; start it again with: "), console);
+        assertTrue(console.contains(" --max-connections 77"), console);
         for (final String routine : List.of("in term", "of buffers", "serves clients", "founding member")) {
             assertFalse(console.contains(routine), console);
         }

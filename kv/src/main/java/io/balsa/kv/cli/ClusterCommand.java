@@ -69,6 +69,9 @@ final class ClusterCommand implements Callable<Integer> {
     private DurabilityOptions durability;
 
     @Mixin
+    private ConnectionOptions connections;
+
+    @Mixin
     private ClusterKeyOptions clusterKey;
 
     @Mixin
@@ -84,6 +87,7 @@ final class ClusterCommand implements Callable<Integer> {
     @Override
     public Integer call() throws InterruptedException {
         disk.check();
+        connections.check();
         final Path folder = SystemPaths.absolute(dir);
         final int made = ClusterLayout.nodesIn(folder);
         final ClusterLayout layout = new ClusterLayout(folder,
@@ -151,6 +155,7 @@ final class ClusterCommand implements Callable<Integer> {
         arguments.addAll(timing.asArguments());
         arguments.addAll(disk.asArguments());
         arguments.addAll(durability.asArguments());
+        arguments.addAll(connections.asArguments());
         arguments.addAll(clusterKey.asArguments());
         arguments.addAll(tls.asArguments());
         arguments.addAll(pages.asArguments(node));

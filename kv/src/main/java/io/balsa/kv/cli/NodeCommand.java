@@ -102,11 +102,6 @@ final class NodeCommand implements Callable<Integer> {
         description = "where other nodes send clients of this one (default: --resp-bind and --resp-port)")
     private String advertise;
 
-    @Option(names = "--max-connections", paramLabel = "N",
-        description = "how many clients may be connected; a further one replaces an idle one, or is refused. Each "
-            + "needs up to two open files (default: 1024)")
-    private Integer maxConnections;
-
     @Option(names = "--cluster-name", defaultValue = "balsa", paramLabel = "NAME",
         description = "tells clusters apart, the same on every node (default: ${DEFAULT-VALUE})")
     private String clusterName;
@@ -133,6 +128,9 @@ final class NodeCommand implements Callable<Integer> {
 
     @Mixin
     private DurabilityOptions durability;
+
+    @Mixin
+    private ConnectionOptions connections;
 
     @Mixin
     private ClusterKeyOptions clusterKey;
@@ -330,7 +328,7 @@ final class NodeCommand implements Callable<Integer> {
             builder -> builder.disk(disk.or(defaults.disk())),
             builder -> member.bind().ifPresent(builder::raftBind),
             builder -> Optional.ofNullable(advertise).ifPresent(builder::respAdvertised),
-            builder -> Optional.ofNullable(maxConnections).ifPresent(builder::maxConnections),
+            connections::addTo,
             builder -> builder.electionTimeout(timing.electionTimeoutOr(defaults.electionTimeout()))
                 .heartbeatInterval(timing.heartbeatOr(defaults.heartbeatInterval())),
             durability::addTo,

@@ -84,6 +84,7 @@ final class UsageTest {
         "cluster                                              | --dir",
         "cluster --dir DIR --nodes 0                          | --nodes",
         "cluster --dir DIR --port 70000                       | --port",
+        "cluster --dir DIR --max-connections 0                | --max-connections must be at least 1",
         "node --id 0 --resp-port 0 --dir DIR               | --members",
         "node --id 0 --members 0:9000 --resp-port 0 --dir DIR | --members",
         "node --id 3 --members 0=127.0.0.1:9000 --resp-port 0 --dir DIR | 3",
