@@ -19,6 +19,9 @@ public final class VerbatimCommandLine extends CommandLine {
     public ParseResult parseArgs(String... args) {
         // These settings reach only the subcommands that exist when they are made.
         setExpandAtFiles(false).setTrimQuotes(false).setSplitQuotedStrings(true);
+        if (System.getProperty("picocli.trace") == null) {
+            tracer().setLevel(TraceLevel.OFF); // it warns of a lone quote in NAME=VALUE, which arrives whole
+        }
         registerConverter(Path.class, PathReader::convert);
         return super.parseArgs(ArgumentScan.expand(getCommandSpec(), args));
     }
