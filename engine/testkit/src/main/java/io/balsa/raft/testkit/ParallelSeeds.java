@@ -11,11 +11,13 @@ import java.util.function.LongFunction;
 
 import io.balsa.raft.testkit.checks.Violation;
 
-/** Runs a function for many seeds, on all processors. The runs must be independent of each other. */
+/** Runs a function for many seeds, on as many processors as the heap allows. The runs must be independent. */
 public final class ParallelSeeds<T> {
     private static final Duration POLL_INTERVAL = Duration.ofSeconds(5);
     /** A run that lasts for this many polls hangs. Polls are counted, since the process may have been suspended. */
     private static final int MAX_POLLS = 24;
+    /** Each run keeps its nodes, disks and history in the heap, which stays the same on a larger machine. */
+    private static final long HEAP_PER_RUN = 192L << 20;
 
     private final LongFunction<T> run;
     private final LongFunction<String> replay;
@@ -58,7 +60,9 @@ public final class ParallelSeeds<T> {
 
     private List<T> play() throws InterruptedException {
         final List<Worker> workers = new ArrayList<>();
-        for (int i = 0; i < Runtime.getRuntime().availableProcessors(); i++) {
+        final Runtime runtime = Runtime.getRuntime();
+        final long threads = Math.min(runtime.availableProcessors(), Math.max(2, runtime.maxMemory() / HEAP_PER_RUN));
+        for (long i = 0; i < threads; i++) {
             workers.add(new Worker());
         }
         workers.forEach(Thread::start);
