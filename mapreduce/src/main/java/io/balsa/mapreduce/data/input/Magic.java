@@ -36,6 +36,7 @@ enum Magic {
     private static final List<String> HADOOP_SUFFIXES = List.of(".deflate", ".snappy", ".lz4", ".lzo_deflate", ".br");
     private static final int MAX_CHARACTER_BYTES = 4;
     private static final int TAR_MAGIC = 257;
+    /** A text may have these letters there, as in "mustard". The header of an archive also holds zeros. */
     private static final byte[] TAR = "ustar".getBytes(StandardCharsets.US_ASCII);
 
     private final String name;
@@ -56,7 +57,7 @@ enum Magic {
             }
         }
         return head.length >= TAR_MAGIC + TAR.length
-            && Arrays.equals(head, TAR_MAGIC, TAR_MAGIC + TAR.length, TAR, 0, TAR.length)
+            && Arrays.equals(head, TAR_MAGIC, TAR_MAGIC + TAR.length, TAR, 0, TAR.length) && hasZero(head)
                 ? Optional.of("is a tar archive; unpack it with 'tar -xf'") : Optional.empty();
     }
 

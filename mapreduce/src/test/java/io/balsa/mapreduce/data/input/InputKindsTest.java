@@ -52,6 +52,14 @@ final class InputKindsTest {
         return Records.of(spec(contents, "", 1 << 20, InputFormat.LINES)).texts();
     }
 
+    @Test
+    void theLettersOfATarHeaderMakeAnArchiveOnlyBesideZeros() throws Exception {
+        final String text = " ".repeat(256) + "mustard";
+        assertEquals(List.of("0:" + text), lines(text.getBytes(UTF_8)));
+        final byte[] header = Arrays.copyOf(text.getBytes(UTF_8), 512);
+        assertTrue(assertThrows(InvalidJobException.class, () -> lines(header)).getMessage().contains("a tar archive"));
+    }
+
     static byte[] pack(Packing packing, byte[] contents) throws IOException {
         final ByteArrayOutputStream packed = new ByteArrayOutputStream();
         if (packing == Packing.ZSTD_FRAMES) {
