@@ -12,6 +12,7 @@ import io.balsa.mapreduce.data.Tasks;
 import io.balsa.mapreduce.data.Warnings;
 import io.balsa.mapreduce.wire.Ended;
 import io.balsa.mapreduce.wire.JobStatus;
+import io.balsa.mapreduce.worker.Capacity;
 import io.balsa.mapreduce.worker.LocalRun;
 
 /** Runs jobs in this process. Each call returns when the job has ended; any number may run at the same time. */
@@ -20,7 +21,8 @@ public final class MapReduce {
     }
 
     /**
-     * Runs a job on one platform thread for each processor, and publishes its outputs.
+     * Runs a job on one platform thread for each processor, and publishes its outputs. It takes fewer threads where
+     * the heap has less than about 128 MiB, or twice the {@link Job#taskMemory}, for each.
      *
      * @throws InvalidJobException  if the job cannot run as it is described
      * @throws JobFailedException   if a task failed as often as the job allows; nothing was published
@@ -31,7 +33,7 @@ public final class MapReduce {
     }
 
     /**
-     * Runs a job on one platform thread for each processor, and reports its progress.
+     * Runs a job on the threads of {@link #run(Job)}, and reports its progress.
      *
      * @param watch told several times a second, on a thread of its own, and at last how the job ended
      * @throws InvalidJobException  if the job cannot run as it is described
@@ -39,7 +41,10 @@ public final class MapReduce {
      * @throws InterruptedException if the calling thread was interrupted; the job's tasks have ended
      */
     public static JobResult run(Job job, Consumer<JobStatus> watch) throws JobFailedException, InterruptedException {
-        return run(job, TaskThreads.platform(Runtime.getRuntime().availableProcessors()), watch);
+        try (HeldJars jars = job.holdJars()) {
+            final JobSpec spec = job.spec(jars.paths()).requireLocal();
+            return run(spec, TaskThreads.platform(Capacity.ofThisProcess().slots(spec.taskMemory())), watch);
+        }
     }
 
     /** Runs a job on the given threads, and publishes its outputs. */
@@ -79,7 +84,10 @@ public final class MapReduce {
     @SuppressWarnings("try") // the context is only to be closed
     public static JobResult runInMemory(Job job, OutputStream output) throws JobFailedException, InterruptedException {
         try (HeldJars jars = job.holdJars(); ContextLoader context = new ContextLoader(jars.loader())) {
-            return new MemoryRun(withReduces(job, jars), Runtime.getRuntime().availableProcessors()).run(output);
+            final JobSpec spec = withReduces(job, jars);
+            final Capacity capacity = Capacity.ofThisProcess();
+            // Each thread has a table, so a single one could fill up with keys that fit into two.
+            return new MemoryRun(spec, capacity.slotsWithin(capacity.slots(spec.taskMemory()))).run(output);
         }
     }
 

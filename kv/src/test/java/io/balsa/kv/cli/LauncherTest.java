@@ -253,6 +253,28 @@ final class LauncherTest {
         assertEquals(3, Files.readAllLines(dir.resolve("starts")).size());
     }
 
+    /** The limit is that of the control group around the process's own, on a machine with 16 GiB. */
+    @ParameterizedTest
+    @CsvSource({"run, 1, max, 256m", "worker, 8, max, 1024m", "run, 128, max, 4096m", "run, 64, 2147483648, 512m",
+        "worker, 64, 536870912, 256m", "run --memory=300m, 64, max, 300m", "coordinator, 64, max, 256m",
+        "run --engine=spark, 4, max, 2048m"})
+    void theDefaultHeapOfTasksGrowsWithTheProcessorsWithinTheMemory(String command, int processors, String limit,
+                                                                    String heap)
+        throws Exception {
+        assumeTrue(Launch.of("sh", "-c", "[ $(ulimit -v) = unlimited ]").succeeds(), "did not run: memory is limited");
+        make("mapreduce/target/mapreduce-1-all.jar");
+        makeJdk("a", "21");
+        script(tools.resolve("nproc"), "echo " + processors);
+        Files.writeString(dir.resolve("meminfo"), "MemTotal:       16777216 kB\n");
+        Files.writeString(dir.resolve("cgroup"), "0::/outer/own\n");
+        Files.writeString(Files.createDirectory(dir.resolve("outer")).resolve("memory.max"), limit + "\n");
+        final Path mr = root.resolve("mapreduce/bin/mr");
+        Files.writeString(mr, Files.readString(mr).replaceAll("/proc/self|/proc|/sys/fs/cgroup", "."));
+        final Said said = run("mapreduce/bin/mr", Map.of(), command.split(" "));
+        assertEquals(List.of("-Xmx" + heap), said.out.stream().filter(word -> word.startsWith("-Xmx")).toList());
+        assertEquals(List.of(), said.err);
+    }
+
     @Test
     void theTextOfAJobSetsNoOptionOfTheJvm() throws Exception {
         make("mapreduce/target/mapreduce-1-all.jar");

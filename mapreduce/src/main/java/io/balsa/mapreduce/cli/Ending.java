@@ -26,7 +26,8 @@ final class Ending {
             case FAILED -> {
                 job.trace().lines().map(Printable::line).forEach(System.err::println);
                 // Last, where people look first.
-                Main.say(name(job) + " has failed: " + withMemoryOption(job.message(), "--memory"));
+                Main.say(name(job) + " has failed: "
+                    + withMemoryOption(job.message(), "--memory, or with fewer --workers (--slots of mr submit)"));
                 yield ExitStatus.NEGATIVE;
             }
             case CANCELLED -> {

@@ -24,6 +24,7 @@ import io.balsa.mapreduce.code.HeldJars;
 import io.balsa.mapreduce.hadoop.IdleSettings;
 import io.balsa.mapreduce.hadoop.Setting;
 import io.balsa.mapreduce.samples.Samples;
+import io.balsa.mapreduce.worker.Capacity;
 import io.balsa.raft.spi.Causes;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
@@ -35,7 +36,7 @@ final class JobOptions {
     private static final double BUFFERS = 0.375;
 
     private static final int REDUCES = 10;
-    private static final long HEAP = 256L << 20;
+    private static final long HEAP = 2 * Capacity.SLOT_HEAP;
 
     @Parameters(index = "0", arity = "0..1", paramLabel = "JOB",
         description = "a sample (wc, wc-typed, wc-lab, indexer, grep, sort, top-k, "
@@ -80,7 +81,8 @@ final class JobOptions {
     private List<String> files = List.of();
 
     @Option(names = "--memory", paramLabel = "SIZE", converter = AmountConverters.Size.class,
-        description = "heap of each process; the buffers of its tasks share three eighths (default: 256m)")
+        description = "heap of each process; the buffers of its tasks share three eighths (default: 256m, or "
+            + "128m for each processor within a quarter of the memory; 256m with --processes)")
     private Long memory;
 
     @Option(names = "--split", paramLabel = "SIZE", converter = AmountConverters.Size.class,
@@ -177,8 +179,27 @@ final class JobOptions {
      * @param slots how many tasks share a process's memory
      */
     JobSpec spec(int slots, HeldJars held) {
-        final Job defined = define(held.loader()).defaults(REDUCES, taskMemory(slots));
-        return withOptions(memory == null ? defined : defined.taskMemory(taskMemory(slots)), held);
+        return withTaskMemory(share(heapBytes(), slots), held);
+    }
+
+    /** Returns the job for so many tasks in this process. A larger default heap brings each up to the usual memory. */
+    JobSpec spec(int slots, Capacity capacity, HeldJars held) {
+        final long ofLargerHeap = Math.min(share(heapBytes(capacity), slots), share(HEAP, 2));
+        return withTaskMemory(Math.max(share(heapBytes(), slots), ofLargerHeap), held);
+    }
+
+    private JobSpec withTaskMemory(long bytes, HeldJars held) {
+        final Job defined = define(held.loader()).defaults(REDUCES, bytes);
+        return withOptions(hasMemory() ? defined.taskMemory(bytes) : defined, held);
+    }
+
+    /** Returns how many tasks share {@link #heapBytes()} where no number is given. */
+    int sharers(Capacity capacity) {
+        return capacity.slotsWithin(heapBytes() / Capacity.SLOT_HEAP);
+    }
+
+    boolean hasMemory() {
+        return memory != null;
     }
 
     /** Returns the job for an engine whose tasks run elsewhere, so that {@code --memory} says nothing about them. */
@@ -186,7 +207,7 @@ final class JobOptions {
         final Job defined = define(held.loader());
         final boolean ownMemory = defined.hasTaskMemory();
         final JobSpec spec =
-            withOptions(defined.defaults(REDUCES, taskMemory(Runtime.getRuntime().availableProcessors())), held);
+            withOptions(defined.defaults(REDUCES, share(heapBytes(), sharers(Capacity.ofThisProcess()))), held);
         return ownMemory ? spec : spec.withFittedMemory();
     }
 
@@ -279,9 +300,9 @@ final class JobOptions {
     }
 
     /** Warns where so many tasks in one process may not fit into its heap. A job with fewer tasks still runs. */
-    void warnOfHeap(int slots, JobSpec spec) {
+    void warnOfHeap(int slots, JobSpec spec, long heap) {
         final long needed = slots * spec.taskMemory();
-        if (needed > heapBytes()) {
+        if (needed > heap) {
             Main.say("warning: " + slots + " tasks at a time may run out of memory; give --memory " + (needed >> 20)
                 + "m or more");
         }
@@ -313,12 +334,18 @@ final class JobOptions {
         return "-Xmx" + (Math.max(heapBytes(), initial) >> 20) + "m";
     }
 
-    private long heapBytes() {
+    /** Returns {@code --memory}, or the least default heap. */
+    long heapBytes() {
         return memory == null ? HEAP : memory;
     }
 
-    private long taskMemory(int slots) {
-        final long share = (long) (BUFFERS * heapBytes() / slots);
+    /** Returns {@code --memory}, or the default heap as it has grown with the processors of this process. */
+    long heapBytes(Capacity capacity) {
+        return memory == null ? Math.max(HEAP, capacity.heap()) : memory;
+    }
+
+    private static long share(long heap, int slots) {
+        final long share = (long) (BUFFERS * heap / slots);
         return Math.max(JobSpec.MIN_TASK_MEMORY, Math.min(share, JobSpec.MAX_TASK_MEMORY));
     }
 }

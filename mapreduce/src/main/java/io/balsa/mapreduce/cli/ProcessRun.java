@@ -1,6 +1,7 @@
 package io.balsa.mapreduce.cli;
 
 import java.io.IOException;
+import java.lang.management.ManagementFactory;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Arrays;
@@ -9,6 +10,7 @@ import java.util.Optional;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 
+import com.sun.management.OperatingSystemMXBean;
 import io.balsa.aeron.ClusterKey;
 import io.balsa.aeron.RequestLink;
 import io.balsa.mapreduce.JobSpec;
@@ -29,6 +31,8 @@ final class ProcessRun implements AutoCloseable {
     private static final long SECOND_LOOK_MS = 200;
     /** How long workers may take to end when the job has. */
     private static final long LAST_WAIT_MS = 10_000;
+    /** Allows for what a worker takes beside its heap: the JVM itself, and the buffers of its link. */
+    private static final long BESIDE_HEAP = 128L << 20;
 
     private final JobClient client;
     private final long job;
@@ -45,6 +49,12 @@ final class ProcessRun implements AutoCloseable {
         this.coordinator = coordinator;
         this.heap = heap;
         this.key = key;
+    }
+
+    /** Returns how many workers with this heap fit into half of the memory of the machine, or of its container. */
+    static long fitting(long heapBytes) {
+        return ManagementFactory.getPlatformMXBean(OperatingSystemMXBean.class).getTotalMemorySize() / 2
+            / (heapBytes + BESIDE_HEAP);
     }
 
     /**
@@ -65,7 +75,8 @@ final class ProcessRun implements AutoCloseable {
             final JobClient client = new JobClient(coordinator);
             client.submitInterruptibly(id, spec);
             try (ProcessRun run = new ProcessRun(client, id, link.address().toString(), heap, key)) {
-                run.start(workers);
+                // One more than there are tasks can take over a task that is late or has failed.
+                run.start(Math.min(workers, Math.max(client.look(id).map().tasks(), spec.reduces()) + 1));
                 return run.await(watch);
             } catch (InterruptedException | RuntimeException e) { // its workers are gone, its files go with the link
                 client.cancel(id);

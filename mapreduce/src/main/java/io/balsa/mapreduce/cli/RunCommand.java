@@ -9,6 +9,7 @@ import io.balsa.mapreduce.JobSpec;
 import io.balsa.mapreduce.TaskThreads;
 import io.balsa.mapreduce.code.HeldJars;
 import io.balsa.mapreduce.data.Tasks;
+import io.balsa.mapreduce.worker.Capacity;
 import io.balsa.mapreduce.worker.LocalRun;
 import io.balsa.node.ExitStatus;
 import picocli.CommandLine.Command;
@@ -26,7 +27,7 @@ final class RunCommand implements Callable<Integer> {
 
     @Option(names = "--workers", paramLabel = "N",
         description = "how many tasks run at a time, or with --processes how many processes (default: one for each "
-            + "processor)")
+            + "processor, as far as they fit the memory)")
     private Integer workers;
 
     @Option(names = "--processes", description = "run tasks in processes of their own, one at a time in each")
@@ -36,7 +37,8 @@ final class RunCommand implements Callable<Integer> {
         description = "what runs the job: local, or spark, which needs SPARK_HOME (default: ${DEFAULT-VALUE})")
     private String engine;
 
-    @Option(names = "--master", paramLabel = "URL", description = "Spark's master (default: local[*])")
+    @Option(names = "--master", paramLabel = "URL", description = "Spark's master (default: local, with a thread "
+        + "for each processor, as far as they fit the heap)")
     private String master;
 
     @Option(names = "--conf", paramLabel = "NAME=VALUE", description = "a setting of Spark's; may be repeated")
@@ -76,10 +78,11 @@ final class RunCommand implements Callable<Integer> {
         if (master != null || !conf.isEmpty()) {
             throw new IllegalArgumentException("--master and --conf are Spark's; add --engine spark");
         }
-        final int slots = workers == null ? Runtime.getRuntime().availableProcessors() : workers;
+        final Capacity capacity = Capacity.ofThisProcess();
         try (HeldJars jars = job.holdJars()) {
-            final JobSpec spec = job.spec(processes ? 1 : slots, jars).requireLocal();
-            job.warnOfHeap(processes ? 1 : slots, spec);
+            final JobSpec spec = spec(capacity, jars).requireLocal();
+            final int slots = workers == null ? defaultSlots(capacity, spec) : workers;
+            job.warnOfHeap(processes ? 1 : slots, spec, processes ? job.heapBytes() : job.heapBytes(capacity));
             final UntilSignal untilSignal = new UntilSignal();
             try {
                 return run(spec, slots);
@@ -87,6 +90,21 @@ final class RunCommand implements Callable<Integer> {
                 untilSignal.close();
             }
         }
+    }
+
+    private JobSpec spec(Capacity capacity, HeldJars jars) {
+        if (processes) {
+            return job.spec(1, jars);
+        }
+        return workers == null ? job.spec(job.sharers(capacity), jars) : job.spec(workers, capacity, jars);
+    }
+
+    private int defaultSlots(Capacity capacity, JobSpec spec) {
+        if (processes) {
+            return capacity.slotsWithin(ProcessRun.fitting(job.heapBytes()));
+        }
+        final int fitting = capacity.slots(spec.taskMemory());
+        return job.hasMemory() ? Math.min(fitting, job.sharers(capacity)) : fitting;
     }
 
     private int run(JobSpec spec, int slots) {

@@ -8,6 +8,7 @@ import io.balsa.mapreduce.code.HeldJars;
 import io.balsa.mapreduce.wire.JobClient;
 import io.balsa.mapreduce.wire.JobId;
 import io.balsa.mapreduce.wire.RemoteCoordination;
+import io.balsa.mapreduce.worker.Capacity;
 import io.balsa.node.ExitStatus;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -23,7 +24,8 @@ final class SubmitCommand implements Callable<Integer> {
     private ServiceOptions service;
 
     @Option(names = "--slots", paramLabel = "N",
-        description = "how many tasks share the memory of a worker (default: one for each processor here)")
+        description = "how many tasks share the memory of a worker (default: 2; with --memory, one for each "
+            + "processor here that has 128m of it)")
     private Integer slots;
 
     @Option(names = "--wait", description = "wait until it has ended, with progress on a terminal")
@@ -36,8 +38,8 @@ final class SubmitCommand implements Callable<Integer> {
     @Override
     public Integer call() throws InterruptedException {
         try (HeldJars jars = job.holdJars()) {
-            return submit(job.spec(slots == null ? Runtime.getRuntime().availableProcessors() : slots, jars)
-                .requireLocal());
+            final int sharers = slots == null ? Math.max(2, job.sharers(Capacity.ofThisProcess())) : slots;
+            return submit(job.spec(sharers, jars).requireLocal());
         }
     }
 

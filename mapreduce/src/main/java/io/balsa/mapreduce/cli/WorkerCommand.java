@@ -7,6 +7,7 @@ import java.util.concurrent.atomic.AtomicBoolean;
 
 import io.balsa.mapreduce.data.Tasks;
 import io.balsa.mapreduce.wire.RemoteCoordination;
+import io.balsa.mapreduce.worker.Capacity;
 import io.balsa.mapreduce.worker.CpuPermits;
 import io.balsa.mapreduce.worker.Worker;
 import io.balsa.node.ExitStatus;
@@ -26,7 +27,7 @@ final class WorkerCommand implements Callable<Integer> {
     private ServiceOptions service;
 
     @Option(names = "--slots", paramLabel = "N",
-        description = "how many tasks to run at a time (default: one for each processor)")
+        description = "how many tasks to run at a time (default: one for each processor, as far as they fit the heap)")
     private Integer slots;
 
     @Option(names = "--patience", defaultValue = "10m", paramLabel = "TIME",
@@ -43,8 +44,8 @@ final class WorkerCommand implements Callable<Integer> {
         final AtomicBoolean orphaned = new AtomicBoolean();
         final boolean deaf;
         try (RemoteCoordination coordination = service.connect(patience);
-             Worker worker = Worker.ofProcess(coordination, new Tasks(), CpuPermits.ofThisComputer(),
-                 slots == null ? Runtime.getRuntime().availableProcessors() : slots)) {
+             Worker worker = slots == null ? Worker.ofProcess(coordination, new Tasks(), Capacity.ofThisProcess())
+                 : Worker.ofProcess(coordination, new Tasks(), CpuPermits.ofThisComputer(), slots)) {
             Runtime.getRuntime().addShutdownHook(new Thread(() -> leave(worker, coordination), "close-worker"));
             if (untilStdinEnds) {
                 Thread.ofPlatform().daemon().name("mr-stdin").start(() -> endWithStdin(worker, orphaned));

@@ -144,7 +144,7 @@ public final class SequentialRun {
             return records;
         }
         final byte[] contents = Arrays.copyOf(Files.readAllBytes(Path.of(file)), Math.toIntExact(whole.length()));
-        SplitReader.checkUnchanged(InputFiles.LOCAL, whole, spec);
+        SplitReader.checkUnchanged(InputFiles.LOCAL, whole);
         if (spec.format() != InputFormat.LINES) {
             if (spec.format() == InputFormat.WHOLE_FILES || contents.length > 0) {
                 records.add(record(file, 0, contents, 0, contents.length));

@@ -5,12 +5,15 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
 import io.balsa.mapreduce.JobSpec;
+import io.balsa.mapreduce.worker.Capacity;
 import org.apache.spark.SparkConf;
 
 /** Divides what Spark leaves of an executor's heap among the tasks that run there at a time. */
 final class ExecutorMemory {
     /** Spark sets this much aside, and manages {@code spark.memory.fraction} of the rest. */
     private static final long RESERVED = 300L << 20;
+    /** What each of two tasks has of the least default heap, 1g, beside {@link #RESERVED}. */
+    private static final long THREAD_HEAP = 305L << 20;
     private static final double MANAGED = 0.6;
     /** Of what is left, the share of the buffers; the rest is for the job's own objects. */
     private static final double BUFFERS = 0.75;
@@ -18,6 +21,12 @@ final class ExecutorMemory {
     private static final Pattern CORES = Pattern.compile(" --cores (\\d+)");
 
     private ExecutorMemory() {
+    }
+
+    /** Returns the default master, whose tasks have as much memory on any machine as on two processors. */
+    static String localMaster(Capacity capacity) {
+        final int threads = capacity.slotsWithin((capacity.heap() - RESERVED) / THREAD_HEAP);
+        return threads == capacity.processors() ? "local[*]" : "local[" + threads + "]";
     }
 
     /** Returns the task memory in this process. */

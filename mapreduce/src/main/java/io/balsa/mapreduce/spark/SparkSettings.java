@@ -13,6 +13,7 @@ import java.util.stream.Stream;
 
 import io.balsa.mapreduce.InvalidJobException;
 import io.balsa.mapreduce.JobSpec;
+import io.balsa.mapreduce.worker.Capacity;
 import io.balsa.raft.spi.Causes;
 import org.apache.spark.SparkConf;
 
@@ -65,7 +66,7 @@ final class SparkSettings {
         if (spec.maxAttempts() != USUAL_ATTEMPTS && !given.containsKey(MAX_FAILURES)) {
             conf.set(MAX_FAILURES, Integer.toString(spec.maxAttempts()));
         }
-        conf.setIfMissing(MASTER, "local[*]");
+        conf.setIfMissing(MASTER, ExecutorMemory.localMaster(Capacity.ofThisProcess()));
         conf.setIfMissing("spark.ui.enabled", "false");
         conf.setIfMissing("spark.ui.showConsoleProgress", Boolean.toString(Boolean.getBoolean("mr.terminal")));
         // All that is shuffled is bytes: Java's own form of them is twice as long, and slow. Pairs may be as long as a

@@ -1,5 +1,6 @@
 package io.balsa.mapreduce.task;
 
+import java.io.InterruptedIOException;
 import java.util.concurrent.Callable;
 import java.util.function.LongSupplier;
 
@@ -34,6 +35,15 @@ public interface TaskControl {
      * @throws Exception what {@code call} throws
      */
     <T> T blocking(Callable<T> call) throws Exception;
+
+    /**
+     * Waits until this process has room for the window of a packed file. A task holds one window at a time.
+     *
+     * @throws InterruptedIOException if the task was told to end meanwhile
+     */
+    default MemoryBudget.Reservation reserveWindow(long bytes) throws InterruptedIOException {
+        return MemoryBudget.WINDOWS.reserve(bytes, this::cancelled);
+    }
 
     /** For a task that runs alone: never cancelled, keeps its processor. */
     TaskControl ALONE = new TaskControl() {

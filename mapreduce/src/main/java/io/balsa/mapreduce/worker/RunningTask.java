@@ -1,11 +1,14 @@
 package io.balsa.mapreduce.worker;
 
+import java.io.InterruptedIOException;
 import java.util.Optional;
 import java.util.concurrent.Callable;
 import java.util.concurrent.TimeUnit;
 import java.util.function.LongSupplier;
 
 import io.balsa.mapreduce.JobSpec;
+import io.balsa.mapreduce.task.MemoryBudget;
+import io.balsa.mapreduce.task.MemoryBudget.Reservation;
 import io.balsa.mapreduce.task.TaskControl;
 import io.balsa.mapreduce.task.Trace;
 import io.balsa.mapreduce.wire.AttemptId;
@@ -32,9 +35,11 @@ final class RunningTask implements TaskControl {
     /** As last seen by the worker's watch, the only one that uses it. */
     private long stepsSeen;
     private volatile boolean cancelled;
-    /** Whether it waits for a permit after {@link #blocking}: that time is not the task's fault. */
+    /** Whether it waits for a window, or for a permit after {@link #blocking}: that time is not the task's fault. */
     private volatile boolean queued;
     private volatile Optional<String> timedOut = Optional.empty();
+    private volatile Reservation buffers = Reservation.NONE;
+    private volatile Reservation window = Reservation.NONE;
 
     // Under this object's lock.
     private volatile boolean computing;
@@ -85,6 +90,19 @@ final class RunningTask implements TaskControl {
         return flags.fixedLease();
     }
 
+    /** Waits until the task's buffers fit beside those of the others. Returns false if it was cancelled meanwhile. */
+    boolean awaitRoom(MemoryBudget budget) throws InterruptedException {
+        try {
+            buffers = budget.reserve(spec.taskMemory(), this::cancelled);
+            return true;
+        } catch (InterruptedIOException e) {
+            if (Thread.interrupted()) {
+                throw new InterruptedException(e.getMessage());
+            }
+            return false;
+        }
+    }
+
     /** Waits for a processor. From here on a lack of progress is the task's own. */
     void begin() throws InterruptedException {
         permits.acquire();
@@ -103,6 +121,7 @@ final class RunningTask implements TaskControl {
      */
     synchronized boolean end() {
         computing = false;
+        releaseMemory();
         releasePermit();
         Thread.interrupted();
         return !abandoned;
@@ -154,6 +173,7 @@ final class RunningTask implements TaskControl {
     synchronized boolean abandonIfDeaf(long nowNs) {
         if (cancelled && computing && nowNs - cancelledNs >= graceNs()) {
             abandoned = true;
+            releaseMemory(); // other tasks would wait for it for ever
             releasePermit();
         }
         return abandoned;
@@ -166,6 +186,11 @@ final class RunningTask implements TaskControl {
     private long graceNs() {
         return TimeUnit.MILLISECONDS.toNanos(
             command().isPresent() ? COMMAND_GRACE_MS : Math.min(GRACE_MS, spec.taskTimeoutMs()));
+    }
+
+    private void releaseMemory() {
+        window.release();
+        buffers.release();
     }
 
     /** Returns whether it held one. */
@@ -210,6 +235,26 @@ final class RunningTask implements TaskControl {
                 reacquirePermit();
             }
             progress();
+        }
+    }
+
+    /** The task waits without its permit, which the holder of a window may need in order to finish. */
+    @Override
+    public Reservation reserveWindow(long bytes) throws InterruptedIOException {
+        if (cancelled) { // once it is abandoned, nobody would release the window
+            throw new InterruptedIOException("the task was told to stop");
+        }
+        queued = true;
+        final boolean held = releasePermit();
+        try {
+            window = TaskControl.super.reserveWindow(bytes);
+            return window;
+        } finally {
+            if (held) {
+                reacquirePermit();
+            }
+            progress();
+            queued = false;
         }
     }
 

@@ -135,6 +135,9 @@ final class Slot {
     }
 
     private Optional<Request.Command> attempt(RunningTask control, Work work) throws InterruptedException {
+        if (!control.awaitRoom(worker.buffers())) {
+            return Optional.empty();
+        }
         control.begin();
         try {
             final Request.Command done = work.run(control);

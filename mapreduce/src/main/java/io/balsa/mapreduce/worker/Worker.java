@@ -20,6 +20,7 @@ import java.util.stream.IntStream;
 
 import io.balsa.mapreduce.TaskThreads;
 import io.balsa.mapreduce.task.AwakeClock;
+import io.balsa.mapreduce.task.MemoryBudget;
 import io.balsa.mapreduce.task.TaskRunner;
 import io.balsa.mapreduce.wire.Answer;
 import io.balsa.mapreduce.wire.AttemptId;
@@ -59,6 +60,7 @@ public final class Worker implements AutoCloseable {
     private final Coordination coordination;
     private final TaskRunner tasks;
     private final CpuPermits permits;
+    private final MemoryBudget buffers;
     private final TaskThreads threads;
     /** Measures a task's timeout, and the grace that follows its interruption. */
     private final NanoClock taskClock;
@@ -99,9 +101,15 @@ public final class Worker implements AutoCloseable {
 
     Worker(Coordination coordination, TaskRunner tasks, CpuPermits permits, TaskThreads threads,
            boolean slotsAreWorkers, boolean replaceable, NanoClock taskClock) {
+        this(coordination, tasks, permits, MemoryBudget.unlimited(), threads, slotsAreWorkers, replaceable, taskClock);
+    }
+
+    private Worker(Coordination coordination, TaskRunner tasks, CpuPermits permits, MemoryBudget buffers,
+                   TaskThreads threads, boolean slotsAreWorkers, boolean replaceable, NanoClock taskClock) {
         this.coordination = coordination;
         this.tasks = tasks;
         this.permits = permits;
+        this.buffers = buffers;
         this.threads = threads;
         this.slotsAreWorkers = slotsAreWorkers;
         this.replaceable = replaceable;
@@ -119,6 +127,13 @@ public final class Worker implements AutoCloseable {
     /** A worker on virtual threads that ends when it {@link #mustBeReplaced}, for a process that can be replaced. */
     public static Worker ofProcess(Coordination coordination, TaskRunner tasks, CpuPermits permits, int slots) {
         return new Worker(coordination, tasks, permits, TaskThreads.virtual(slots), false, true, AwakeClock.PROCESS);
+    }
+
+    /** Returns a worker for a process that can be replaced, which starts only the tasks that fit its capacity. */
+    public static Worker ofProcess(Coordination coordination, TaskRunner tasks, Capacity capacity) {
+        return new Worker(coordination, tasks, new CpuPermits(capacity.processors()),
+            new MemoryBudget(capacity.buffers()), TaskThreads.virtual(capacity.slots()), false, true,
+            AwakeClock.PROCESS);
     }
 
     /**
@@ -359,6 +374,10 @@ public final class Worker implements AutoCloseable {
 
     CpuPermits permits() {
         return permits;
+    }
+
+    MemoryBudget buffers() {
+        return buffers;
     }
 
     NanoClock taskClock() {

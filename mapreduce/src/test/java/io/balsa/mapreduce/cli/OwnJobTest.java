@@ -17,6 +17,7 @@ import io.balsa.harness.Jvm;
 import io.balsa.mapreduce.JobSpec;
 import io.balsa.mapreduce.code.HeldJars;
 import io.balsa.mapreduce.code.ProbeJar;
+import io.balsa.mapreduce.worker.Capacity;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -44,6 +45,20 @@ final class OwnJobTest {
         assertEquals(List.of(1L, 1L, 2L), settings(Probe.class.getName()));
         assertEquals(List.of(10L, 0L, 48L), settings(Probe.class.getName() + " --reduces 10 --skip 0 --memory 256m"));
         assertEquals(List.of(10L, 0L, 48L), settings("wc"));
+    }
+
+    @Test
+    void manyProcessorsLeaveATaskItsMemory() {
+        final Capacity large = new Capacity(64, 8L << 30, Long.MAX_VALUE);
+        final JobOptions usual = CommandLine.populateCommand(new JobOptions(), "wc", "--input=in", "--out=out");
+        final JobOptions given =
+            CommandLine.populateCommand(new JobOptions(), "wc", "--input=in", "--out=out", "--memory=1g");
+        assertEquals(List.of(2, 8), List.of(usual.sharers(large), given.sharers(large)));
+        try (HeldJars jars = usual.holdJars()) {
+            assertEquals(List.of(96L, 48L, 3L),
+                Stream.of(1, 16, 1024).map(slots -> usual.spec(slots, large, jars).taskMemory() >> 20).toList());
+            assertEquals(24 << 20, given.spec(16, large, jars).taskMemory());
+        }
     }
 
     @Test

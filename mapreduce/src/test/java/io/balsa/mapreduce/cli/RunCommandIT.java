@@ -13,6 +13,7 @@ import java.util.SplittableRandom;
 
 import io.balsa.mapreduce.MapReduce;
 import io.balsa.mapreduce.Texts;
+import io.balsa.mapreduce.data.input.WindowTest;
 import io.balsa.mapreduce.samples.Samples;
 import io.balsa.raft.testkit.MemoryDir;
 import org.junit.jupiter.api.BeforeEach;
@@ -152,11 +153,38 @@ final class RunCommandIT {
         assertEquals(List.of(), Texts.allFiles(dir.resolve("out")));
     }
 
+    /** The second heap stands for a container's limit, which keeps the default from growing. */
+    @ParameterizedTest
+    @ValueSource(strings = {"-XX:ActiveProcessorCount=8", "-XX:ActiveProcessorCount=64 -Xmx256m"})
+    @Tag("system")
+    void moreProcessorsLeaveRoomForLongLinesAndLargeWindows(String options) throws Exception {
+        final byte[] packed = WindowTest.xz("word ".repeat(800_000) + "\n", 27);
+        for (int i = 0; i < 8; i++) {
+            Files.write(dir.resolve(i + ".xz"), packed);
+        }
+        try (Mr mr = Mr.run(words, Map.of("MR_OPTS", options), "run", "wc", "--input", dir + "/*.xz", "--out",
+            dir + "/out", "--reduces", "1", "--max-attempts", "1")) {
+            assertEquals(0, mr.status(), mr::err);
+        }
+        assertEquals("word 6400000\n", Files.readString(dir.resolve("out/mr-out-0")));
+    }
+
+    @Test
+    @Tag("system")
+    void aWindowBeyondTheHeapGivesOneLineThatNamesTheOptionAlsoBesideALoneQuote() throws Exception {
+        final Path input = Files.write(dir.resolve("in.xz"), WindowTest.xz("word", 26));
+        try (Mr mr = Mr.run(words, "run", "wc", "--input", input.toString(), "--out", dir + "/out", "--memory", "48m",
+            "-D", "inch=\"")) {
+            assertEquals(2, mr.status(), mr::err);
+            assertTrue(mr.err().matches("mr: input .* no room for 64 MiB .*--memory.*\n"), mr::err);
+        }
+    }
+
     @Test
     @Tag("slow")
     void moreWorkersThanTheHeapMayHoldAreWarnedOf() throws Exception {
         try (Mr mr = Mr.run(words, "run", "wc", "--input", dir + "/in*.txt", "--out", dir + "/out", "--workers",
-            "300")) {
+            "300", "--memory", "256m")) {
             assertEquals(0, mr.status(), mr::err);
             assertTrue(mr.err().startsWith("mr: warning: 300 tasks at a time may run out of memory; "), mr::err);
         }

@@ -7,11 +7,13 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import java.util.List;
 import java.util.Optional;
 import java.util.TreeMap;
+import java.util.concurrent.FutureTask;
 
 import io.balsa.harness.OwnThread;
 import io.balsa.harness.Poll;
 import io.balsa.mapreduce.InputFormat;
 import io.balsa.mapreduce.JobSpec;
+import io.balsa.mapreduce.task.MemoryBudget;
 import io.balsa.mapreduce.wire.AttemptId;
 import io.balsa.mapreduce.wire.JobFlags;
 import io.balsa.mapreduce.wire.TaskKind;
@@ -64,6 +66,47 @@ final class RunningTaskTest {
         assertTrue(task.end());
         assertFalse(Thread.interrupted());
         assertEquals(0, free(permits));
+    }
+
+    @Test
+    void aTaskKeepsItsBuffersUntilItEndsOrIsAbandoned() throws Exception {
+        final CpuPermits permits = new CpuPermits(3);
+        final MemoryBudget forOne = new MemoryBudget(1 << 20);
+        final RunningTask deaf = begun(permits);
+        final RunningTask second = begun(permits);
+        final RunningTask third = begun(permits);
+        List.of(deaf, second, third).forEach(RunningTask::cancel); // so that none of them waits
+        assertTrue(Thread.interrupted());
+
+        assertTrue(deaf.awaitRoom(forOne));
+        assertFalse(second.awaitRoom(forOne));
+        assertTrue(deaf.abandonIfDeaf(Long.MAX_VALUE));
+        assertTrue(second.awaitRoom(forOne));
+        assertFalse(deaf.end());
+        assertFalse(third.awaitRoom(forOne));
+        assertTrue(second.end());
+        assertTrue(third.awaitRoom(forOne));
+    }
+
+    @Test
+    void aTaskThatWaitsForAWindowLendsItsPermitAndIsNotStuck() throws Exception {
+        final CpuPermits permits = new CpuPermits(1);
+        final RunningTask task = begun(permits);
+        final MemoryBudget.Reservation all = MemoryBudget.WINDOWS.reserve(1L << 50, () -> false);
+        final FutureTask<Boolean> seenStuck = new FutureTask<>(() -> {
+            try {
+                permits.acquire();
+                permits.release();
+                return task.isStuck(Long.MAX_VALUE);
+            } finally {
+                all.release();
+            }
+        });
+        Thread.ofPlatform().daemon().start(seenStuck);
+        task.reserveWindow(1 << 20).release();
+        assertFalse(seenStuck.get());
+        assertEquals(0, free(permits));
+        assertTrue(task.isStuck(Long.MAX_VALUE));
     }
 
     private static RunningTask begun(CpuPermits permits) throws InterruptedException {

@@ -20,6 +20,7 @@ final class InputFile implements AutoCloseable {
     private final String name;
     private final long least;
     private final long most;
+    private Window window = new Window(Window.Source.UNCOUNTED);
     /** The first bytes as they are stored. */
     private byte[] first = {};
     private byte[] head = {};
@@ -37,9 +38,24 @@ final class InputFile implements AutoCloseable {
     }
 
     /** Opens the file of a split, and fails if it differs from what was submitted. */
-    static InputFile open(InputFiles files, Split split, JobSpec spec) throws IOException {
+    static InputFile open(InputFiles files, Split split, JobSpec spec, Window.Source windows) throws IOException {
+        return openStored(files, split).recognize(spec, windows);
+    }
+
+    /** Opens the first {@code length} bytes of a file, or as many as it has. */
+    static InputFile open(InputFiles files, String name, long length, JobSpec spec, Window.Source windows)
+        throws IOException {
+        return new InputFile(files, name, 0, length).begin(Optional.empty()).recognize(spec, windows);
+    }
+
+    /** Fails if the file of a split differs from what was submitted. It unpacks nothing, and so needs no window. */
+    static void checkUnchanged(InputFiles files, Split split) throws IOException {
+        openStored(files, split).close();
+    }
+
+    private static InputFile openStored(InputFiles files, Split split) throws IOException {
         if (split.stamp().isEmpty()) {
-            return new InputFile(files, split.file(), split.to(), Long.MAX_VALUE).begin(spec, Optional.empty());
+            return new InputFile(files, split.file(), split.to(), Long.MAX_VALUE).begin(Optional.empty());
         }
         final FileStamp stamp = split.stamp().get();
         final InputFile file;
@@ -49,19 +65,14 @@ final class InputFile implements AutoCloseable {
             Stamps.check(files, split.file(), stamp); // which may know a better reason
             throw e;
         }
-        return file.begin(spec, split.stamp());
-    }
-
-    /** Opens the first {@code length} bytes of a file, or as many as it has. */
-    static InputFile open(InputFiles files, String name, long length, JobSpec spec) throws IOException {
-        return new InputFile(files, name, 0, length).begin(spec, Optional.empty());
+        return file.begin(split.stamp());
     }
 
     private InputStream stored(long position) throws IOException {
         return new SubmittedBytes(files.open(name, position), position, least, most);
     }
 
-    private InputFile begin(JobSpec spec, Optional<FileStamp> stamp) throws IOException {
+    private InputFile begin(Optional<FileStamp> stamp) throws IOException {
         try {
             if (stamp.isPresent()) {
                 Stamps.check(files, name, stamp.get()); // once it is open: until then NFS may tell a cached length
@@ -71,12 +82,22 @@ final class InputFile implements AutoCloseable {
                 Stamps.checkHead(first, stamp.get());
             }
             head = first;
+            return this;
+        } catch (final IOException | RuntimeException | Error e) {
+            close();
+            throw e;
+        }
+    }
+
+    private InputFile recognize(JobSpec spec, Window.Source windows) throws IOException {
+        try {
             if (!spec.encoding().equals(JobSpec.NO_ENCODING)) {
                 packing = Packing.of(first)
                     .or(() -> spec.followsHadoop() ? Packing.ofHadoop(name, first, spec.format()) : Optional.empty());
             }
             if (packing.isPresent()) {
-                rest = packing.get().open(from(0));
+                window = new Window(windows);
+                rest = packing.get().open(from(0), window);
                 head = rest.readNBytes(HEAD);
             }
             kind = TextKind.of(head, spec);
@@ -132,6 +153,10 @@ final class InputFile implements AutoCloseable {
 
     @Override
     public void close() throws IOException {
-        rest.close();
+        try {
+            rest.close();
+        } finally {
+            window.release();
+        }
     }
 }

@@ -4,25 +4,35 @@ import java.io.IOException;
 import java.io.InputStream;
 
 import io.balsa.mapreduce.JobSpec;
+import io.balsa.mapreduce.task.MemoryBudget.Reservation;
 
 /** Says in which line of a file a position is, for people who look there with an editor. */
 public final class LineNumber {
     /** Further inside a file its position must do: the file is read again up to there. */
     private static final long FARTHEST = 64 << 20;
+    private static final long MAX_WINDOW = 8 << 20;
 
     private LineNumber() {
     }
 
-    /** Returns {@code FILE, line N}, or {@code FILE, byte N} where counting lines would take long. */
+    /** Returns {@code FILE, line N}, or {@code FILE, byte N} where counting lines would take long or much memory. */
     public static String describe(InputFiles files, String file, long position, JobSpec spec) {
         if (position <= FARTHEST) {
-            try (InputFile input = InputFile.open(files, file, Long.MAX_VALUE, spec)) {
+            try (InputFile input = InputFile.open(files, file, Long.MAX_VALUE, spec, LineNumber::smallWindow)) {
                 return file + ", line " + (1 + ends(input, position));
             } catch (final IOException e) {
-                // it is gone: then its position is all that can be told
+                // it is gone, or its window is large: then its position is all that can be told
             }
         }
         return file + ", byte " + position;
+    }
+
+    /** The task has the file open already, so it would wait for itself if it reserved a second window. */
+    private static Reservation smallWindow(long bytes) throws IOException {
+        if (bytes > MAX_WINDOW) {
+            throw new IOException("a second window of " + bytes + " bytes may not fit");
+        }
+        return Reservation.NONE;
     }
 
     private static long ends(InputFile input, long position) throws IOException {

@@ -13,21 +13,20 @@ import io.balsa.mapreduce.InputFormat;
 import org.apache.commons.compress.compressors.bzip2.BZip2CompressorInputStream;
 import org.apache.commons.compress.compressors.lz4.BlockLZ4CompressorInputStream;
 import org.apache.commons.compress.compressors.snappy.SnappyCompressorInputStream;
-import org.tukaani.xz.XZInputStream;
 
 /** The ways to pack a file that are unpacked while it is read, known by the file's first bytes. */
 enum Packing {
     GZIP("1f8b08") {
         @Override
-        InputStream open(InputStream packed) throws IOException {
+        InputStream open(InputStream packed, Window window) throws IOException {
             return new GzipMembers(packed);
         }
     },
     ZSTD("28b52ffd") {
         @Override
-        InputStream open(InputStream packed) throws IOException {
+        InputStream open(InputStream packed, Window window) throws IOException {
             try {
-                return new ZstdFrames(packed);
+                return new ZstdFrames(packed, window);
             } catch (final LinkageError e) {
                 throw new IOException("its packing, zstd, cannot be read on this system; unpack it with 'zstd -d'", e);
             }
@@ -36,45 +35,43 @@ enum Packing {
     /** As {@code pzstd} writes it: a frame that holds no text comes first. */
     ZSTD_FRAMES("502a4d18") {
         @Override
-        InputStream open(InputStream packed) throws IOException {
-            return ZSTD.open(packed);
+        InputStream open(InputStream packed, Window window) throws IOException {
+            return ZSTD.open(packed, window);
         }
     },
     BZIP2("425a68") {
         @Override
-        InputStream open(InputStream packed) throws IOException {
+        InputStream open(InputStream packed, Window window) throws IOException {
             return new BZip2CompressorInputStream(new BufferedInputStream(packed, BUFFER), true);
         }
     },
     XZ("fd377a585a00") {
         @Override
-        InputStream open(InputStream packed) throws IOException {
-            return new XZInputStream(new BufferedInputStream(packed, BUFFER), MAX_KIB);
+        InputStream open(InputStream packed, Window window) throws IOException {
+            return new XzStreams(new BufferedInputStream(packed, BUFFER), window);
         }
     },
     /** This and the next two are Hadoop's. They have no magic number, so {@link #ofHadoop} tries them. */
     DEFLATE("") {
         @Override
-        InputStream open(InputStream packed) {
+        InputStream open(InputStream packed, Window window) {
             return new ZlibStreams(packed);
         }
     },
     SNAPPY("") {
         @Override
-        InputStream open(InputStream packed) {
+        InputStream open(InputStream packed, Window window) {
             return new HadoopBlocks(packed, chunk -> new SnappyCompressorInputStream(chunk, SNAPPY_WINDOW));
         }
     },
     LZ4("") {
         @Override
-        InputStream open(InputStream packed) {
+        InputStream open(InputStream packed, Window window) {
             return new HadoopBlocks(packed, BlockLZ4CompressorInputStream::new);
         }
     };
 
     private static final int BUFFER = 1 << 16;
-    /** How much memory a file may ask for to be unpacked: 128 MiB, as zstd allows too. */
-    private static final int MAX_KIB = 1 << 17;
     private static final int SNAPPY_WINDOW = 1 << 16;
     /** So much text does not come of other bytes by chance. */
     private static final int TRIAL_BYTES = 1 << 10;
@@ -119,7 +116,7 @@ enum Packing {
         if (!mayBegin || Magic.isText(head)) {
             return false;
         }
-        try (InputStream text = open(new ByteArrayInputStream(head))) {
+        try (InputStream text = open(new ByteArrayInputStream(head), new Window(Window.Source.UNCOUNTED))) {
             // Blocks without text are only zeros, so the name has to tell.
             return text.readNBytes(TRIAL_BYTES).length > 0 || this == DEFLATE || isSuffixOf(file);
         } catch (final IOException other) {
@@ -133,5 +130,5 @@ enum Packing {
     }
 
     /** Unpacks a file as it is read, with all that was appended to it; one that is cut off ends with an exception. */
-    abstract InputStream open(InputStream packed) throws IOException;
+    abstract InputStream open(InputStream packed, Window window) throws IOException;
 }

@@ -62,7 +62,7 @@ public final class SplitReader {
 
     /** Whether the records of a file are its own bytes. */
     public static boolean givesBytesOf(Split split, JobSpec spec) throws IOException {
-        try (InputFile input = open(InputFiles.LOCAL, split, spec)) {
+        try (InputFile input = open(InputFiles.LOCAL, split, spec, Window.Source.UNCOUNTED)) {
             return input.kind().isPlain() && input.kind().mark() == 0 && !input.isPacked();
         }
     }
@@ -81,21 +81,25 @@ public final class SplitReader {
         ended = false;
         checks = !spec.encoding().equals(JobSpec.NO_ENCODING);
         warning = Optional.empty();
-        try (InputFile file = open(files, split, spec)) {
+        try (InputFile file = open(files, split, spec, control::reserveWindow)) {
             // If an older program has cut a packed file, the task that reads its beginning reads it all.
             if (!file.isPacked() || split.from() == 0) {
                 read(file, consumer);
             }
             if (split.stamp().isPresent() && !file.isInMemory()) {
-                checkUnchanged(files, split, spec);
+                checkUnchanged(files, split);
             }
         }
         return warning;
     }
 
     /** Fails if the file of a split differs from what was submitted: it may have changed while it was read. */
-    public static void checkUnchanged(InputFiles files, Split split, JobSpec spec) throws IOException {
-        open(files, split, spec).close();
+    public static void checkUnchanged(InputFiles files, Split split) throws IOException {
+        try {
+            InputFile.checkUnchanged(files, split);
+        } catch (final IOException e) {
+            throw withName(split, e);
+        }
     }
 
     private void read(InputFile file, RecordConsumer consumer) throws IOException, TaskException {
@@ -122,14 +126,17 @@ public final class SplitReader {
         }
     }
 
-    private static InputFile open(InputFiles files, Split split, JobSpec spec) throws IOException {
+    private static InputFile open(InputFiles files, Split split, JobSpec spec, Window.Source windows)
+        throws IOException {
         try {
-            return InputFile.open(files, split, spec);
-        } catch (final NoSuchFileException e) {
-            throw e; // names the file itself
+            return InputFile.open(files, split, spec, windows);
         } catch (final IOException e) {
-            throw TaskInput.unreadable(split.file(), e);
+            throw withName(split, e);
         }
+    }
+
+    private static IOException withName(Split split, IOException e) {
+        return e instanceof NoSuchFileException ? e : TaskInput.unreadable(split.file(), e);
     }
 
     private TaskInput input(InputFile file, long from) throws IOException {
@@ -201,7 +208,7 @@ public final class SplitReader {
             if (end > start) {
                 emit(start, end, consumer);
             }
-            if (ended && end == filled || position + end >= to) {
+            if ((ended && end == filled) || position + end >= to) {
                 return;
             }
             consumer.buffersChange();

@@ -139,7 +139,7 @@ public final class Splits {
         final long size = file.length();
         final boolean whole;
         final Optional<FileStamp> stamp;
-        try (InputFile input = InputFile.open(files, file.name(), size, spec)) {
+        try (InputFile input = InputFile.open(files, file.name(), size, spec, Window.Source.UNCOUNTED)) {
             whole = input.isPacked() || isWhole(spec);
             if (input.isPackedByHadoop()) {
                 packedByHadoop.accept(file.name());

@@ -22,8 +22,17 @@ public final class Reason {
             return failure.getReason();
         }
         final String message = String.valueOf(thrown.getMessage()).lines().findFirst().orElse("");
+        if (thrown instanceof OutOfMemoryError && (message.contains("heap space") || message.contains("GC overhead"))) {
+            return "OutOfMemoryError: " + message + "; " + heapAdvice();
+        }
         final String line = thrown instanceof IOException || thrown instanceof UncheckedIOException
             ? Causes.of(thrown) : thrown.getClass().getSimpleName() + ": " + message;
         return line.length() <= MAX_LENGTH ? line : line.substring(0, MAX_LENGTH) + "...";
+    }
+
+    /** Says what to do about a full heap. */
+    public static String heapAdvice() {
+        return "give the process more than its " + (Runtime.getRuntime().maxMemory() >> 20)
+            + " MiB of heap (--memory of mr run, else -Xmx), or run fewer tasks at a time";
     }
 }

@@ -5,7 +5,7 @@ import io.balsa.mapreduce.JobSpec;
 /** How many sorted files a task merges at a time: each has a block in memory, and an open file. */
 public final class FanIn {
     private static final int LEAST = 4;
-    private static final int MOST = 128;
+    public static final int MOST = 128;
 
     private FanIn() {
     }
