@@ -162,7 +162,9 @@ final class RunCommandIT {
         for (int i = 0; i < 8; i++) {
             Files.write(dir.resolve(i + ".xz"), packed);
         }
-        try (Mr mr = Mr.run(words, Map.of("MR_OPTS", options), "run", "wc", "--input", dir + "/*.xz", "--out",
+        // The collector's threads for 64 processors would spin on the few that there are.
+        final Map<String, String> variables = Map.of("MR_OPTS", options + " -XX:ParallelGCThreads=2");
+        try (Mr mr = Mr.run(words, variables, "run", "wc", "--input", dir + "/*.xz", "--out",
             dir + "/out", "--reduces", "1", "--max-attempts", "1")) {
             assertEquals(0, mr.status(), mr::err);
         }
