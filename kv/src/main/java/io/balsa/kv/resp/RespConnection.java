@@ -7,6 +7,7 @@ import java.io.IOException;
 import java.io.OutputStream;
 import java.net.InetSocketAddress;
 import java.net.Socket;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.ThreadFactory;
@@ -35,6 +36,8 @@ public final class RespConnection implements AutoCloseable {
 
     /** The plain socket below TLS. It is closed directly, since closing TLS would wait for a blocked writer. */
     private final Socket socket = new Socket();
+    /** The output that precedes {@code unsent}: long words that were not copied, each behind the bytes before it. */
+    private final List<byte[]> pieces = new ArrayList<>();
     private ByteArrayOutputStream unsent = new ByteArrayOutputStream();
     private RespWriter writer = new RespWriter(unsent);
     private final ReplyReader replies;
@@ -122,12 +125,33 @@ public final class RespConnection implements AutoCloseable {
         }
     }
 
+    /** Buffers a command as {@link #send} does, without copying its long words. They must never change. */
+    public void sendImmutable(List<byte[]> words) {
+        try {
+            writer.array(words.size());
+            for (final byte[] word : words) {
+                if (word.length <= SENT_AT_ONCE_BYTES) {
+                    writer.bulk(word);
+                    continue;
+                }
+                writer.header('$', word.length);
+                writer.flush();
+                pieces.add(unsent.toByteArray());
+                pieces.add(word);
+                unsent.reset();
+                writer.lineEnd();
+            }
+        } catch (IOException e) {
+            throw new IllegalStateException("memory takes every write", e);
+        }
+    }
+
     /**
      * Tells whether more than {@code SENT_AT_ONCE_BYTES} await {@code flush}, which may take long on a slow link. Bytes
      * that are still in the buffer of {@code writer} are not counted.
      */
     public boolean hasMuchToSend() {
-        return unsent.size() > SENT_AT_ONCE_BYTES;
+        return !pieces.isEmpty() || unsent.size() > SENT_AT_ONCE_BYTES;
     }
 
     /**
@@ -201,15 +225,18 @@ public final class RespConnection implements AutoCloseable {
     public void flush(ThreadFactory senders) throws IOException {
         writer.flush();
         final byte[] bytes = unsent.toByteArray(); // writeTo() would hold a lock, and with it a carrier thread
-        if (bytes.length <= SENT_AT_ONCE_BYTES) {
+        if (!hasMuchToSend()) {
             unsent.reset();
             out.write(bytes);
         } else {
             // Not kept for the next round: one large command must not cost its connection that much memory for good.
             unsent = new ByteArrayOutputStream();
             writer = new RespWriter(unsent);
+            pieces.add(bytes);
+            final List<byte[]> output = List.copyOf(pieces);
+            pieces.clear();
             // The other side may stop reading until we read its replies: who sends much must not wait to be done.
-            senders.newThread(() -> sendOrClose(bytes)).start();
+            senders.newThread(() -> sendOrClose(output)).start();
         }
     }
 
@@ -230,10 +257,12 @@ public final class RespConnection implements AutoCloseable {
         return replies.next();
     }
 
-    /** Writes {@code bytes} to the socket. A failure closes the connection instead of throwing. */
-    private void sendOrClose(byte[] bytes) {
+    /** Writes {@code output} to the socket. A failure closes the connection instead of throwing. */
+    private void sendOrClose(List<byte[]> output) {
         try {
-            out.write(bytes);
+            for (final byte[] piece : output) {
+                out.write(piece);
+            }
         } catch (IOException e) {
             close(); // wakes the reader, which reports it
         }

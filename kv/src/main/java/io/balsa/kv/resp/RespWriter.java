@@ -124,7 +124,7 @@ public final class RespWriter {
     }
 
     /** Writes a line of a type character and a number, which is a length or the value of an integer reply. */
-    private void header(char type, long number) throws IOException {
+    void header(char type, long number) throws IOException {
         if (used + MAX_NUMBER_LENGTH + 3 > BUFFER_BYTES) {
             drain();
         }
@@ -139,7 +139,7 @@ public final class RespWriter {
         lineEnd();
     }
 
-    private void lineEnd() throws IOException {
+    void lineEnd() throws IOException {
         if (used + 2 > BUFFER_BYTES) {
             drain();
         }

@@ -1,7 +1,10 @@
 package io.balsa.kv.resp;
 
+import static java.nio.charset.StandardCharsets.US_ASCII;
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import java.lang.management.ManagementFactory;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.net.ServerSocket;
@@ -9,6 +12,7 @@ import java.net.Socket;
 import java.util.List;
 import java.util.Optional;
 
+import com.sun.management.ThreadMXBean;
 import io.balsa.harness.Poll;
 import io.balsa.kv.ManualClock;
 import io.balsa.raft.testkit.HeldCarriers;
@@ -31,6 +35,25 @@ final class RespConnectionTest {
             client.flush();
             node.setSoTimeout((int) Poll.PATIENCE.toMillis());
             assertEquals(value.length, node.getInputStream().readNBytes(value.length).length);
+        }
+    }
+
+    @Test
+    void longImmutableWordsAreSentWithoutACopy() throws Exception {
+        final ThreadMXBean threads = (ThreadMXBean) ManagementFactory.getThreadMXBean();
+        final String text = "x".repeat(4_000_000);
+        final byte[] word = text.getBytes(US_ASCII);
+        try (ServerSocket port = new ServerSocket(0, 1, InetAddress.getByName("127.0.0.1"));
+             RespConnection client = new RespConnection(HostPort.parse("127.0.0.1:" + port.getLocalPort()),
+                 (InetSocketAddress) port.getLocalSocketAddress(), Optional.empty(), ManualClock.patientDeadlineNs());
+             Socket node = port.accept()) {
+            final long before = threads.getCurrentThreadAllocatedBytes();
+            client.sendImmutable(List.of(word, new byte[] {'a'}, word));
+            client.flush();
+            assertTrue(threads.getCurrentThreadAllocatedBytes() - before < word.length);
+            node.setSoTimeout((int) Poll.PATIENCE.toMillis());
+            final String expected = "*3\r\n$4000000\r\n" + text + "\r\n$1\r\na\r\n$4000000\r\n" + text + "\r\n";
+            assertEquals(expected, new String(node.getInputStream().readNBytes(expected.length()), US_ASCII));
         }
     }
 }

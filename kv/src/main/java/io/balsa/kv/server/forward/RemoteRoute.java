@@ -241,7 +241,8 @@ public final class RemoteRoute implements Route {
         if (connection.actFor(caller)) {
             sent++;
         }
-        connection.send(isPacked ? StoreWords.packed(words) : words);
+        // Many connections may send the same cached script, and no budget would count their copies.
+        connection.sendImmutable(isPacked ? StoreWords.packed(words) : words);
         sent++;
         return new RemoteAttempt(sent, isPacked);
     }
