@@ -6,10 +6,12 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import java.io.IOException;
 import java.security.MessageDigest;
 import java.security.NoSuchAlgorithmException;
+import java.time.Duration;
 import java.util.HexFormat;
 import java.util.List;
 import java.util.stream.LongStream;
 
+import io.balsa.kv.ManualClock;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -75,6 +77,21 @@ final class ScriptSupplyTest extends AtLevel2 {
         follower.send();
         assertEquals(LongStream.rangeClosed(1, 40).boxed().toList(), follower.read(40));
         assertEquals("40", say(leader, "GET n"));
+    }
+
+    @ParameterizedTest
+    @CsvSource({"DEL opens-its-session, PING", "DEL opens-its-session, INCR n", "PING, PING"})
+    void aTextIsKeptWhileNobodyLeads(String earlier, String ahead) throws Exception {
+        final FakeCluster group = new FakeCluster(2);
+        try (FakeNodes impatient = new FakeNodes(group, Duration.ofMillis(100), new ManualClock());
+             RespSocket client = impatient.client(1)) {
+            group.tellTime(START);
+            say(client, earlier);
+            group.leadNobody();
+            assertBegins("-UNAVAILABLE", say(client, ahead + "; EVAL " + ADD + " 0"));
+            group.lead(0);
+            assertEquals("1", say(client, "EVALSHA " + sha(ADD) + " 0"));
+        }
     }
 
     @Test

@@ -379,7 +379,6 @@ public final class Pipeline {
         begun = false;
         final Optional<Route> chosen = underWay ? Optional.of(nonBlockingRoute) : chooseRoute();
         if (chosen.isEmpty()) {
-            slots.get(next).runsElsewhere = slots.get(next).runsAtLeader();
             updateSession(judge(slots.get(next), NO_LEADER), slots, next);
             return;
         }

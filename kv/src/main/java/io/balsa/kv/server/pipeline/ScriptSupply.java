@@ -85,7 +85,10 @@ public final class ScriptSupply {
 
     /** Updates this member's cache before the reply of {@code slot} is handed out. It may compile, and block. */
     void answered(Slot slot) {
-        if (slot.runsElsewhere && slot.call instanceof Call.Update(Command command)) {
+        // Without a leader a slot may end before any submission: for lack of a session, or behind a refused write.
+        final boolean isUnserved = slot.reply instanceof KvReply.Failure failure
+            && failure.code() == KvReply.Code.UNAVAILABLE && slot.runsAtLeader();
+        if ((slot.runsElsewhere || isUnserved) && slot.call instanceof Call.Update(Command command)) {
             slot.reply = new ScriptUses(command, cache).repeatOnCache(slot.reply);
         }
     }

@@ -24,7 +24,7 @@ public final class Slot {
     public boolean unknown;
     /** How often the effects of this slot's script were rejected as outdated when their entry was applied. */
     public int outdated;
-    /** Whether the command runs at the leader, and was meant for another member in some round. */
+    /** Whether the command runs at the leader, and was sent to another member in some round. */
     public boolean runsElsewhere;
     /** The attempt in flight, or null. */
     public Route.Attempt attempt;
