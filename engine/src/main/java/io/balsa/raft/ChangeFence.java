@@ -1,5 +1,6 @@
 package io.balsa.raft;
 
+import io.balsa.raft.shared.ChangeRefusals;
 import org.jspecify.annotations.NullMarked;
 
 /**
@@ -16,5 +17,5 @@ import org.jspecify.annotations.NullMarked;
 public record ChangeFence(long membersIndex, long term, long turn) {
     /** The outcome of a change whose fence no longer holds. */
     public static final ChangeOutcome.Refused PASSED = new ChangeOutcome.Refused(
-        "another change or an election came between; look at the members, and ask again if it is still wanted");
+        ChangeRefusals.OVERTAKEN + "; look at the members, and ask again if it is still wanted");
 }

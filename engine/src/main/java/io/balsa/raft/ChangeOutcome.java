@@ -1,5 +1,6 @@
 package io.balsa.raft;
 
+import io.balsa.raft.shared.ChangeRefusals;
 import io.balsa.raft.spi.Membership;
 import org.jspecify.annotations.NullMarked;
 
@@ -28,6 +29,17 @@ public sealed interface ChangeOutcome {
      * @param reason why, and what to do, as one line
      */
     record Refused(String reason) implements ChangeOutcome {
+        /**
+         * Returns whether it is worth asking for the same change again after a pause. That is so while another change
+         * is under way or needed members are silent. It is also so if the asked member stops or is closed; then ask
+         * another.
+         *
+         * <p>It is false for a change that is wrong for these members, or that needs an upgrade first. It is also false
+         * for one that another caller has cancelled, since a retry would undo that decision.
+         */
+        public boolean isTemporary() {
+            return ChangeRefusals.isTemporary(reason);
+        }
     }
 
     /** The change may be complete, or complete later; check {@link RaftStatus#members}. */

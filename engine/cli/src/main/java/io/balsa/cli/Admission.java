@@ -10,6 +10,7 @@ import java.util.function.Supplier;
 
 import io.balsa.node.GroupMembers;
 import io.balsa.node.GroupMembers.Role;
+import io.balsa.raft.shared.ChangeRefusals;
 
 /**
  * Asks a group to take a new node, and reports how that ends. It asks only until a committed membership lists the
@@ -49,10 +50,8 @@ public final class Admission {
             super(refused.getMessage(), refused);
         }
 
-        /** Leaders of all versions word it so when another change is under way, or too few voters answer. */
-        private boolean mayPass() {
-            final String reason = String.valueOf(getMessage());
-            return reason.contains("another change is under way") || reason.contains("no majority");
+        private String reason() {
+            return String.valueOf(getMessage());
         }
     }
 
@@ -101,10 +100,10 @@ public final class Admission {
             noteListed(request.get().membersIndex());
             end("is a member of the cluster now");
         } catch (RuntimeException e) {
-            if (!(e instanceof Refusal refusal) || refusal.mayPass()) {
+            if (!(e instanceof Refusal refusal) || ChangeRefusals.isTemporary(refusal.reason())) {
                 return !marker.isSet() && say("is no member yet, and asks again: " + e.getMessage());
             }
-            if (String.valueOf(e.getMessage()).contains("cancelled this change")) {
+            if (refusal.reason().startsWith(ChangeRefusals.CANCELLED)) {
                 noteListed(0);
                 endAsOut();
             } else {

@@ -15,6 +15,7 @@ import java.util.function.Function;
 
 import io.balsa.mmap.SnapshotCopy;
 import io.balsa.node.ExitStatus;
+import io.balsa.raft.shared.FileFailures;
 import io.balsa.raft.spi.Causes;
 import io.balsa.raft.spi.LogCorruptException;
 import io.balsa.raft.spi.RaftException;
@@ -191,7 +192,7 @@ public final class BackupPipes {
                 throw new IllegalArgumentException(named(mistake.getMessage()), mistake);
             } catch (RaftException failure) {
                 if (failure.getCause() instanceof IOException e
-                    && String.valueOf(failure.getMessage()).startsWith(file + " cannot be written")) {
+                    && String.valueOf(failure.getMessage()).startsWith(file + FileFailures.CANNOT_BE_WRITTEN)) {
                     throw noRoom(folder.getParent(), e);
                 }
                 throw failure;

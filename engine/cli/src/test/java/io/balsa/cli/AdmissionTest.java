@@ -65,6 +65,7 @@ class AdmissionTest {
         assertEquals("node 3 is refused, and asks again only at its next start: node 7 has no vote to pass on",
             said.getLast());
         assertTrue(start(false).ask(refused("no majority of those that would vote then answers now")));
+        assertTrue(start(false).ask(refused("this node is stopping; ask another")));
     }
 
     @Test

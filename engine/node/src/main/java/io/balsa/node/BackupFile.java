@@ -196,7 +196,7 @@ public record BackupFile(Path file, long bytes, long clusterId, long index, long
         } catch (FileAlreadyExistsException e) {
             throw new RaftException(exists, e);
         } catch (IOException e) {
-            throw new RaftException(file + " cannot be written: "
+            throw new RaftException(file + FileFailures.CANNOT_BE_WRITTEN
                 + FileFailures.explain(e, "check the disk's space and rights"), e);
         } finally {
             deleteQuietly(unfinished);

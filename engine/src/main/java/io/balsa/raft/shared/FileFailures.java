@@ -29,10 +29,13 @@ import org.jspecify.annotations.NullMarked;
  *
  * <p>Java reports most error numbers only as text, which the locale may translate, so some failures fit neither kind.
  * Code that moves, cuts, deletes or ignores a file therefore asks {@link #isDamage}, which needs evidence. Every other
- * failure ends the call. All methods look through the chain of causes.
+ * failure ends the call. All predicates look through the chain of causes.
  */
 @NullMarked
 public final class FileFailures {
+    /** Follows the path in the message of a backup that could not be written, by which callers recognize that. */
+    public static final String CANNOT_BE_WRITTEN = " cannot be written: ";
+
     /** Bounds the walk along a chain of causes, which may be cyclic. */
     private static final int MAX_DEPTH = 16;
     /** The descriptors that a probe takes at once, since some may have been closed after the open that failed. */
@@ -82,6 +85,11 @@ public final class FileFailures {
         return chain(failure)
             .filter(cause -> cause instanceof FileSystemException || cause instanceof FileNotFoundException)
             .anyMatch(cause -> hasReason(cause, NO_DESCRIPTORS) || hasReason(cause, translatedShortage()));
+    }
+
+    /** Returns the system's words for a lack of descriptors, if this failure's own message quotes them. */
+    public static Optional<String> quotedShortage(Throwable failure) {
+        return NO_DESCRIPTORS.stream().filter(String.valueOf(failure.getMessage())::contains).findFirst();
     }
 
     /** Throws {@code failure} unless it is an open that {@linkplain #lacksDescriptors lacks descriptors}. */

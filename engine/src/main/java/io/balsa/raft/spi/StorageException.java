@@ -22,9 +22,10 @@ public final class StorageException extends RaftException {
         super(lacksDescriptors(cause) ? withAdviceOnDescriptors(message) : message, cause);
     }
 
-    /** The JDK reveals a lack of file descriptors only in the message. */
+    /** The JDK reveals a lack of file descriptors only in the message, in the words of glibc or musl. */
     private static boolean lacksDescriptors(@Nullable Throwable cause) {
         return cause != null && (String.valueOf(cause.getMessage()).contains("Too many open files")
+            || String.valueOf(cause.getMessage()).contains("No file descriptors available")
             || lacksDescriptors(cause.getCause()));
     }
 

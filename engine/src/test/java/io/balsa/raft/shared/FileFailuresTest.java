@@ -45,6 +45,15 @@ class FileFailuresTest {
     }
 
     @Test
+    void aLackOfDescriptorsIsKnownInTheWordsOfGlibcAndMusl() {
+        for (final String words : List.of("Too many open files", "No file descriptors available")) {
+            final IOException failure = new IOException(words + " (Accept failed)");
+            assertEquals(words, FileFailures.quotedShortage(failure).orElseThrow());
+            assertTrue(new StorageException("no file; check the disk", failure).getMessage().contains("ulimit -n"));
+        }
+    }
+
+    @Test
     void anUnknownFailureIsNoDamage() {
         for (final Exception failure : List.of(new FileSystemException("vote", null, "Zu viele offene Dateien"),
             new IOException("Ne peut allouer de la memoire"), new IOException("Stale file handle"), new IOException(),

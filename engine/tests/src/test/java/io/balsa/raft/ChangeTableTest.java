@@ -119,6 +119,7 @@ class ChangeTableTest {
 
     private static String word(ChangeOutcome outcome) {
         if (outcome instanceof ChangeOutcome.Refused refused) {
+            assertEquals(refused.reason().contains(REFUSALS.get("busy")), refused.isTemporary(), refused.reason());
             return REFUSALS.keySet().stream().filter(key -> refused.reason().contains(REFUSALS.get(key))).findFirst()
                 .orElse(refused.reason());
         }

@@ -225,6 +225,7 @@ class LeaseReadsTest {
         final CompletableFuture<ChangeOutcome> lease = fresh.agent(1).setLease(LEASE);
         fresh.runsUntil(lease::isDone, "an outcome");
         assertTrue(refusal(lease).contains("on all nodes"));
+        assertTrue(new ChangeOutcome.Refused(refusal(lease)).isTemporary());
     }
 
     @Test

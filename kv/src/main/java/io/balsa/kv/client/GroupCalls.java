@@ -10,6 +10,7 @@ import java.util.concurrent.locks.LockSupport;
 import java.util.function.LongSupplier;
 
 import io.balsa.kv.client.CallException.Fate;
+import io.balsa.kv.data.ErrorWords;
 import io.balsa.kv.data.KvReply;
 import io.balsa.kv.resp.Connector;
 import io.balsa.kv.resp.HostPort;
@@ -142,9 +143,11 @@ public final class GroupCalls {
                 }
                 case UNAVAILABLE, OVERLOADED -> ": " + failure.message();
                 case NOAUTH, NOPERM -> throw denied(node + ": " + Denials.explained(failure));
-                default -> throw new CallException(Fate.REFUSED, failure.message().startsWith("unknown command")
-                    ? node + " runs an older program, which knows no such request: start the newest one on all nodes"
-                    : failure.message());
+                default -> throw new CallException(Fate.REFUSED,
+                    failure.message().startsWith(ErrorWords.UNKNOWN_COMMAND)
+                        ? node
+                            + " runs an older program, which knows no such request: start the newest one on all nodes"
+                        : failure.message());
             });
             return false;
         }

@@ -13,6 +13,7 @@ import java.util.function.Function;
 
 import io.balsa.kv.client.RedisCopy.Fate;
 import io.balsa.kv.command.RdbPayload;
+import io.balsa.kv.data.ErrorWords;
 import io.balsa.kv.data.KvReply;
 import io.balsa.kv.data.Limits;
 import io.balsa.kv.data.StreamId;
@@ -76,7 +77,7 @@ final class PieceCopy {
                 : type.equals("string") ? fillString(key) : fill(key, kind);
             return refusal.isPresent() ? refusal.get() : rename(key, kind, replace);
         } catch (CallException e) {
-            if (isStream && e.getMessage().contains(" needs level ")) { // the other types can still be copied
+            if (isStream && e.getMessage().contains(ErrorWords.NEEDS_LEVEL)) { // the other types can still be copied
                 return new Fate.Refused(e.getMessage());
             }
             throw e;

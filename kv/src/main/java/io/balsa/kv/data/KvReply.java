@@ -160,7 +160,7 @@ public sealed interface KvReply {
          * the limits of an unauthenticated client becomes NOAUTH.
          */
         public static Failure read(Code code, String message) {
-            if (code == Code.ERR && message.startsWith("Protocol error: unauthenticated")) {
+            if (code == Code.ERR && message.startsWith(ErrorWords.UNAUTHENTICATED)) {
                 return new Failure(Code.NOAUTH, "Authentication required."); // ERR would mean that it was executed
             }
             return code == Code.DISKFULL && message.startsWith(OOM_PREFIX)

@@ -14,6 +14,7 @@ import java.util.function.LongSupplier;
 import javax.net.ssl.SSLException;
 
 import io.balsa.aeron.ClusterKey;
+import io.balsa.kv.data.ErrorWords;
 import io.balsa.kv.data.KvReply;
 
 /** Opens connections to nodes: with or without TLS, and logs in. For any thread. */
@@ -165,7 +166,7 @@ public record Connector(Optional<TlsContext> tls, Login login) {
             if (code == KvReply.Code.WRONGPASS || message.equals(TLS_ONLY)) {
                 throw new DeniedException(message, code == KvReply.Code.WRONGPASS, null);
             }
-            if (!message.startsWith("unknown command")) {
+            if (!message.startsWith(ErrorWords.UNKNOWN_COMMAND)) {
                 throw new IOException(message);
             }
         }

@@ -5,6 +5,7 @@ import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 
+import io.balsa.kv.data.ErrorWords;
 import io.balsa.kv.data.KvReply;
 import io.balsa.kv.data.Limits;
 import io.balsa.kv.store.Command;
@@ -150,7 +151,7 @@ public final class RequestReader {
         }
         line.add(data, from, at - from);
         if (restricted && line.length() > STRANGER_BYTES) {
-            throw new ProtocolException("Protocol error: unauthenticated inline request is too big");
+            throw new ProtocolException(ErrorWords.UNAUTHENTICATED + " inline request is too big");
         }
         if (at == length) {
             return at;
@@ -226,7 +227,7 @@ public final class RequestReader {
             throw new ProtocolException("Protocol error: an array of " + count + " words, the limit is " + MAX_WORDS);
         }
         if (restricted && count > STRANGER_WORDS) {
-            throw new ProtocolException("Protocol error: unauthenticated multibulk length");
+            throw new ProtocolException(ErrorWords.UNAUTHENTICATED + " multibulk length");
         }
         wordsMissing = (int) Math.max(0, count);
         words = new ArrayList<>(Math.min(wordsMissing, 16)); // a declared count is not yet a reason to take memory
@@ -245,7 +246,7 @@ public final class RequestReader {
         }
         bytes += length + Limits.ARGUMENT_OVERHEAD;
         if (restricted && bytes > STRANGER_BYTES) {
-            throw new ProtocolException("Protocol error: unauthenticated bulk length");
+            throw new ProtocolException(ErrorWords.UNAUTHENTICATED + " bulk length");
         }
         if (refusal == null) {
             reserveOrRefuse(length);

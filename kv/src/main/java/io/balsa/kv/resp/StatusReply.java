@@ -8,6 +8,7 @@ import java.util.OptionalLong;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
+import io.balsa.kv.data.ErrorWords;
 import io.balsa.kv.data.KvReply;
 
 /**
@@ -27,7 +28,8 @@ public record StatusReply(Optional<String> json) {
     public static StatusReply ask(RespConnection connection, long deadlineNs) throws IOException {
         final KvReply reply = connection.ask(deadlineNs, "BALSA.STATUS");
         if (reply instanceof KvReply.Failure(KvReply.Code code, String message)
-            && code != KvReply.Code.NOAUTH && code != KvReply.Code.NOPERM && !message.startsWith("unknown command")) {
+            && code != KvReply.Code.NOAUTH && code != KvReply.Code.NOPERM
+            && !message.startsWith(ErrorWords.UNKNOWN_COMMAND)) {
             throw new IOException("it does not tell its cluster id now: " + message);
         }
         return new StatusReply(reply instanceof KvReply.Bulk(byte[] text) && text != null

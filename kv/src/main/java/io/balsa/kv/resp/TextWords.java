@@ -8,6 +8,7 @@ import java.util.Locale;
 import java.util.stream.IntStream;
 
 import io.balsa.kv.data.Decimal;
+import io.balsa.kv.data.ErrorWords;
 
 /**
  * Reads the words after a command's name. A wrong or missing word throws an {@link IllegalArgumentException}, whose
@@ -94,7 +95,7 @@ record TextWords(String command, List<String> words) {
         for (int i = 1; i < request.size() && shown.length() < MAX_QUOTE_LENGTH; i++) {
             shown.append(quoted(request.get(i), MAX_QUOTE_LENGTH - shown.length())).append(' ');
         }
-        return "unknown command " + quoted(request.getFirst(), MAX_QUOTE_LENGTH)
+        return ErrorWords.UNKNOWN_COMMAND + " " + quoted(request.getFirst(), MAX_QUOTE_LENGTH)
             + ", with args beginning with: " + shown;
     }
 

@@ -21,6 +21,7 @@ import java.util.concurrent.locks.LockSupport;
 import java.util.function.Consumer;
 import java.util.function.LongSupplier;
 
+import io.balsa.kv.data.ErrorWords;
 import io.balsa.kv.resp.CallClock;
 import io.balsa.kv.resp.HostPort;
 import io.balsa.kv.resp.TlsContext;
@@ -59,6 +60,7 @@ import io.balsa.kv.store.Users;
 import io.balsa.monitor.Access;
 import io.balsa.monitor.MetricSink;
 import io.balsa.monitor.StoreUsage;
+import io.balsa.raft.shared.FileFailures;
 import io.balsa.raft.spi.Causes;
 import io.balsa.raft.spi.GuardedLogger;
 import io.balsa.raft.spi.RaftException;
@@ -84,7 +86,8 @@ public final class RespServer implements AutoCloseable {
     private static final long CATCH_UP_TIMEOUT_NS = TimeUnit.SECONDS.toNanos(5);
     private static final int MAX_BATCH_BYTES = 1 << 20;
     private static final int MIN_BATCH_BYTES = 16 << 10;
-    private static final byte[] FULL = "-ERR max number of clients reached\r\n".getBytes(StandardCharsets.US_ASCII);
+    private static final byte[] FULL =
+        ("-ERR " + ErrorWords.MAX_CLIENTS + " reached\r\n").getBytes(StandardCharsets.US_ASCII);
 
     /**
      * Bounds what clients may take of this node.
@@ -400,7 +403,7 @@ public final class RespServer implements AutoCloseable {
                     serve(socket.getChannel(), origin, loops.get(Math.floorMod(next++, loops.size())));
                 }
             } catch (IOException e) {
-                if (!closed && String.valueOf(e.getMessage()).contains("Too many open files")) {
+                if (!closed && FileFailures.quotedShortage(e).isPresent()) {
                     failures.log(System.nanoTime(), "no client is accepted, since the process is out of file "
                         + "descriptors; raise its limit (ulimit -n)");
                 }

@@ -28,6 +28,7 @@ import io.balsa.raft.internal.identity.Upgrades;
 import io.balsa.raft.internal.peer.ChangeFields;
 import io.balsa.raft.internal.status.Members;
 import io.balsa.raft.internal.thread.Mailbox;
+import io.balsa.raft.shared.ChangeRefusals;
 import io.balsa.raft.spi.Levels;
 import io.balsa.raft.spi.Membership;
 import io.balsa.raft.spi.Membership.Member;
@@ -42,8 +43,8 @@ import io.balsa.raft.wire.ChangeKind;
  * {@linkplain #turn() turn} are current, so a late request cannot undo a newer change.
  */
 public final class Changes {
-    private static final ChangeOutcome CLOSED = new ChangeOutcome.Refused("this node is closed");
-    private static final ChangeOutcome STOPPING = new ChangeOutcome.Refused("this node is stopping; ask another");
+    private static final ChangeOutcome CLOSED = new ChangeOutcome.Refused(ChangeRefusals.CLOSED);
+    private static final ChangeOutcome STOPPING = new ChangeOutcome.Refused(ChangeRefusals.STOPPING + "; ask another");
     /** Stands for the turn of a local caller's change, which may begin in any {@link #turn()}. */
     private static final long ANY_TURN = 0;
 
@@ -289,7 +290,7 @@ public final class Changes {
         }
         if (one.begun && isOver(newest, index)) {
             return one.outcome.complete(new ChangeOutcome.Refused(
-                "another caller cancelled this change; ask again if it is still wanted"));
+                ChangeRefusals.CANCELLED + "; ask again if it is still wanted"));
         }
         if (one.begun || !core.administration().mayChange()) {
             return false; // step by step
@@ -335,7 +336,7 @@ public final class Changes {
     private void begin(Asked one, Members newest, long nowNs) {
         if (one.change.kind() == ChangeKind.UPGRADE) {
             final List<String> reasons = upgrades.obstacles(newest.membership(), nowNs);
-            refuseIf(!reasons.isEmpty(), upgrades.foundingTrouble().orElse("the group stays at level " + newest.level()
+            refuseIf(!reasons.isEmpty(), upgrades.foundingTrouble().orElse(ChangeRefusals.LEVEL_STAYS + newest.level()
                 + ": " + String.join(", ", reasons) + "; start the newest program on all nodes, then ask again"));
             one.readyNs = Math.min(one.readyNs, nowNs);
             if (precedeUpgrade.test(nowNs - one.readyNs)) {
@@ -348,6 +349,9 @@ public final class Changes {
         }
         final Optional<String> wait = upgrades.foundingTrouble();
         refuseIf(newest.level() == Levels.FIRST && wait.isPresent(), wait.orElse(""));
+        refuseIf(newest.level() == Levels.FIRST && upgrades.awaitsFounders(newest.voters(), nowNs),
+            ChangeRefusals.AWAITS_FOUNDERS + ": start the newest program on all nodes, and ask again; if the group is"
+                + " at level 1 even then, upgrade it first");
         if (one.change.isPolicy()) {
             refuseIf(newest.level() < Levels.LEADER_POLICY, ForwardedChanges.NEEDS_UPGRADE);
             final Members wanted = new Members(one.change.from(newest.membership()));
@@ -361,7 +365,7 @@ public final class Changes {
             + ", which knows no change of members; upgrade it first, when all members run the newest program");
         final boolean waits = newest.next().length > 0;
         refuseIf(waits && one.change.kind() != ChangeKind.CANCEL && !sameEnd(one.change, newest),
-            "another change is under way, from voters " + Arrays.toString(newest.voters()) + " to "
+            ChangeRefusals.UNDER_WAY + ", from voters " + Arrays.toString(newest.voters()) + " to "
                 + Arrays.toString(newest.next()) + ", and waits for a newcomer to catch up; wait for it, or cancel it");
         if (waits && one.change.kind() != ChangeKind.CANCEL) {
             // Another caller has asked for the same.
@@ -427,8 +431,9 @@ public final class Changes {
         }
         final long index = core.administration().change(wanted, nowNs);
         refuseIf(index == Administration.AT_RISK,
-            "no majority of those that would vote then answers now and can append, and the group would stop: start them"
-                + " first, let them catch up, or replace one that is dead by a new one");
+            ChangeRefusals.NO_MAJORITY
+                + " of those that would vote then answers now and can append, and the group would"
+                + " stop: start them first, let them catch up, or replace one that is dead by a new one");
         one.begun = index > 0;
     }
 

@@ -9,6 +9,7 @@ import io.balsa.raft.core.RaftCore;
 import io.balsa.raft.core.Role;
 import io.balsa.raft.internal.peer.Links;
 import io.balsa.raft.internal.status.QuorumTrouble;
+import io.balsa.raft.shared.ChangeRefusals;
 import io.balsa.raft.spi.Levels;
 import io.balsa.raft.spi.Membership;
 import io.balsa.raft.spi.Membership.Member;
@@ -118,7 +119,7 @@ public final class Upgrades {
             final int level = levelOf(member.id(), nowNs);
             if (level < Math.max(target(), Levels.MEMBERS)) {
                 reasons.add("node " + member.id()
-                    + (level == SILENT ? " does not answer" : " knows level " + level + " only"));
+                    + (level == SILENT ? " does not answer" : ChangeRefusals.KNOWS_LEVEL + level + " only"));
             }
         }
         return reasons;

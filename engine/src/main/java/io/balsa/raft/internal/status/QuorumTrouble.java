@@ -9,6 +9,7 @@ import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 
 import io.balsa.raft.core.Rows;
+import io.balsa.raft.shared.ChangeRefusals;
 import io.balsa.raft.shared.WrongDurability;
 import io.balsa.raft.spi.Durability;
 
@@ -108,7 +109,7 @@ public final class QuorumTrouble implements Rows.Table {
         if (hosts.isEmpty()) {
             foundingTrouble = Optional.empty();
         } else if (!hosts.equals(missingFounders)) {
-            foundingTrouble = Optional.of("this new group waits for all its founders, and lacks "
+            foundingTrouble = Optional.of(ChangeRefusals.AWAITS_FOUNDERS + ", and lacks "
                 + hosts.stream().map(host -> "host " + host).collect(Collectors.joining(" and "))
                 + ". Start the group there with the same members. Or, if it has never served, delete it, found its next"
                 + " generation on the hosts that are up (BalsaHost.heardHosts), and add the others when they return");

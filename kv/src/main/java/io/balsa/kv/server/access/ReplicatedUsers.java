@@ -9,6 +9,7 @@ import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.locks.LockSupport;
 import java.util.concurrent.locks.ReentrantLock;
 
+import io.balsa.kv.data.ErrorWords;
 import io.balsa.kv.data.KvReply;
 import io.balsa.kv.resp.Call;
 import io.balsa.kv.server.pipeline.Pipeline;
@@ -64,7 +65,7 @@ public final class ReplicatedUsers {
         final boolean caughtUp = switch (ask(Slot.of(new Call.UsersVersion()), Caller.ANONYMOUS, deadlineNs)) {
             case KvReply.Int version -> await(version.value(), deadlineNs);
             // a program that knows no users leads at level 1 only, where there are none
-            case KvReply.Failure failure -> failure.message().startsWith("unknown command");
+            case KvReply.Failure failure -> failure.message().startsWith(ErrorWords.UNKNOWN_COMMAND);
             default -> false;
         };
         if (caughtUp) {

@@ -6,6 +6,7 @@ import java.util.Collections;
 import java.util.List;
 import java.util.Optional;
 
+import io.balsa.kv.data.ErrorWords;
 import io.balsa.kv.resp.HostPort;
 import io.balsa.kv.server.Replica;
 import io.balsa.raft.Leadership;
@@ -106,7 +107,7 @@ public final class LeaderPath {
             ports.statusOf(leader, address, answerByNs, answerByNs + 2 * TIMEOUT_NS);
         } catch (IOException e) {
             // Kept connections to a full leader still serve, and unready followers would send it yet more clients.
-            if (!String.valueOf(e.getMessage()).contains("max number of clients")) {
+            if (!String.valueOf(e.getMessage()).contains(ErrorWords.MAX_CLIENTS)) {
                 final String why = unreachable.failed(leader, address, e, false, nowNs);
                 return Optional.of(new Fault(why, unreachable.lasts(address)));
             }

@@ -9,6 +9,7 @@ import java.util.concurrent.TimeoutException;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.Consumer;
 
+import io.balsa.kv.data.ErrorWords;
 import io.balsa.kv.data.KvReply;
 import io.balsa.kv.resp.Call;
 import io.balsa.kv.server.Replica;
@@ -151,7 +152,7 @@ public final class LevelGate {
         if (needed <= level) {
             return null;
         }
-        return !isDefinite ? NOT_YET : KvReply.Failure.error(what + " needs level " + needed
+        return !isDefinite ? NOT_YET : KvReply.Failure.error(what + ErrorWords.NEEDS_LEVEL + needed
             + ", and the group is at level " + level + "; not executed. "
             + (level == Levels.FIRST ? "If the group is new, start all its founders; otherwise run" : "Run")
             + " 'balsa member upgrade' when all nodes are up and run this program");

@@ -13,8 +13,6 @@ import io.balsa.raft.spi.TransportException;
  * any step of a start, whose own message would blame the address or the folder.
  */
 public final class NetworkStart {
-    private static final String NO_DESCRIPTORS = "Too many open files";
-
     private NetworkStart() {
     }
 
@@ -40,7 +38,7 @@ public final class NetworkStart {
 
     /** The driver passes its failures to its client as text alone. */
     private static Throwable causeOf(RuntimeException failure) {
-        return String.valueOf(failure.getMessage()).contains(NO_DESCRIPTORS) ? new IOException(NO_DESCRIPTORS)
-            : Objects.requireNonNullElse(failure.getCause(), failure);
+        return FileFailures.quotedShortage(failure).<Throwable>map(IOException::new)
+            .orElse(Objects.requireNonNullElse(failure.getCause(), failure));
     }
 }

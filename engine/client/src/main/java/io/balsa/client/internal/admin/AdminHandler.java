@@ -85,7 +85,7 @@ public final class AdminHandler {
                 case NOT_LEADER -> refusal.leaderHint() < 0 ? "it knows no leader"
                     : "it takes node " + refusal.leaderHint() + " for the leader";
                 case STOPPED -> "it has stopped";
-                case OVERLOADED, TOO_LARGE, DISK_FULL -> "it is overloaded";
+                case OVERLOADED, TOO_LARGE, DISK_FULL -> Result.IS_OVERLOADED;
             }));
             case ReadOutcome.TimedOut late -> completedFuture(Result.elsewhere("no majority confirms its leader"));
         });

@@ -9,6 +9,7 @@ import java.util.stream.Stream;
 
 import io.balsa.aeron.RequestLink;
 import io.balsa.client.ClientException.Kind;
+import io.balsa.raft.SubmitOutcome;
 import io.balsa.raft.SubmitOutcome.Reason;
 
 /**
@@ -24,14 +25,18 @@ public record Result(Status status, long index, byte[] body) {
     /** Sends a client on to another member, which may find the operation done. The line is part of the messages. */
     public static final Result CLOSING = elsewhere("its port is closing");
 
+    /** Reports overload, alone or before a colon and the details. The line is part of the messages. */
+    public static final String IS_OVERLOADED = "it is overloaded";
+
     private static final int MAX_LINE = 1000;
     /** Part of the messages: older clients know no further status, and show the line. */
-    private static final String OVERLOADED = "it is overloaded: ";
+    private static final String OVERLOADED = IS_OVERLOADED + ": ";
     /** The lines without that prefix by which ports report overload; those of commit fcb8a450 have no others. */
     private static final Pattern OTHER_OVERLOAD = Pattern.compile("too many \\w+ are under way at its port"
-        + "|\\d+ consumers wait at its port|it is overloaded|it [a-z ]+: (OVERLOADED|Rejected\\[reason=OVERLOADED])");
+        + "|\\d+ consumers wait at its port|it [a-z ]+: (OVERLOADED|Rejected\\[reason=OVERLOADED])|" + IS_OVERLOADED);
     /** Part of the messages: ports of all versions begin the refusal for a missing right so. */
-    private static final Pattern FORBIDDEN = Pattern.compile("key \\S+ lacks the right ");
+    private static final String LACKS_RIGHT = "key %s lacks the right ";
+    private static final Pattern FORBIDDEN = Pattern.compile(LACKS_RIGHT.formatted("\\S+"));
     /** Part of the messages: the name of a {@link Reason} follows. */
     private static final String REJECTED = "it rejects the call as ";
 
@@ -72,6 +77,17 @@ public record Result(Status status, long index, byte[] body) {
     /** See {@link Status#REFUSED}. */
     public static Result refused(String why) {
         return because(Status.REFUSED, why);
+    }
+
+    /** Returns the refusal for a key that lacks a right. {@code details} begins with the name of that right. */
+    public static Result forbidden(String key, String details) {
+        return refused(LACKS_RIGHT.formatted(key) + details);
+    }
+
+    /** Returns the {@link Status#ELSEWHERE} that says {@code what} failed with this outcome, or reports overload. */
+    public static Result notApplied(String what, SubmitOutcome<?> outcome) {
+        return outcome instanceof SubmitOutcome.Rejected<?> no && no.reason() == Reason.OVERLOADED
+            ? rejected(no.reason(), false) : elsewhere(what + ": " + outcome);
     }
 
     public static Result gone(String why) {

@@ -96,9 +96,7 @@ final class BatchAnswer<R extends @Nullable Object> {
         } else if (applied.isEmpty()
             && (outcome instanceof SubmitOutcome.Rejected || isUnknown(outcome, SubmitOutcome.Cause.STOPPED))) {
             cancelRest();
-            result.complete(outcome instanceof SubmitOutcome.Rejected<R> no
-                && no.reason() == SubmitOutcome.Reason.OVERLOADED ? Result.overloaded("too many commands wait")
-                    : Result.elsewhere("it takes no commands now: " + outcome));
+            result.complete(Result.notApplied("it takes no commands now", outcome));
             return false;
         } else {
             finish(isUnknown(outcome, SubmitOutcome.Cause.SESSION_EXPIRED));

@@ -127,7 +127,7 @@ public final class CommandHandler<R extends @Nullable Object> {
         return outcome instanceof SubmitOutcome.Applied<Long> opened
             ? Result.done(opened.index(),
                 StreamMessages.opened(new StreamMessages.Opened(opened.reply(), maxCommandBytes, window)))
-            : Result.elsewhere("it opened no session: " + outcome);
+            : Result.notApplied("it opened no session", outcome);
     }
 
     private CompletableFuture<Result> closeStream(PortRequest request) {
@@ -157,7 +157,7 @@ public final class CommandHandler<R extends @Nullable Object> {
         }
         return outcome instanceof SubmitOutcome.Rejected<Long> no && no.reason() == Reason.NOT_UPGRADED
             ? Result.refused("closing a session needs a group of level 8; the session stays until it expires")
-            : Result.elsewhere("it closed no session: " + outcome);
+            : Result.notApplied("it closed no session", outcome);
     }
 
     /** Takes the first commands of a batch, as many as there is room for. The client repeats the rest. */

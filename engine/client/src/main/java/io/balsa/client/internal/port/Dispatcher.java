@@ -159,10 +159,10 @@ public final class Dispatcher implements ClientHandler {
                     + request.group() + "; run the client's version on the members")))
                 .encode());
         } else if (!grant.allows(right, request.group())) {
-            reply.send(PortAnswer.anonymous(counts.counted(Result.refused("key " + grant.name() + " lacks the right "
-                + right + " on group " + request.group()
-                + (request.group().startsWith(grant.groupPrefix()) ? "; add it in the members' file of client keys"
-                    : ": it is for groups that begin with " + grant.groupPrefix() + NAME_THE_GROUP))))
+            reply.send(PortAnswer
+                .anonymous(counts.counted(Result.forbidden(grant.name(), right + " on group " + request.group()
+                    + (request.group().startsWith(grant.groupPrefix()) ? "; add it in the members' file of client keys"
+                        : ": it is for groups that begin with " + grant.groupPrefix() + NAME_THE_GROUP))))
                 .encode());
         } else if (group == null || offer == null) {
             reply.send(PortAnswer.anonymous(absence(request.group())).encode());

@@ -1,0 +1,33 @@
+package io.balsa.raft.shared;
+
+import java.util.List;
+
+/**
+ * Holds the words by which programs recognize why a change of members was refused. A refusal travels between versions
+ * as text alone, so these words must stay. They begin the reason, since its rest may quote a caller's address.
+ */
+public final class ChangeRefusals {
+    public static final String CLOSED = "this node is closed";
+    public static final String STOPPING = "this node is stopping";
+    public static final String UNDER_WAY = "another change is under way";
+    public static final String OVERTAKEN = "another change or an election came between";
+    public static final String NO_MAJORITY = "no majority";
+    public static final String AWAITS_FOUNDERS = "this new group waits for all its founders";
+    public static final String CANCELLED = "another caller cancelled this change";
+    /** Begins the refusal of an upgrade, which goes on to list the members that are silent or too old. */
+    public static final String LEVEL_STAYS = "the group stays at level ";
+    /** Marks a member in that list whose program is too old. */
+    public static final String KNOWS_LEVEL = " knows level ";
+
+    private static final List<String> TEMPORARY =
+        List.of(CLOSED, STOPPING, UNDER_WAY, OVERTAKEN, NO_MAJORITY, AWAITS_FOUNDERS);
+
+    private ChangeRefusals() {
+    }
+
+    /** Returns whether the obstacle ends once the members run and other changes are complete. */
+    public static boolean isTemporary(String reason) {
+        return TEMPORARY.stream().anyMatch(reason::startsWith)
+            || (reason.startsWith(LEVEL_STAYS) && !reason.contains(KNOWS_LEVEL));
+    }
+}
