@@ -176,7 +176,8 @@ public final class BalsaClient implements AutoCloseable {
 
     /**
      * Opens a stream, whose commands are applied in the order of the calls, each once. Close it after use. A command
-     * that a port cannot decode ends the stream, and so does the loss of the right {@code submit}.
+     * that a port cannot decode or that its check refuses ends the stream, and so does the loss of the right
+     * {@code submit}.
      *
      * @param timeout how long the group may take to give the stream its session
      * @throws ClientException when the time runs out, the ports refuse, or the group lacks its upgrade
@@ -223,8 +224,9 @@ public final class BalsaClient implements AutoCloseable {
      * reported as {@code SESSION_EXPIRED}, and the client opens none in its place. An interrupt is an outcome:
      * {@code Rejected} if the thread's flag was set before the call, and otherwise {@code Unknown}.
      *
-     * @throws ClientException when the key lacks the right {@code submit}, or the ports offer no sessions or cannot
-     *                         decode the command. This call then has no effect, as one that is {@code Rejected}
+     * @throws ClientException when the key lacks the right {@code submit}, or the ports offer no sessions, cannot
+     *                         decode the command or refuse it by their check. This call then has no effect, as one that
+     *                         is {@code Rejected}
      */
     public <C, R extends @Nullable Object> SubmitOutcome<R> submit(CommandId id, C command, MachineCodecs<C, R> codecs,
                                                                    Duration timeout) {
@@ -289,7 +291,7 @@ public final class BalsaClient implements AutoCloseable {
 
     /** Runs a query, and returns its answer with the applied index, after which a {@link #feed} can continue. */
     public <Q, A> LookOutcome.Seen<@Nullable A> look(Query<Q, A> query, Q question, Reading reading, Duration timeout) {
-        return decode(query, ClientRunner.await(startQuery(query, question, reading, timeout)));
+        return decode(query, ClientRunner.await(startQuery(query, question, reading, timeout, false)));
     }
 
     /**
@@ -299,8 +301,35 @@ public final class BalsaClient implements AutoCloseable {
      */
     public <Q, A> CompletableFuture<@Nullable A> queryAsync(Query<Q, A> query, Q question, Reading reading,
                                                             Duration timeout) {
-        final CompletableFuture<LookOutcome.Seen<byte @Nullable []>> seen =
-            startQuery(query, question, reading, timeout);
+        return decodeOnPool(query, startQuery(query, question, reading, timeout, false));
+    }
+
+    /**
+     * Waits until the state has an answer to a query, such as the events after a cursor. The ports must serve the query
+     * by {@code answerLater}. The wait goes on across failovers, and later queries of this client see at least the
+     * command that caused the answer.
+     *
+     * @param reading how fresh the state must be when the wait begins at a member
+     * @return null once {@code timeout} has passed without an answer, and where the service answers null
+     * @throws ClientException when the ports refuse, the service fails the query, or no member has served it two
+     *                         seconds after {@code timeout}
+     */
+    public <Q, A> @Nullable A poll(Query<Q, A> query, Q question, Reading reading, Duration timeout) {
+        return decode(query, ClientRunner.await(startQuery(query, question, reading, timeout, true))).value();
+    }
+
+    /**
+     * Returns a future of the answer to a waiting query. It has the result of {@link #poll}, and completes as that of
+     * {@link #queryAsync} does. Cancelling it frees the query at its member.
+     */
+    public <Q, A> CompletableFuture<@Nullable A> pollAsync(Query<Q, A> query, Q question, Reading reading,
+                                                           Duration timeout) {
+        return decodeOnPool(query, startQuery(query, question, reading, timeout, true));
+    }
+
+    private <A> CompletableFuture<@Nullable A> decodeOnPool(
+                                                            Query<?, A> query,
+                                                            CompletableFuture<LookOutcome.Seen<byte @Nullable []>> seen) {
         // Unlike thenApplyAsync, this passes a failure on by the pool as well.
         return Cancellation.<@Nullable A>passBack(seen,
             seen.<@Nullable A>handleAsync((value, thrown) -> decode(query, seen.join()).value(), runner.futures()));
@@ -308,11 +337,13 @@ public final class BalsaClient implements AutoCloseable {
 
     /** Encodes {@code question} on the calling thread, starts the query, and returns a future of the encoded answer. */
     private <Q> CompletableFuture<LookOutcome.Seen<byte @Nullable []>> startQuery(Query<Q, ?> query, Q question,
-                                                                                  Reading reading, Duration timeout) {
+                                                                                  Reading reading, Duration timeout,
+                                                                                  boolean waits) {
         Objects.requireNonNull(reading, "reading");
         final byte[] bytes = query.questions().encode(Objects.requireNonNull(question, "question")).clone();
         final long timeoutNs = TimeUnit.NANOSECONDS.convert(timeout);
-        return runner.call(agent -> agent.query(query.name(), bytes, reading, timeoutNs));
+        return runner.call(agent -> waits ? agent.poll(query.name(), bytes, reading, timeoutNs)
+            : agent.query(query.name(), bytes, reading, timeoutNs));
     }
 
     /** Decodes the answer in {@code seen}. A null answer stays null, and bypasses the codec. */
@@ -348,7 +379,7 @@ public final class BalsaClient implements AutoCloseable {
     /**
      * Closes the streams and refuses new queries. Waits up to five seconds for the commands and queries under way, and
      * one more for the sessions to close. Then unanswered commands are {@code Unknown}, and the other calls under way
-     * fail, among them those of the feed and of {@link #admin}. Last it waits up to a second for the futures to
+     * fail, among them those of the feed, {@link #poll} and {@link #admin}. Last it gives the futures a second to
      * complete. On an interrupted thread, or in a codec of replies, it skips the waits. The call is idempotent. The
      * client that {@code Builder.open} returned also closes all clients that {@code group} has made.
      *

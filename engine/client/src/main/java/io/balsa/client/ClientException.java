@@ -22,7 +22,7 @@ public class ClientException extends RaftException {
         OVERLOADED,
         /** The time ran out: the ports are silent or lack the key, the group has no leader, or the call is slow. */
         TIMEOUT,
-        /** The client's key lacks the right, or is for other groups. */
+        /** The client's key lacks the right or is for other groups, or the port's check refuses it the command. */
         FORBIDDEN,
         /** The client is closed, or has stopped by itself. Open another. */
         CLOSED,

@@ -8,6 +8,11 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Executor;
+import java.util.concurrent.ExecutorService;
+import java.util.function.BiFunction;
+import java.util.function.BiPredicate;
 import java.util.function.Consumer;
 import java.util.function.Function;
 
@@ -18,6 +23,7 @@ import io.balsa.aeron.RequestLink;
 import io.balsa.client.internal.admin.AdminHandler;
 import io.balsa.client.internal.admin.AdministeredMember;
 import io.balsa.client.internal.port.CommandHandler;
+import io.balsa.client.internal.port.Computations;
 import io.balsa.client.internal.port.Dispatcher;
 import io.balsa.client.internal.port.FeedHandler;
 import io.balsa.client.internal.port.LocalMember;
@@ -44,6 +50,8 @@ import org.jspecify.annotations.Nullable;
 public final class ClientPort implements AutoCloseable {
     private final RequestLink link;
     private final Dispatcher dispatcher;
+    /** Runs the long queries of all groups. */
+    private final ExecutorService pool;
     /** Holds the served groups by name. Its lock also guards {@link #closed}. */
     private final Map<String, Served> served = new HashMap<>();
     private boolean closed;
@@ -51,9 +59,10 @@ public final class ClientPort implements AutoCloseable {
     private record Served(RaftNode<?> node, ServedGroup group, AdminHandler admin) {
     }
 
-    private ClientPort(RequestLink link, Dispatcher dispatcher) {
+    private ClientPort(RequestLink link, Dispatcher dispatcher, ExecutorService pool) {
         this.link = link;
         this.dispatcher = dispatcher;
+        this.pool = pool;
     }
 
     /**
@@ -79,6 +88,16 @@ public final class ClientPort implements AutoCloseable {
             final List<Consumer<QueryHandler>> queries = new ArrayList<>();
             /** Registers the command handler of the group. The default handler refuses commands. */
             Consumer<ServedGroup> streams = CommandHandler::decline;
+            boolean hasCheck;
+
+            void setStreams(Consumer<ServedGroup> next, boolean checks) {
+                if (hasCheck) {
+                    throw new IllegalArgumentException(
+                        "serve: a second call for a node would drop the check of its commands; call it once");
+                }
+                streams = next;
+                hasCheck = checks;
+            }
         }
 
         private Builder(Endpoint address) {
@@ -143,8 +162,40 @@ public final class ClientPort implements AutoCloseable {
         public <R extends @Nullable Object> Builder serve(RaftNode<R> node, Codec<?> commands, Codec<R> replies) {
             Objects.requireNonNull(commands, "commands");
             Objects.requireNonNull(replies, "replies");
-            offersOf(node).streams = group -> CommandHandler.serve(group, LocalMember.of(node), commands, replies);
+            offersOf(node)
+                .setStreams(group -> CommandHandler.serve(group, LocalMember.of(node), commands, replies), false);
             return this;
+        }
+
+        /**
+         * Serves a node's group with streams, and checks each command against its caller before it enters the log. A
+         * refusal ends a stream, and fails {@code submit} as {@code FORBIDDEN}. It says nothing about earlier copies of
+         * the command. Callers in the member's own process are not checked.
+         *
+         * @param check takes the name of the client's key, or {@code "loopback"} at a port without keys, and the decoded
+         *     command. It refuses by returning false or by throwing. It runs on the port's thread for each copy of a
+         *     command, so it must neither wait nor read the state machine
+         * @see #serve(RaftNode, Codec, Codec)
+         */
+        public <C, R extends @Nullable Object> Builder serve(RaftNode<R> node, Codec<C> commands, Codec<R> replies,
+                                                             BiPredicate<String, ? super C> check) {
+            Objects.requireNonNull(commands, "commands");
+            Objects.requireNonNull(replies, "replies");
+            Objects.requireNonNull(check, "check");
+            offersOf(node)
+                .setStreams(group -> CommandHandler.serve(group, LocalMember.of(node), commands, replies, check), true);
+            return this;
+        }
+
+        /**
+         * Serves a typed node's group with streams, and checks each command against its caller.
+         *
+         * @param commands must decode as the node does, so take it from {@code RecordCodec.ofMachine}
+         * @see #serve(RaftNode, Codec, Codec, BiPredicate)
+         */
+        public <C, R extends @Nullable Object> Builder serve(GuardedNode<R> node, Codec<C> commands,
+                                                             BiPredicate<String, ? super C> check) {
+            return serve(node.raft(), commands, node.replies(), check);
         }
 
         /**
@@ -167,6 +218,66 @@ public final class ClientPort implements AutoCloseable {
             return answer(node.raft(), query, function);
         }
 
+        /**
+         * Serves a node's group, and answers a long query while commands go on. Clients ask it like any other query.
+         * What either function throws reaches the client as one line.
+         *
+         * @param take gets the name of the client's key, or {@code "loopback"} at a port without keys, and the question.
+         *     It runs between two commands, and quickly returns a value that later commands leave unchanged
+         * @param compute gets that value and the question. It and the codec of answers run on the port's pool, which has
+         *     a thread for every two cores, so they must not read the state machine
+         */
+        public <Q, S extends @Nullable Object, A> Builder answer(
+                                                                 RaftNode<?> node, Query<Q, A> query,
+                                                                 BiFunction<String, ? super Q, S> take,
+                                                                 BiFunction<S, ? super Q, ? extends @Nullable A> compute) {
+            Objects.requireNonNull(query, "query");
+            Objects.requireNonNull(take, "take");
+            Objects.requireNonNull(compute, "compute");
+            offersOf(node).queries
+                .add(handler -> handler.addLong(query.name(), query.questions(), query.answers(), take, compute));
+            return this;
+        }
+
+        /** Answers a long query at a typed node, as {@link #answer(RaftNode, Query, BiFunction, BiFunction)} does. */
+        public <Q, S extends @Nullable Object, A> Builder answer(
+                                                                 GuardedNode<?> node, Query<Q, A> query,
+                                                                 BiFunction<String, ? super Q, S> take,
+                                                                 BiFunction<S, ? super Q, ? extends @Nullable A> compute) {
+            return answer(node.raft(), query, take, compute);
+        }
+
+        /**
+         * Serves a node's group, and answers a query as soon as the service has something for it. Clients ask it by
+         * {@link BalsaClient#poll}. Up to 4,096 queries of a group wait at a port, and at most a quarter of
+         * {@code maxPending}.
+         *
+         * <p>The function returns a completed future if the state has an answer. Otherwise it returns a new one, which
+         * the service keeps outside the replicated state and completes later, usually in {@code apply}. Completing it
+         * encodes the answer, and failing it fails the query. An answer can be lost, so events must stay in the state.
+         *
+         * <p>The port cancels the future, on any thread, when the caller leaves, when the member stops, is cut off or
+         * restores a snapshot, and at the latest after 10 s. The service should then forget it. A client that still
+         * waits asks again by itself.
+         *
+         * @param function gets the name of the client's key, or {@code "loopback"} at a port without keys, and the
+         *     question. It runs between two commands, and must leave the replicated state unchanged
+         */
+        public <Q, A> Builder answerLater(RaftNode<?> node, Query<Q, A> query,
+                                          BiFunction<String, ? super Q, CompletableFuture<A>> function) {
+            Objects.requireNonNull(query, "query");
+            Objects.requireNonNull(function, "function");
+            offersOf(node).queries
+                .add(handler -> handler.addWaiting(query.name(), query.questions(), query.answers(), function));
+            return this;
+        }
+
+        /** Answers a waiting query at a typed node, as {@link #answerLater(RaftNode, Query, BiFunction)} does. */
+        public <Q, A> Builder answerLater(GuardedNode<?> node, Query<Q, A> query,
+                                          BiFunction<String, ? super Q, CompletableFuture<A>> function) {
+            return answerLater(node.raft(), query, function);
+        }
+
         /** Returns the settings that all groups share, so that {@link ClientPort#add} can refuse a change of them. */
         private List<Object> settings() {
             return List.of(keys, bufferDirectory, maxBufferBytes);
@@ -185,10 +296,11 @@ public final class ClientPort implements AutoCloseable {
          * @throws TransportException when the address is in use, or the buffers find no room
          */
         public ClientPort start() {
-            final List<Served> groups = buildGroups();
+            final ExecutorService pool = Computations.newPool();
+            final List<Served> groups = buildGroups(pool);
             final Dispatcher dispatcher = new Dispatcher(groups.stream().map(Served::group).toList());
             final ClientPort port = new ClientPort(RequestLink.openForClients(address.host(), address.port(),
-                bufferDirectory, maxBufferBytes, keys, dispatcher), dispatcher);
+                bufferDirectory, maxBufferBytes, keys, dispatcher), dispatcher, pool);
             try {
                 groups.forEach(port::serve);
             } catch (RuntimeException | Error e) {
@@ -199,10 +311,10 @@ public final class ClientPort implements AutoCloseable {
         }
 
         /** Builds a new group with all its handlers for each node. Throws if two groups have the same name. */
-        private List<Served> buildGroups() {
+        private List<Served> buildGroups(Executor pool) {
             final List<Served> groups = new ArrayList<>();
             nodes.forEach((node, offers) -> {
-                final ServedGroup group = buildGroup(node, offers);
+                final ServedGroup group = buildGroup(node, offers, pool);
                 groups.add(new Served(node, group, AdminHandler.serve(group, AdministeredMember.of(node))));
             });
             if (groups.stream().map(each -> each.group.name()).distinct().count() < groups.size()) {
@@ -216,7 +328,7 @@ public final class ClientPort implements AutoCloseable {
          * Builds a node's group with its handlers for queries, streams and the feed. It waits for the node's status.
          * The node counts as advertising this port if its advertised text ends with a colon and the port's number.
          */
-        private ServedGroup buildGroup(RaftNode<?> node, Offers offers) {
+        private ServedGroup buildGroup(RaftNode<?> node, Offers offers, Executor pool) {
             final String name = groupNameOf(node);
             // Members that advertise something else, such as a web address, would send clients astray.
             final boolean advertisesPort = node.config().advertise().endsWith(":" + address.port());
@@ -224,7 +336,7 @@ public final class ClientPort implements AutoCloseable {
                 node::leadership, advertisesPort, System::nanoTime, () -> node.leaderSilence().toNanos());
             group.listPorts(node::advertised);
             group.setFate(node.fate());
-            final QueryHandler queries = new QueryHandler(group, LocalMember.of(node));
+            final QueryHandler queries = new QueryHandler(group, LocalMember.of(node), pool);
             offers.queries.forEach(query -> query.accept(queries));
             offers.streams.accept(group);
             FeedHandler.serve(group, LocalMember.of(node));
@@ -238,7 +350,8 @@ public final class ClientPort implements AutoCloseable {
      *
      * <pre>{@code port.add(more -> more.serve(node).answer(node, SUM, tally::sum));}</pre>
      *
-     * @param nodes receives a new builder, on which it may call only {@code serve} and {@code answer}
+     * @param nodes receives a new builder, on which it may call only {@code serve}, {@code answer} and
+     *     {@code answerLater}
      * @throws IllegalArgumentException when the configuration cannot work
      * @throws IllegalStateException    when the port is closed, or a state machine that is served with streams lacks
      *     sessions
@@ -251,7 +364,7 @@ public final class ClientPort implements AutoCloseable {
             throw new IllegalArgumentException("port " + link.address() + " has the same keys and buffers for all"
                 + " groups; set them before it starts");
         }
-        more.buildGroups().forEach(this::serve);
+        more.buildGroups(pool).forEach(this::serve);
     }
 
     /**
@@ -281,6 +394,7 @@ public final class ClientPort implements AutoCloseable {
             served.remove(ended.group.name(), ended);
         }
         dispatcher.remove(ended.group);
+        ended.group.endWaits();
         ended.admin.closeBackups();
     }
 
@@ -312,8 +426,10 @@ public final class ClientPort implements AutoCloseable {
     @Override
     public void close() {
         link.close();
+        pool.shutdown();
         synchronized (served) {
             closed = true;
+            served.values().forEach(each -> each.group.endWaits()); // a link that has failed has ended none
             served.values().forEach(each -> each.admin.closeBackups());
         }
     }

@@ -1,6 +1,10 @@
 package io.balsa.client;
 
+import java.util.function.Supplier;
+
 import io.balsa.raft.spi.Codec;
+import io.balsa.raft.spi.StateMachine;
+import io.balsa.raft.testkit.EventRegisters;
 import io.balsa.raft.testkit.Registers;
 import io.balsa.raft.testkit.Seeds;
 import io.balsa.raft.testkit.SimRemoteClients;
@@ -12,7 +16,11 @@ import org.junit.jupiter.api.Test;
 /** Clients that are no members under all the simulator's faults, while members come and go. */
 class RemoteSeedsTest {
     private static Simulation<Long> remote() {
-        return Simulation.of(Registers::new, SimRemoteClients.beside(Registers::command)).withSessions(Codec.LONG)
+        return remote(Registers::new);
+    }
+
+    private static Simulation<Long> remote(Supplier<StateMachine<Long>> machine) {
+        return Simulation.of(machine, SimRemoteClients.beside(Registers::command)).withSessions(Codec.LONG)
             .with(Feature.STREAMS, Feature.FEED).withGroupSizes(1, 3, 3, 3, 5).withNewcomers(2)
             .withReplay(seed -> "mvn -q -pl engine/client -am verify -Dtest=RemoteSeedsTest -Dseed=" + seed);
     }
@@ -26,6 +34,11 @@ class RemoteSeedsTest {
     @Tag("system")
     void streamsQueriesAndTheFeedHold() throws InterruptedException {
         Seeds.playOrReplay(remote(), 10);
+    }
+
+    @Test
+    void waitingQueriesGetEachEventOnceAndInOrder() throws InterruptedException {
+        Seeds.playOrReplay(remote(EventRegisters::new), 3);
     }
 
     @Test
@@ -56,6 +69,7 @@ class RemoteSeedsTest {
     void soak() throws InterruptedException {
         final long half = Long.getLong("seeds", 1_000) / 2;
         Seeds.play(remote(), 1_000_000, half, System.out::println);
+        Seeds.play(remote(EventRegisters::new), 30_200_000, half / 2, System.out::println);
         Seeds.play(remote().withReadings().with(Feature.LEASES), 30_100_000, half, System.out::println);
     }
 }

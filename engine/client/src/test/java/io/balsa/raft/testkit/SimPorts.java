@@ -49,6 +49,10 @@ final class SimPorts<R> {
     static final String HASH = "hash";
     /** Runs the query of a {@link Crowd} whose number it is asked. */
     static final String SLOW = "slow";
+    /** Answers as {@link #HASH} does, but later and beside the commands. */
+    static final String LONG_HASH = "long hash";
+    /** Waits for the events of {@link EventRegisters} after a cursor. */
+    static final String EVENTS = "events";
 
     private static final Codec<byte[]> BYTES = Codec.of(Function.identity(), Function.identity());
 
@@ -108,6 +112,11 @@ final class SimPorts<R> {
     /** Has the clients that connect from now on share a path of this rate, until {@link #heal}. */
     void narrow(long bytesPerSecond) {
         path = Optional.of(new SimWire.Path(bytesPerSecond));
+    }
+
+    /** Lets time pass for a port that gets no requests. */
+    void onTime(SimNode<R> node) {
+        node.process().filter(SimProcess::isAwake).map(dispatchers::get).ifPresent(Dispatcher::onTime);
     }
 
     void heal() {
@@ -210,7 +219,12 @@ final class SimPorts<R> {
             () -> withPort(member.leadership()), advertised, world.schedule()::now, () -> 0);
         group.listPorts(() -> process.agent().advertised().stream()
             .map(host -> addresses().get(Integer.parseInt(host.substring(1))).toString()).toList());
-        final QueryHandler queries = new QueryHandler(group, member);
+        final QueryHandler queries = new QueryHandler(group, member,
+            task -> world.schedule().after(1 + random.nextLong(timeoutNs / 10), task));
+        queries.addLong(LONG_HASH, BYTES, Codec.LONG, (caller, nothing) -> process.stateHash(), (hash, any) -> hash);
+        if (process.machine() instanceof EventRegisters machine) {
+            queries.addWaiting(EVENTS, Codec.LONG, BYTES, (caller, cursor) -> machine.eventsAfter(cursor.intValue()));
+        }
         queries.add(HASH, BYTES, Codec.LONG, nothing -> process.stateHash());
         crowd.ifPresent(callers -> queries.add(SLOW, Codec.LONG, Codec.LONG,
             number -> callers.onQuery(process, number.intValue())));

@@ -1,5 +1,6 @@
 package io.balsa.raft.testkit;
 
+import java.nio.ByteBuffer;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collections;
@@ -12,6 +13,7 @@ import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.Supplier;
 import java.util.random.RandomGenerator;
+import java.util.stream.Stream;
 
 import io.balsa.aeron.Endpoint;
 import io.balsa.client.internal.caller.ClientAgent;
@@ -30,6 +32,9 @@ import io.balsa.raft.testkit.checks.Violation;
  * stream. A query shows a state that the group has had, as new as its reading says, and no older than any answer that
  * its client had before. Batches of the feed equal the calls of the state machines. A healthy group serves all three.
  * One client has a single name, which stands for one port where members advertise theirs, and else for all.
+ *
+ * <p>With {@link EventRegisters}, each client also asks long queries and waits for events. It gets each event once and
+ * in order, in an answer with at least the event's index. No wait outlives its client.
  *
  * <p>It lies in the kit's package, since the simulator's insides are no API.
  */
@@ -108,6 +113,9 @@ public final class SimRemoteClients<R> implements SimWorkload<R> {
                     }
                     caller.step(patienceNs);
                 });
+                if (hasEvents()) {
+                    client.poll(drawReading(), 3 * patienceNs);
+                }
                 switch (random.nextInt(5)) {
                     case 0 -> client.feed(patienceNs / 4);
                     case 1, 2 -> client.query(drawReading(), patienceNs);
@@ -119,6 +127,15 @@ public final class SimRemoteClients<R> implements SimWorkload<R> {
                 start();
             }
         });
+    }
+
+    private boolean hasEvents() {
+        return eventsAt(world.nodes()).findAny().isPresent();
+    }
+
+    private Stream<EventRegisters> eventsAt(List<SimNode<R>> nodes) {
+        return nodes.stream().flatMap(node -> node.process().stream()).map(SimProcess::machine)
+            .filter(EventRegisters.class::isInstance).map(EventRegisters.class::cast);
     }
 
     private Reading drawReading() {
@@ -162,8 +179,14 @@ public final class SimRemoteClients<R> implements SimWorkload<R> {
                     .toList().containsAll(portsOfMembers()));
             final long lastIndex = client.seenIndex();
             require("the feed", () -> client.feed(0), () -> client.position.index() >= lastIndex);
+            if (hasEvents()) {
+                require("each event, once and in order, to the polls", () -> client.poll(Reading.STALE, Long.MAX_VALUE),
+                    () -> eventsAt(members.get()).allMatch(machine -> machine.events().equals(client.events)));
+            }
             client.agent.end(SimStreams.RUN_IS_OVER);
         }
+        require("the leave", () -> members.get().forEach(ports::onTime),
+            () -> eventsAt(members.get()).noneMatch(EventRegisters::hasWaiters));
     }
 
     private List<Endpoint> portsOfMembers() {
@@ -183,6 +206,8 @@ public final class SimRemoteClients<R> implements SimWorkload<R> {
 
     private final class Client implements Crowd.Outside<R> {
         private final ClientAgent agent;
+        private final List<Long> events = new ArrayList<>();
+        private CompletableFuture<?> poll = CompletableFuture.completedFuture(null);
         private CommandStream<byte[], R> commands;
         private SimStreams<R>.Client stream;
         private boolean isOpening;
@@ -270,7 +295,8 @@ public final class SimRemoteClients<R> implements SimWorkload<R> {
             final long seenBefore = seenIndex();
             final long askedNs = world.schedule().now();
             final long floor = floorOf(reading);
-            whenAnswered(agent.query(SimPorts.HASH, new byte[0], reading, patienceNs), () -> {}, seen -> {
+            final String name = hasEvents() && random.nextBoolean() ? SimPorts.LONG_HASH : SimPorts.HASH;
+            whenAnswered(agent.query(name, new byte[0], reading, patienceNs), () -> {}, seen -> {
                 if (seen.index() < seenBefore) {
                     throw new Violation("a remote query by " + reading + " goes back from index " + seenBefore + " to "
                         + seen.index());
@@ -286,6 +312,34 @@ public final class SimRemoteClients<R> implements SimWorkload<R> {
                 answeredIndex = Math.max(answeredIndex, seen.index());
                 queries++;
                 world.count(Milestone.REMOTE_QUERY, 1);
+            });
+        }
+
+        void poll(Reading reading, long waitNs) {
+            if (!stopped && random.nextInt(50) == 0) {
+                poll.cancel(false);
+            }
+            if (!poll.isDone()) {
+                return;
+            }
+            final long seenBefore = seenIndex();
+            final long askedNs = world.schedule().now();
+            final CompletableFuture<LookOutcome.Seen<byte[]>> asked =
+                agent.poll(SimPorts.EVENTS, Codec.LONG.encode((long) events.size()), reading, waitNs);
+            poll = asked;
+            whenAnswered(asked, () -> {}, seen -> {
+                if (seen.value() != null) {
+                    for (final ByteBuffer news = ByteBuffer.wrap(seen.value()); news.hasRemaining();) {
+                        events.add(news.getLong());
+                    }
+                } else if (world.schedule().now() - askedNs < waitNs) {
+                    throw new Violation("a waiting query ends without an answer before its timeout");
+                }
+                final long floor = Math.max(seenBefore, events.isEmpty() ? 0 : events.getLast());
+                if (seen.index() < floor) {
+                    throw new Violation("a waiting query shows index " + seen.index() + " after entry " + floor);
+                }
+                answeredIndex = Math.max(answeredIndex, seen.index());
             });
         }
 

@@ -5,6 +5,7 @@ import java.util.Queue;
 import java.util.SequencedSet;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentLinkedQueue;
+import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Supplier;
 
 import io.balsa.raft.LookOutcome;
@@ -12,6 +13,7 @@ import io.balsa.raft.Outcome;
 import io.balsa.raft.Reading;
 import io.balsa.raft.internal.call.Backlog;
 import io.balsa.raft.internal.call.Proposals;
+import io.balsa.raft.shared.PortLook;
 
 /**
  * Queues each {@link Look} whose state is fresh enough, until it is its {@linkplain LookScheduler turn}. It refuses one
@@ -25,6 +27,8 @@ public final class Looks {
     private final Queue<Look<?>> abandoned = new ConcurrentLinkedQueue<>();
     private final LookScheduler scheduler = new LookScheduler();
     private final LookTimes times = new LookTimes();
+    /** Counts the restores and the stop, for each {@link PortLook}. */
+    private final AtomicLong interruptions = new AtomicLong();
     private Look<?> running;
     private long nowNs;
     /** When the last look began, and when it ended. */
@@ -52,6 +56,9 @@ public final class Looks {
      */
     public <T> CompletableFuture<LookOutcome<T>> ask(Supplier<? extends T> function, Reading reading, long timeoutNs,
                                                      Proposals<?> proposals) {
+        if (function instanceof PortLook<?> ofPort) {
+            ofPort.watch(interruptions::get);
+        }
         final Look<T> look = new Look<>(function, timeoutNs, this::add);
         final int code = proposals.offerRead(reading, look);
         if (code != Proposals.ACCEPTED) {
@@ -135,6 +142,10 @@ public final class Looks {
         times.add(scheduler.onLook(tookNs));
     }
 
+    void onRestore() {
+        interruptions.incrementAndGet();
+    }
+
     void onEntry(long tookNs) {
         scheduler.onEntry(tookNs, !waiting.isEmpty());
     }
@@ -144,6 +155,7 @@ public final class Looks {
      * it.
      */
     public void stop() {
+        interruptions.incrementAndGet();
         if (running != null) {
             running.onNotReadable(Outcome.Reason.STOPPED, Outcome.Rejected.NO_LEADER);
         }

@@ -326,6 +326,10 @@ final class SimProcess<R> implements StateMachine<R> {
         return reply;
     }
 
+    StateMachine<R> machine() {
+        return machine;
+    }
+
     /** Makes the state machine's current call take {@code ns} of virtual time; see {@link SlowCalls}. */
     void spend(long ns) {
         if (ns > 0) {

@@ -1,5 +1,6 @@
 package io.balsa.client.internal.caller;
 
+import io.balsa.client.internal.message.PollRounds;
 import io.balsa.client.internal.message.PortOperation;
 
 /** Holds all that a {@link Call} does differently for each kind of operation. */
@@ -12,6 +13,14 @@ enum CallPolicy {
         @Override
         long quietNs(long electionTimeoutNs) {
             return electionTimeoutNs / 8 * 5;
+        }
+    },
+
+    /** One of the {@link PollRounds} of a waiting query. It has no window, since its wait says nothing of the load. */
+    POLL {
+        @Override
+        long trustLimitNs(long timeoutNs, long queuedNs, long electionTimeoutNs) {
+            return PollRounds.lengthNs(timeoutNs, electionTimeoutNs) + PollRounds.GRACE_NS / 2;
         }
     },
 
@@ -78,6 +87,9 @@ enum CallPolicy {
         }
         if (operation.closesSession()) {
             return CLOSE;
+        }
+        if (operation.equals(PortOperation.POLL)) {
+            return POLL;
         }
         return operation.equals(PortOperation.FEED) ? FEED : PLAIN;
     }

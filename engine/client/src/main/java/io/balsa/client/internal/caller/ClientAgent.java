@@ -15,6 +15,7 @@ import io.balsa.client.ClientException;
 import io.balsa.client.ClientException.Kind;
 import io.balsa.client.internal.Cancellation;
 import io.balsa.client.internal.message.FeedMessages;
+import io.balsa.client.internal.message.PollRounds;
 import io.balsa.client.internal.message.PortOperation;
 import io.balsa.client.internal.message.QueryMessages;
 import io.balsa.client.internal.message.Result;
@@ -80,6 +81,40 @@ public final class ClientAgent {
         final CompletableFuture<Response> asked = askAwaited(() -> requester.query(body, reading, timeoutNs));
         return Cancellation.passBack(asked, asked.thenApply(response -> new LookOutcome.Seen<>(
             response.result().index(), QueryMessages.readResult(response.orElseThrow()))));
+    }
+
+    /** Asks a waiting query, round after round. The value is null if the time has passed without an answer. */
+    @SuppressWarnings("FutureReturnValueIgnored") // cancelling cannot fail
+    public CompletableFuture<LookOutcome.Seen<byte @Nullable []>> poll(String name, byte[] question, Reading reading,
+                                                                       long timeoutNs) {
+        final CompletableFuture<LookOutcome.Seen<byte @Nullable []>> seen = new CompletableFuture<>();
+        final AtomicReference<CompletableFuture<Response>> latest = new AtomicReference<>(new CompletableFuture<>());
+        askRound(seen, latest, QueryMessages.query(new QueryMessages.Asked(name, reading, question)),
+            Math.clamp(timeoutNs, 0, Long.MAX_VALUE - PollRounds.GRACE_NS));
+        seen.whenComplete((answer, thrown) -> Objects.requireNonNull(latest.get()).cancel(false));
+        return seen;
+    }
+
+    @SuppressWarnings("FutureReturnValueIgnored") // the action passes every result on
+    private void askRound(CompletableFuture<LookOutcome.Seen<byte @Nullable []>> seen,
+                          AtomicReference<CompletableFuture<Response>> latest, byte[] body, long waitNs) {
+        final long startNs = timers.nowNs();
+        final CompletableFuture<Response> asked = requester.ask(PortOperation.POLL, body, waitNs + PollRounds.GRACE_NS);
+        latest.set(asked);
+        asked.thenAccept(response -> {
+            final long leftNs = waitNs - (timers.nowNs() - startNs);
+            final boolean isNothing = PollRounds.isNothing(response.result());
+            if (isNothing && leftNs > 0 && !seen.isDone()) {
+                askRound(seen, latest, body, leftNs);
+                return;
+            }
+            try {
+                seen.complete(new LookOutcome.Seen<>(response.result().index(),
+                    isNothing ? null : QueryMessages.readResult(response.orElseThrow())));
+            } catch (RaftException e) {
+                seen.completeExceptionally(e);
+            }
+        });
     }
 
     /** Opens a session, and returns the stream that has it. The stream runs in {@link #doWork} until it has ended. */

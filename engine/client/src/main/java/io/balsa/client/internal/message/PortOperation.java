@@ -20,6 +20,8 @@ public record PortOperation(int number, Right right) {
     public static final PortOperation SUBMIT_ONCE = new PortOperation(7, Right.SUBMIT);
     /** Its body is the session, as {@code Codec.LONG} writes it. */
     public static final PortOperation CLOSE_SESSION = new PortOperation(8, Right.SUBMIT);
+    /** As {@link #QUERY}, for one of the {@link PollRounds} of a waiting query. Ports up to 1.2.0 refuse it. */
+    public static final PortOperation POLL = new PortOperation(9, Right.QUERY);
     /** Asks a port to answer when it closes. This needs no right, since the answer tells nothing of a group. */
     public static final int CLOSE_WATCH = 14;
 

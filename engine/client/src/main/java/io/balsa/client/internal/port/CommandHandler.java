@@ -5,10 +5,11 @@ import static java.util.concurrent.CompletableFuture.completedFuture;
 import java.time.Duration;
 import java.time.temporal.ChronoUnit;
 import java.util.List;
-import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.BiPredicate;
 import java.util.function.Function;
 
+import io.balsa.aeron.ClientGrant;
 import io.balsa.client.internal.Cancellation;
 import io.balsa.client.internal.Quota;
 import io.balsa.client.internal.message.MessageReader;
@@ -38,7 +39,7 @@ public final class CommandHandler<R extends @Nullable Object> {
     private static final String BUSY = "too many commands are under way at its port";
 
     private final LocalMember<R> member;
-    private final Codec<?> commands;
+    private final CommandCheck<?> commands;
     private final ReplyWriter<R> replies;
     /** For callers that the port does not watch. */
     private final Duration timeout;
@@ -48,7 +49,7 @@ public final class CommandHandler<R extends @Nullable Object> {
     private final Quota underWay;
     private final ReplySizes sizes = new ReplySizes();
 
-    private CommandHandler(LocalMember<R> member, Codec<?> commands, ReplyWriter<R> replies) {
+    private CommandHandler(LocalMember<R> member, CommandCheck<?> commands, ReplyWriter<R> replies) {
         this.member = member;
         this.commands = commands;
         this.replies = replies;
@@ -61,12 +62,20 @@ public final class CommandHandler<R extends @Nullable Object> {
     /** Offers streams for the group. A command reaches the log only if {@code commands} decodes it to a value. */
     public static <R extends @Nullable Object> void serve(ServedGroup group, LocalMember<R> member, Codec<?> commands,
                                                           Codec<R> replies) {
-        final CommandHandler<R> handler =
-            new CommandHandler<>(member, commands, new ReplyWriter<>(group.name(), replies));
+        serve(group, member, commands, replies, (caller, command) -> true);
+    }
+
+    /** Offers streams whose decoded commands must also pass {@code check}, which takes the name of the caller's key. */
+    public static <C, R extends @Nullable Object> void serve(ServedGroup group, LocalMember<R> member,
+                                                             Codec<C> commands, Codec<R> replies,
+                                                             BiPredicate<String, ? super C> check) {
+        final CommandHandler<R> handler = new CommandHandler<>(member, new CommandCheck<>(commands, check),
+            new ReplyWriter<>(group.name(), replies));
         group.on(PortOperation.OPEN_STREAM, new RecentOpenings(handler::openStream, group::nowNs))
-            .on(PortOperation.SUBMIT, handler::submit).on(PortOperation.CLOSE_STREAM, handler::closeStream)
+            .onKeyed(PortOperation.SUBMIT, handler::submit).on(PortOperation.CLOSE_STREAM, handler::closeStream)
             .on(PortOperation.OPEN_SESSION, new RecentOpenings(handler::openSession, group::nowNs))
-            .on(PortOperation.SUBMIT_ONCE, handler::submitOnce).on(PortOperation.CLOSE_SESSION, handler::closeSession);
+            .onKeyed(PortOperation.SUBMIT_ONCE, handler::submitOnce)
+            .on(PortOperation.CLOSE_SESSION, handler::closeSession);
     }
 
     /** Tells the clients of a group without streams what its port lacks. */
@@ -161,7 +170,7 @@ public final class CommandHandler<R extends @Nullable Object> {
     }
 
     /** Takes the first commands of a batch, as many as there is room for. The client repeats the rest. */
-    private CompletableFuture<Result> submit(PortRequest request) {
+    private CompletableFuture<Result> submit(ClientGrant grant, PortRequest request) {
         if (member.leadership().level() < Levels.SESSIONS) { // the stream's session proves that this member is behind
             return lackOfSessions();
         }
@@ -178,7 +187,7 @@ public final class CommandHandler<R extends @Nullable Object> {
         }
         // Only these are decoded, since the port's thread serves other groups too.
         final List<byte[]> admitted = batch.commands().subList(0, taken);
-        admitted.forEach(this::check);
+        admitted.forEach(command -> check(grant, command));
         final EncodedReplies<R> encoded = new EncodedReplies<>(replies, batch.first().sequence(), taken, expected);
         final PortBatch<R> ordered = new PortBatch<>(admitted, true, encoded);
         return underWay.hold(taken, () -> new BatchAnswer<>(member, encoded,
@@ -195,7 +204,7 @@ public final class CommandHandler<R extends @Nullable Object> {
     }
 
     /** Takes one command under its caller's id. It refuses only a command that the member has not taken. */
-    private CompletableFuture<Result> submitOnce(PortRequest request) {
+    private CompletableFuture<Result> submitOnce(ClientGrant grant, PortRequest request) {
         if (underWay.left() <= 0) {
             return completedFuture(Result.overloaded(BUSY));
         }
@@ -208,7 +217,7 @@ public final class CommandHandler<R extends @Nullable Object> {
         if (member.leadership().level() < Levels.SESSIONS) {
             return lackOfSessions();
         }
-        requireReadable(command, SAME_CODEC);
+        commands.require(grant.name(), command, SAME_CODEC, "; send it under a key that the service allows it for");
         final CommandId id = batch.first();
         final EncodedReplies<R> encoded = new EncodedReplies<>(replies, id.sequence(), 1, length -> {});
         final CompletableFuture<SubmitOutcome<R>> outcome;
@@ -235,20 +244,11 @@ public final class CommandHandler<R extends @Nullable Object> {
     }
 
     /** In the log, a command that the state machine cannot read would stop every member. */
-    private void check(byte[] command) {
+    private void check(ClientGrant grant, byte[] command) {
         if (command.length > maxCommandBytes) {
             throw new RaftException("a command has " + command.length + " bytes, and this member's maxCommandBytes"
                 + " allows " + maxCommandBytes + ENDS);
         }
-        requireReadable(command, ENDS);
-    }
-
-    private void requireReadable(byte[] command, String advice) {
-        try {
-            // A codec may change its input.
-            Objects.requireNonNull(commands.decodeStrictly(command.clone()), "it is null");
-        } catch (RuntimeException | StackOverflowError e) {
-            throw new RaftException("a command cannot be read (" + e + ")" + advice, e);
-        }
+        commands.require(grant.name(), command, ENDS, ENDS);
     }
 }

@@ -67,6 +67,7 @@ public final class Dispatcher implements ClientHandler {
         if (earlier != null && !earlier.equals(group)) {
             replaced.add(earlier.watched());
             ended.add(earlier);
+            earlier.endWaits();
         }
     }
 
@@ -184,7 +185,7 @@ public final class Dispatcher implements ClientHandler {
     /** Cancels the work for callers whose time is over or who are silent, and begins the commands that have room. */
     @Override
     public void onTime() {
-        groups.forEach((name, group) -> group.watched().sweep());
+        groups.forEach((name, group) -> group.sweep());
         if (!replaced.isEmpty()) {
             replaced.forEach(WatchedRequests::sweep);
             replaced.removeIf(WatchedRequests::isEmpty);
@@ -247,8 +248,8 @@ public final class Dispatcher implements ClientHandler {
         }
     }
 
-    private static CompletableFuture<Result> begin(ServedGroup group, ServedGroup.Handler handler, ClientGrant grant,
-                                                   PortRequest request) {
+    private static CompletableFuture<Result> begin(ServedGroup group, ServedGroup.KeyedHandler handler,
+                                                   ClientGrant grant, PortRequest request) {
         final long pinned = request.clusterId().orElse(group.clusterId());
         if (pinned != group.clusterId()) {
             return CompletableFuture.completedFuture(Result.ofOtherCluster(group.name(), group.clusterId(), pinned));

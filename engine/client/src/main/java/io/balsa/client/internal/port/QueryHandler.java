@@ -2,10 +2,17 @@ package io.balsa.client.internal.port;
 
 import java.util.HashMap;
 import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Executor;
+import java.util.concurrent.atomic.AtomicLong;
+import java.util.concurrent.atomic.AtomicReference;
+import java.util.function.BiFunction;
 import java.util.function.Function;
 import java.util.function.Supplier;
 
+import io.balsa.aeron.ClientGrant;
 import io.balsa.client.internal.Cancellation;
 import io.balsa.client.internal.Quota;
 import io.balsa.client.internal.message.PortOperation;
@@ -16,106 +23,195 @@ import io.balsa.raft.LookOutcome;
 import io.balsa.raft.Outcome;
 import io.balsa.raft.Reading;
 import io.balsa.raft.spi.Codec;
-import io.balsa.raft.spi.RaftException;
 import org.jspecify.annotations.Nullable;
 
-/** Answers clients' queries at a member, and refuses those that would wait for more than half of their time. */
+/**
+ * Answers clients' queries at a member, and refuses those that would wait for more than half of their time. Each query
+ * begins with a look at the state. A long one goes on in {@link Computations}, and a waiting one in
+ * {@link WaitingQueries}.
+ */
 public final class QueryHandler {
     /** The member's own reads wait behind so many functions at most. */
     private static final int MAX_QUERIES = 4096;
     private static final Result TOO_LATE = Result.overloaded("the query has waited too long for its turn");
+    private static final Result TAKEN = Result.done(0, new byte[0]);
 
     private final ServedGroup group;
     private final LocalMember<?> member;
     private final QueryPace pace;
     /** Leaves most of {@code maxPending} to the member's own callers. */
     private final Quota underWay;
-    /** By name: decodes a question, and returns what runs between two commands. */
-    private final Map<String, Function<byte[], Supplier<Result>>> queries = new HashMap<>();
-    /** When the function of a request without a ticket last returned. Only the functions use it. */
-    private long unwatchedRanNs;
+    /** When the function of a request without a ticket last returned. */
+    private final AtomicLong unwatchedRanNs;
+    /** Its queries count against {@code underWay} too. */
+    private final Computations computations;
+    private final QueryPace poolPace;
+    private final AtomicLong unwatchedComputedNs;
+    private final WaitingQueries waiting;
+    private final Map<String, Named> queries = new HashMap<>();
 
-    /** Offers queries for the group. */
-    public QueryHandler(ServedGroup group, LocalMember<?> member) {
-        this.group = group;
-        this.member = member;
-        pace = new QueryPace(group::nowNs);
-        unwatchedRanNs = group.nowNs();
-        underWay = new Quota(Math.clamp(member.config().maxPending() / 4, 1, MAX_QUERIES));
-        group.on(PortOperation.QUERY, this::handle);
+    /** Begins a query for the holder of the key {@code caller}. */
+    private interface Start {
+        CompletableFuture<Result> begin(String caller, PortRequest request, QueryMessages.Asked asked);
     }
 
-    /** Adds a query, before the port starts. */
+    private record Named(PortOperation operation, Start start) {
+    }
+
+    /** Offers queries for the group. The long ones run on {@code pool}. */
+    public QueryHandler(ServedGroup group, LocalMember<?> member, Executor pool) {
+        this.group = group;
+        this.member = member;
+        final int maxQueries = Math.clamp(member.config().maxPending() / 4, 1, MAX_QUERIES);
+        pace = new QueryPace(group::nowNs);
+        underWay = new Quota(maxQueries);
+        unwatchedRanNs = new AtomicLong(group.nowNs());
+        computations = new Computations(pool);
+        poolPace = new QueryPace(group::nowNs);
+        unwatchedComputedNs = new AtomicLong(group.nowNs());
+        waiting = new WaitingQueries(group, member, maxQueries);
+        group.onKeyed(PortOperation.QUERY, this::handle).onKeyed(PortOperation.POLL, this::handle).setWaits(waiting);
+    }
+
+    /** Adds a query that runs between two commands, before the port starts. */
     public <Q, A> void add(String name, Codec<Q> questions, Codec<A> answers,
                            Function<? super Q, ? extends @Nullable A> function) {
-        if (queries.containsKey(name)) {
-            throw new IllegalArgumentException("query " + name + " is answered twice; give each its own name");
-        }
-        queries.put(name, bytes -> {
-            final Q question = decode(name, questions, bytes);
-            return () -> {
-                try { // encoded here, since later commands may change what the function returns
-                    final A answer = function.apply(question);
-                    return Result.done(0, QueryMessages.result(answer == null ? null : answers.encode(answer)));
-                } catch (RuntimeException | StackOverflowError e) {
-                    return Result.refused("query " + name + " threw " + e);
-                }
-            };
+        final QueryCodecs<Q, A> codecs = new QueryCodecs<>(name, questions, answers);
+        register(name, PortOperation.QUERY, (caller, request, asked) -> overload(request, 0).orElseGet(() -> {
+            final Q question = codecs.decode(asked.question());
+            return look(request, asked, () -> codecs.answer(() -> function.apply(question)));
+        }));
+    }
+
+    /** Adds a query that takes a value between two commands, and computes its answer on the pool. */
+    public <Q, S extends @Nullable Object, A> void addLong(String name, Codec<Q> questions, Codec<A> answers,
+                                                           BiFunction<String, ? super Q, S> take,
+                                                           BiFunction<S, ? super Q, ? extends @Nullable A> compute) {
+        final QueryCodecs<Q, A> codecs = new QueryCodecs<>(name, questions, answers);
+        register(name, PortOperation.QUERY, (caller, request, asked) -> {
+            final long poolWaitNs = computations.size() < Computations.THREADS ? 0
+                : poolPace.waitNs(computations.size(), group.nowNs());
+            return overload(request, poolWaitNs).orElseGet(() -> {
+                final Q question = codecs.decode(asked.question());
+                return lookAndCompute(request, asked, codecs, () -> {
+                    final S value = take.apply(caller, question);
+                    return () -> codecs.answer(() -> compute.apply(value, question));
+                });
+            });
         });
     }
 
-    private static <Q> Q decode(String name, Codec<Q> questions, byte[] bytes) {
-        try {
-            return questions.decodeStrictly(bytes);
-        } catch (RuntimeException e) {
-            throw new RaftException("the question of query " + name + " cannot be read: " + e
-                + "; give client and port the same Query", e);
+    /** Adds a query that is answered when the service completes the future that {@code function} has returned. */
+    public <Q, A> void addWaiting(String name, Codec<Q> questions, Codec<A> answers,
+                                  BiFunction<String, ? super Q, CompletableFuture<A>> function) {
+        final QueryCodecs<Q, A> codecs = new QueryCodecs<>(name, questions, answers);
+        register(name, PortOperation.POLL, (caller, request, asked) -> {
+            final Q question = codecs.decode(asked.question());
+            return waiting.begin(request, asked.reading(), codecs, () -> function.apply(caller, question));
+        });
+    }
+
+    private void register(String name, PortOperation operation, Start start) {
+        if (queries.putIfAbsent(name, new Named(operation, start)) != null) {
+            throw new IllegalArgumentException("query " + name + " is answered twice; give each its own name");
         }
     }
 
-    private CompletableFuture<Result> handle(PortRequest request) {
+    private CompletableFuture<Result> handle(ClientGrant grant, PortRequest request) {
         final QueryMessages.Asked asked = QueryMessages.readQuery(request.body());
-        final Function<byte[], Supplier<Result>> query = queries.get(asked.name());
+        final Named query = queries.get(asked.name());
+        final boolean isPoll = request.operation() == PortOperation.POLL.number();
         if (query == null) {
             return CompletableFuture.completedFuture(Result.notHere("the port answers no query " + asked.name()
-                + " for group " + group.name() + "; add it with ClientPort's answer"));
+                + " for group " + group.name() + "; add it with ClientPort's " + (isPoll ? "answerLater" : "answer")));
+        }
+        if (query.operation.number() != request.operation()) {
+            return CompletableFuture.completedFuture(Result.notHere("query " + asked.name() + " of group "
+                + group.name() + (isPoll ? " never waits; ask it with BalsaClient's query"
+                    : " waits for its answer; ask it with BalsaClient's poll, of version 1.3.0 or later")));
         }
         if (member.knowsNoGroup() && !asked.reading().equals(Reading.STALE)) {
             return CompletableFuture.completedFuture(Result.elsewhere("it cannot read now: it knows no leader"));
         }
-        if (underWay.left() <= 0) {
-            return CompletableFuture.completedFuture(Result.overloaded("too many queries are under way at its port"));
+        return query.start.begin(grant.name(), request, asked);
+    }
+
+    /** Returns the refusal of a query that has no room, or would wait too long. */
+    private Optional<CompletableFuture<Result>> overload(PortRequest request, long poolWaitNs) {
+        if (underWay.left() <= computations.size()) {
+            return Optional.of(
+                CompletableFuture.completedFuture(Result.overloaded("too many queries are under way at its port")));
         }
+        final long waitNs = pace.waitNs(underWay.held(), group.nowNs()) + poolWaitNs;
+        if (waitNs > request.ticket().leftNs() / 2) {
+            return Optional.of(CompletableFuture.completedFuture(Result.overloaded("a query would wait "
+                + waitNs / 1_000_000 + " ms, more than half of its time; ask less often, or allow more time")));
+        }
+        return Optional.empty();
+    }
+
+    private CompletableFuture<Result> look(PortRequest request, QueryMessages.Asked asked, Supplier<Result> function) {
         final long arrivedNs = group.nowNs();
-        final long leftNs = request.ticket().leftNs();
-        final long waitNs = pace.waitNs(underWay.held(), arrivedNs);
-        if (waitNs > leftNs / 2) {
-            return CompletableFuture.completedFuture(Result.overloaded("a query would wait " + waitNs / 1_000_000
-                + " ms, more than half of its time; ask less often, or allow more time"));
-        }
-        final Supplier<Result> function = query.apply(asked.question());
-        final Supplier<Result> inTurn = request.isWatched()
-            ? () -> group.nowNs() - arrivedNs < leftNs ? function.get() : TOO_LATE
-            : () -> runUnwatched(function, arrivedNs);
+        final Supplier<Result> inTurn = () -> isInTime(request, arrivedNs, unwatchedRanNs)
+            ? run(request, function, unwatchedRanNs) : TOO_LATE;
         final CompletableFuture<LookOutcome<Result>> look =
             underWay.hold(1, () -> member.look(() -> pace.run(inTurn, arrivedNs), asked.reading()));
-        return Cancellation.passBack(look, look.thenApply(outcome -> result(outcome, request.seenIndex())));
+        return Cancellation.passBack(look, look.thenApply(outcome -> result(member, outcome, request.seenIndex())));
+    }
+
+    /** Runs {@code take} in a look, and what it returns on the pool. The result has the index of the look. */
+    @SuppressWarnings("FutureReturnValueIgnored") // the action passes both kinds of outcome on
+    private CompletableFuture<Result> lookAndCompute(PortRequest request, QueryMessages.Asked asked,
+                                                     QueryCodecs<?, ?> codecs, Supplier<Supplier<Result>> take) {
+        final long arrivedNs = group.nowNs();
+        final AtomicReference<Supplier<Result>> rest = new AtomicReference<>();
+        final CompletableFuture<Result> taken = look(request, asked, () -> codecs.refusingFailure(() -> {
+            rest.set(take.get());
+            return TAKEN;
+        }));
+        final CompletableFuture<Result> result = new CompletableFuture<>();
+        taken.whenComplete((seen, thrown) -> {
+            if (thrown != null) {
+                result.completeExceptionally(thrown);
+            } else if (seen.status() != Result.Status.DONE) {
+                result.complete(seen);
+            } else {
+                computations.add(() -> compute(request, Objects.requireNonNull(rest.get()), arrivedNs, seen.index()),
+                    result);
+            }
+        });
+        return Cancellation.passBack(taken, result);
+    }
+
+    private Result compute(PortRequest request, Supplier<Result> function, long arrivedNs, long index) {
+        if (!isInTime(request, arrivedNs, unwatchedComputedNs)) {
+            return TOO_LATE;
+        }
+        final Result computed = poolPace.run(() -> run(request, function, unwatchedComputedNs), arrivedNs);
+        return new Result(computed.status(), index, computed.body());
     }
 
     /**
-     * Runs a query without a ticket, unless it has waited for an election timeout: its client has sent a copy by then.
-     * It runs all the same if no such query has run meanwhile, or a long queue would drop every copy.
+     * Returns whether a query is still worth its turn. One without a ticket may wait for an election timeout: its client
+     * has sent a copy by then. It runs all the same if no such query has run meanwhile, or a long queue would drop every
+     * copy.
      */
-    private Result runUnwatched(Supplier<Result> function, long arrivedNs) {
-        if (group.nowNs() - arrivedNs >= group.electionTimeout().toNanos() && unwatchedRanNs - arrivedNs > 0) {
-            return TOO_LATE;
-        }
+    private boolean isInTime(PortRequest request, long arrivedNs, AtomicLong lastUnwatchedNs) {
+        final long waitedNs = group.nowNs() - arrivedNs;
+        return request.isWatched() ? waitedNs < request.ticket().leftNs()
+            : waitedNs < group.electionTimeout().toNanos() || lastUnwatchedNs.get() - arrivedNs <= 0;
+    }
+
+    private Result run(PortRequest request, Supplier<Result> function, AtomicLong lastUnwatchedNs) {
         final Result result = function.get();
-        unwatchedRanNs = group.nowNs();
+        if (!request.isWatched()) {
+            lastUnwatchedNs.set(group.nowNs());
+        }
         return result;
     }
 
-    private Result result(LookOutcome<Result> outcome, long seenIndex) {
+    /** Returns the result of a look with its index, or sends the client on if the member's state is too old for it. */
+    static Result result(LocalMember<?> member, LookOutcome<Result> outcome, long seenIndex) {
         return switch (outcome) {
             case LookOutcome.Seen<Result> seen when seen.index() < seenIndex ->
                 Result.elsewhere("it has applied entry " + seen.index() + ", and the client has seen " + seenIndex);

@@ -9,8 +9,13 @@ final class RequestBytes {
     // Apart, so that other requests cannot lock administration and backups out.
     private final Quota ofAdmin = new Quota(1 << 20);
     private final Quota ofBackups = new Quota(1 << 20);
+    /** Apart, so that waiting queries never make a port refuse other requests. */
+    private final Quota ofPolls = new Quota(16 << 20);
 
     Quota of(PortOperation operation) {
+        if (operation.number() == PortOperation.POLL.number()) {
+            return ofPolls;
+        }
         return switch (operation.right()) {
             case QUERY, SUBMIT, FEED -> ofUse;
             case ADMIN -> ofAdmin;
@@ -19,6 +24,6 @@ final class RequestBytes {
     }
 
     long held() {
-        return ofUse.held() + ofAdmin.held() + ofBackups.held();
+        return ofUse.held() + ofAdmin.held() + ofBackups.held() + ofPolls.held();
     }
 }

@@ -39,6 +39,7 @@ public final class ServedGroup {
     private final Map<Integer, Offer> offers = new HashMap<>();
     private GroupFate fate = GroupFate.UNKNOWN;
     private @Nullable AdvertisedPorts ports;
+    private Optional<Waits> waits = Optional.empty();
 
     /** Carries out one operation. */
     @FunctionalInterface
@@ -58,7 +59,22 @@ public final class ServedGroup {
         }
     }
 
-    record Offer(PortOperation operation, Handler handler) {
+    /** Carries out one operation as a {@link Handler} does, and always needs the caller's key. */
+    @FunctionalInterface
+    interface KeyedHandler {
+        CompletableFuture<Result> handle(ClientGrant grant, PortRequest request);
+    }
+
+    /** Holds requests that the port must end, since its member knows nothing of them. */
+    interface Waits {
+        /** Ends the requests that are due, on the port's thread. */
+        void sweep();
+
+        /** Sends all requests on to other members. Any thread. */
+        void endAll();
+    }
+
+    record Offer(PortOperation operation, KeyedHandler handler) {
     }
 
     /**
@@ -83,6 +99,10 @@ public final class ServedGroup {
 
     /** Adds an operation whose number is new. */
     public ServedGroup on(PortOperation operation, Handler handler) {
+        return onKeyed(operation, handler::handle);
+    }
+
+    ServedGroup onKeyed(PortOperation operation, KeyedHandler handler) {
         if (operation.number() == KeepAlive.OPERATION || operation.number() == PortOperation.CLOSE_WATCH
             || offers.putIfAbsent(operation.number(), new Offer(operation, handler)) != null) {
             throw new IllegalArgumentException("operation " + operation.number() + " has a handler already");
@@ -98,6 +118,21 @@ public final class ServedGroup {
     /** Says what the member's host knows of the group, before the port serves it. */
     public void setFate(GroupFate fate) {
         this.fate = fate;
+    }
+
+    void setWaits(Waits held) {
+        waits = Optional.of(held);
+    }
+
+    /** Ends the requests that are due, and those whose callers have left. */
+    void sweep() {
+        waits.ifPresent(Waits::sweep);
+        watched.sweep();
+    }
+
+    /** Sends the waiting queries on, once the port has stopped serving this member. Any thread. */
+    public void endWaits() {
+        waits.ifPresent(Waits::endAll);
     }
 
     GroupFate fate() {
@@ -161,11 +196,13 @@ public final class ServedGroup {
         return watched;
     }
 
-    /** Answers a keep-alive. The client relies on the member until an election timeout after its last contact. */
     Result onKeepAlive(ClientGrant grant, PortRequest call) {
-        final long vouchNs =
-            leadership.get().hasLeader() ? Math.max(0, electionTimeout.toNanos() - leaderSilenceNs.getAsLong()) : 0;
-        return Result.done(0, KeepAlive.of(vouchNs, watched.onKeepAlive(grant, call)).encode());
+        return Result.done(0, KeepAlive.of(vouchNs(), watched.onKeepAlive(grant, call)).encode());
+    }
+
+    /** Returns how long clients may rely on the member: until an election timeout after its contact with a leader. */
+    long vouchNs() {
+        return leadership.get().hasLeader() ? Math.max(0, electionTimeout.toNanos() - leaderSilenceNs.getAsLong()) : 0;
     }
 
     @Nullable

@@ -63,7 +63,7 @@ class SeveralGroupsTest {
             final ServedGroup other =
                 new ServedGroup("other", 9, Duration.ofNanos(TIMEOUT_NS), member::leadership, true, () -> 0, () -> 0);
             other.listPorts(() -> List.of("a:1", "b:1", "c:1"));
-            new QueryHandler(other, member).add("echo", Codec.STRING, Codec.STRING, text -> text);
+            new QueryHandler(other, member, Runnable::run).add("echo", Codec.STRING, Codec.STRING, text -> text);
             ports.put(host, new Dispatcher(List.of(other)));
         }
         assertServed(query(), PROMPT_NS);

@@ -14,6 +14,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Function;
 
+import io.balsa.aeron.ClientGrant;
 import io.balsa.client.internal.message.PortOperation;
 import io.balsa.client.internal.message.PortRequest;
 import io.balsa.client.internal.message.Result;
@@ -40,7 +41,8 @@ class CommandHandlerTest {
 
     private CompletableFuture<Result> ask(PortOperation operation, byte[] body) {
         return Objects.requireNonNull(group.offer(operation.number())).handler()
-            .handle(new PortRequest(operation.number(), ScriptedMember.GROUP, OptionalLong.empty(), 0, body));
+            .handle(ClientGrant.WITHOUT_KEYS,
+                new PortRequest(operation.number(), ScriptedMember.GROUP, OptionalLong.empty(), 0, body));
     }
 
     private CompletableFuture<Result> submit(long sequence, long firstUnanswered, int commands) {

@@ -8,6 +8,7 @@ import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.BiConsumer;
 import java.util.function.BiFunction;
+import java.util.function.BiPredicate;
 import java.util.function.Function;
 import java.util.function.LongSupplier;
 import java.util.function.Supplier;
@@ -27,6 +28,7 @@ import io.balsa.raft.Reading;
 import io.balsa.raft.StreamAgent;
 import io.balsa.raft.SubmitOutcome;
 import io.balsa.raft.shared.PortBatch;
+import io.balsa.raft.shared.PortLook;
 import io.balsa.raft.spi.Codec;
 import io.balsa.raft.spi.Levels;
 
@@ -44,6 +46,8 @@ public final class ScriptedMember implements LocalMember<String> {
     public Leadership leadership = new Leadership(0, 1, 0, "", Levels.newest());
     public long index = 10;
     public int openings;
+    public long interruptions;
+    public BiPredicate<String, Object> allows = (caller, command) -> true;
     public boolean readsHang;
     public boolean commandsHang;
     public CompletableFuture<SubmitOutcome<Long>> opening = completedFuture(new SubmitOutcome.Applied<>(index, 77L));
@@ -57,6 +61,9 @@ public final class ScriptedMember implements LocalMember<String> {
         position -> completedFuture(new Feed.Batch<>(List.of(), position));
 
     public final ServedGroup group;
+    public final QueryHandler queries;
+    /** The turns of long queries, which a test runs. */
+    public final List<Runnable> pool = new ArrayList<>();
 
     private final Dispatcher dispatcher;
     private final int window;
@@ -73,10 +80,10 @@ public final class ScriptedMember implements LocalMember<String> {
         this.window = window;
         group = new ServedGroup(GROUP, clusterId, Duration.ofNanos(TIMEOUT_NS), this::leadership,
             true, clock, () -> leaderSilenceNs.getAsLong());
-        final QueryHandler queries = new QueryHandler(group, this);
+        queries = new QueryHandler(group, this, pool::add);
         queries.add("echo", Codec.STRING, Codec.STRING, text -> text.isEmpty() ? null : text);
         queries.add("repeat", Codec.LONG, Codec.STRING, count -> "x".repeat(count.intValue()));
-        CommandHandler.serve(group, this, check, Codec.STRING);
+        CommandHandler.serve(group, this, check, Codec.STRING, (caller, command) -> allows.test(caller, command));
         FeedHandler.serve(group, this);
         group.on(ADMIN, request -> completedFuture(Result.done(0, new byte[0])));
         dispatcher = new Dispatcher(List.of(group));
@@ -127,6 +134,9 @@ public final class ScriptedMember implements LocalMember<String> {
     @Override
     public <T> CompletableFuture<LookOutcome<T>> look(Supplier<T> function, Reading reading) {
         readings.add(reading);
+        if (function instanceof PortLook<?> ofPort) {
+            ofPort.watch(() -> interruptions);
+        }
         if (readsHang) {
             return new CompletableFuture<>();
         }

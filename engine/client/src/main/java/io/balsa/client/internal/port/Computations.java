@@ -1,0 +1,109 @@
+package io.balsa.client.internal.port;
+
+import java.util.LinkedHashMap;
+import java.util.Map;
+import java.util.SequencedMap;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Executor;
+import java.util.concurrent.LinkedBlockingQueue;
+import java.util.concurrent.ThreadPoolExecutor;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Supplier;
+
+import io.balsa.client.internal.message.Result;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Queues the long queries of one group for its port's pool. The group has at most {@link #THREADS} turns in the pool,
+ * and each turn runs one query, so a flooded group leaves the others their share. {@link QueryHandler} bounds the
+ * queue. Any thread.
+ */
+@SuppressWarnings("UndefinedEquals") // futures are equal by identity
+public final class Computations {
+    /** The other cores are left to the members. */
+    static final int THREADS = Math.max(1, Runtime.getRuntime().availableProcessors() / 2);
+
+    private static final long IDLE_SECONDS = 10;
+
+    private final Executor pool;
+    private final SequencedMap<CompletableFuture<Result>, Supplier<Result>> queued = new LinkedHashMap<>();
+    private int turns;
+    private int running;
+
+    Computations(Executor pool) {
+        this.pool = pool;
+    }
+
+    /** Returns the pool of one port, which has threads only while it is in use. */
+    public static ThreadPoolExecutor newPool() {
+        final ThreadPoolExecutor pool = new ThreadPoolExecutor(THREADS, THREADS, IDLE_SECONDS, TimeUnit.SECONDS,
+            new LinkedBlockingQueue<>(),
+            Thread.ofPlatform().daemon().inheritInheritableThreadLocals(false).name("balsa-query-", 0).factory());
+        pool.allowCoreThreadTimeOut(true);
+        return pool;
+    }
+
+    /** Counts the queries that are queued or running. One that runs counts even after its caller has left. */
+    synchronized int size() {
+        return queued.size() + running;
+    }
+
+    /** Completes {@code result} by running {@code query} on the pool, unless it is cancelled before its turn. */
+    @SuppressWarnings("FutureReturnValueIgnored") // the action only tidies up
+    void add(Supplier<Result> query, CompletableFuture<Result> result) {
+        synchronized (this) {
+            queued.put(result, query);
+        }
+        result.whenComplete((value, thrown) -> remove(result));
+        askForTurn();
+    }
+
+    private synchronized void remove(CompletableFuture<Result> result) {
+        queued.remove(result);
+    }
+
+    private void askForTurn() {
+        while (reserveTurn()) {
+            try {
+                pool.execute(this::runNext);
+            } catch (RuntimeException | OutOfMemoryError e) { // the port is closed, or the process lacks threads
+                final Map.Entry<CompletableFuture<Result>, Supplier<Result>> next = beginTurn();
+                endTurn();
+                if (next != null) {
+                    next.getKey().complete(Result.elsewhere("its port has no thread for the query: " + e));
+                }
+            }
+        }
+    }
+
+    private void runNext() {
+        final Map.Entry<CompletableFuture<Result>, Supplier<Result>> next = beginTurn();
+        if (next != null) {
+            try {
+                next.getKey().complete(next.getValue().get());
+            } catch (Throwable e) {
+                next.getKey().completeExceptionally(e);
+            }
+        }
+        endTurn();
+        askForTurn();
+    }
+
+    private synchronized boolean reserveTurn() {
+        if (turns >= Math.min(THREADS, size())) {
+            return false;
+        }
+        turns++;
+        return true;
+    }
+
+    private synchronized Map.@Nullable Entry<CompletableFuture<Result>, Supplier<Result>> beginTurn() {
+        running++;
+        return queued.pollFirstEntry();
+    }
+
+    private synchronized void endTurn() {
+        running--;
+        turns--;
+    }
+}
