@@ -25,6 +25,7 @@
     <module>engine/tests</module>
     <module>engine/typed</module>
     <module>engine/client</module>
+    <module>transport-aeron/shaded</module>
     <module>engine/bom</module>
     <module>kv</module>
     <module>mapreduce</module>
@@ -42,7 +43,7 @@
     <!-- a fixed stamp: the same source gives the same jars, byte for byte -->
     <project.build.outputTimestamp>2026-12-31T00:00:00Z</project.build.outputTimestamp>
 
-    <!-- The invoked driver of 1.52 always reports work, so an idle loop would never sleep. -->
+    <!-- The package page of io.balsa.aeron says what a newer Aeron needs. -->
     <aeron.version>1.51.0</aeron.version>
     <agrona.version>2.6.0</agrona.version>
     <sbe.version>1.38.1</sbe.version>
@@ -116,6 +117,7 @@
       <dependency><groupId>io.balsa</groupId><artifactId>testkit</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>io.balsa</groupId><artifactId>harness</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>io.balsa</groupId><artifactId>transport-aeron</artifactId><version>${project.version}</version></dependency>
+      <dependency><groupId>io.balsa</groupId><artifactId>transport-aeron-shaded</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>io.balsa</groupId><artifactId>log-mmap</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>io.balsa</groupId><artifactId>node</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>io.balsa</groupId><artifactId>typed</artifactId><version>${project.version}</version></dependency>

@@ -145,7 +145,8 @@
           <groupId>io.balsa</groupId><artifactId>drill</artifactId><version>${project.version}</version><scope>test</scope>
           <exclusions><exclusion><groupId>*</groupId><artifactId>*</artifactId></exclusion></exclusions>
         </dependency>
-        <!-- With this module, the tests of all others are compiled before TestKindsTest reads them. -->
+        <!-- With these modules, the tests of all others are compiled before TestKindsTest reads them. -->
+        <dependency><groupId>io.balsa</groupId><artifactId>transport-aeron-shaded</artifactId><version>${project.version}</version><type>pom</type><scope>test</scope></dependency>
         <dependency><groupId>io.balsa</groupId><artifactId>engine-tests</artifactId><version>${project.version}</version><type>pom</type><scope>test</scope></dependency>
         <dependency>
           <groupId>com.tngtech.archunit</groupId><artifactId>archunit</artifactId><scope>test</scope>

@@ -17,19 +17,26 @@ public final class LibraryVersions {
      * also bypass encryption.
      */
     private static final String TOO_NEW_AERON = "1.52";
-    private static final String ADVICE = "; import io.balsa:bom first in dependencyManagement";
+    private static final String AGRONA_ADVICE = "; import io.balsa:bom first in dependencyManagement";
+    private static final String AERON_ADVICE = "; to keep your Aeron, exclude io.balsa:transport-aeron and add"
+        + " io.balsa:transport-aeron-shaded, or else declare aeron-client and aeron-driver " + OLDEST_AERON;
+    /** The build of {@code transport-aeron-shaded} rewrites this name to {@link #RELOCATED_CLIENT}. */
+    private static final String CLIENT = "io.aeron.Aeron";
+    private static final String RELOCATED_CLIENT = "io.balsa.aeron.internal.shaded.Aeron";
 
     private LibraryVersions() {
     }
 
     /**
      * Checks the versions that the libraries' manifests name. A library that was merged into another jar has lost its
-     * manifest, and passes.
+     * manifest, and passes, as does the Aeron in {@code transport-aeron-shaded}.
      *
-     * @throws TransportException with the version found and the version needed
+     * @throws TransportException with the version found and the version needed, or if {@code transport-aeron} hides
+     *                            {@code transport-aeron-shaded}
      */
     public static void require() {
-        require(versionOf("org.agrona.DirectBuffer", "Agrona"), versionOf("io.aeron.Aeron", "Aeron"),
+        refuseHiddenShadedJar();
+        require(versionOf("org.agrona.DirectBuffer", "Agrona"), versionOf(CLIENT, "Aeron"),
             versionOf("io.aeron.driver.MediaDriver", "Aeron"));
     }
 
@@ -38,27 +45,40 @@ public final class LibraryVersions {
      * old, if client and driver differ, or if Aeron is {@code TOO_NEW_AERON} or later.
      */
     static void require(Optional<String> agrona, Optional<String> client, Optional<String> driver) {
-        agrona.ifPresent(found -> requireAtLeast("org.agrona:agrona", found, OLDEST_AGRONA, " or newer"));
-        client.ifPresent(found -> requireAtLeast("io.aeron:aeron-client", found, OLDEST_AERON, ""));
-        driver.ifPresent(found -> requireAtLeast("io.aeron:aeron-driver", found, OLDEST_AERON, ""));
+        agrona
+            .ifPresent(found -> requireAtLeast("org.agrona:agrona", found, OLDEST_AGRONA, " or newer" + AGRONA_ADVICE));
+        client.ifPresent(found -> requireAtLeast("io.aeron:aeron-client", found, OLDEST_AERON, AERON_ADVICE));
+        driver.ifPresent(found -> requireAtLeast("io.aeron:aeron-driver", found, OLDEST_AERON, AERON_ADVICE));
         if (client.isPresent() && driver.isPresent() && !client.equals(driver)) {
             throw new TransportException("the class path has aeron-client " + client.get() + " and aeron-driver "
-                + driver.get() + ", which must be of one version" + ADVICE);
+                + driver.get() + ", which must be of one version" + AERON_ADVICE);
         }
         driver.or(() -> client).filter(found -> compare(found, TOO_NEW_AERON).orElse(-1) >= 0).ifPresent(found -> {
             throw new TransportException("the class path has Aeron " + found + ", Balsa needs " + OLDEST_AERON
-                + " or a later one before " + TOO_NEW_AERON + ADVICE);
+                + " or a later one before " + TOO_NEW_AERON + AERON_ADVICE);
         });
     }
 
     /**
-     * Throws if the version {@code found} is below {@code oldest}; one that does not begin with a number passes. The
-     * text {@code wanted} only follows {@code oldest} in the message.
+     * Throws if the shaded jar is present and this class comes from the plain one. The transport would then run on the
+     * application's Aeron, whose version is unknown in a merged jar.
      */
-    private static void requireAtLeast(String library, String found, String oldest, String wanted) {
+    private static void refuseHiddenShadedJar() {
+        if (!CLIENT.equals(RELOCATED_CLIENT)
+            && LibraryVersions.class.getResource("/" + RELOCATED_CLIENT.replace('.', '/') + ".class") != null) {
+            throw new TransportException("the class path has transport-aeron before transport-aeron-shaded; exclude"
+                + " io.balsa:transport-aeron from each dependency that brings it");
+        }
+    }
+
+    /**
+     * Throws if the version {@code found} is below {@code oldest}; one that does not begin with a number passes. The
+     * text {@code advice} only follows {@code oldest} in the message.
+     */
+    private static void requireAtLeast(String library, String found, String oldest, String advice) {
         if (compare(found, oldest).orElse(0) < 0) {
             throw new TransportException(
-                "the class path has " + library + " " + found + ", Balsa needs " + oldest + wanted + ADVICE);
+                "the class path has " + library + " " + found + ", Balsa needs " + oldest + advice);
         }
     }
 

@@ -19,28 +19,32 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 class LibraryVersionsTest {
+    private static final String CURE = "; to keep your Aeron, exclude io.balsa:transport-aeron and add"
+        + " io.balsa:transport-aeron-shaded, or else declare aeron-client and aeron-driver 1.51.0";
+
     private static String refusal(String agrona, String client, String driver) {
         try {
             LibraryVersions.require(Optional.of(agrona), Optional.of(client), Optional.of(driver));
             return "";
         } catch (TransportException e) {
-            return e.getMessage().replace("; import io.balsa:bom first in dependencyManagement", "");
+            return e.getMessage();
         }
     }
 
     @Test
     void olderAndMixedVersionsAreNamed() {
-        assertEquals("the class path has org.agrona:agrona 1.23.1, Balsa needs 2.4.1 or newer",
+        assertEquals("the class path has org.agrona:agrona 1.23.1, Balsa needs 2.4.1 or newer"
+            + "; import io.balsa:bom first in dependencyManagement",
             refusal("1.23.1", "1.51.0", "1.51.0"));
-        assertEquals("the class path has io.aeron:aeron-client 1.9.3, Balsa needs 1.51.0",
+        assertEquals("the class path has io.aeron:aeron-client 1.9.3, Balsa needs 1.51.0" + CURE,
             refusal("2.6.0", "1.9.3", "1.51.0"));
-        assertEquals("the class path has aeron-client 1.52.0 and aeron-driver 1.51.0, which must be of one version",
-            refusal("2.6.0", "1.52.0", "1.51.0"));
+        assertEquals("the class path has aeron-client 1.52.0 and aeron-driver 1.51.0, which must be of one version"
+            + CURE, refusal("2.6.0", "1.52.0", "1.51.0"));
     }
 
     @Test
-    void aNewerAeronIsRefusedAndThatOfTheBomPasses() {
-        assertEquals("the class path has Aeron 1.52.0, Balsa needs 1.51.0 or a later one before 1.52",
+    void aNewerAeronIsRefusedAndThatOfTheBuildPasses() {
+        assertEquals("the class path has Aeron 1.52.0, Balsa needs 1.51.0 or a later one before 1.52" + CURE,
             refusal("2.6.0", "1.52.0", "1.52.0"));
         assertEquals("", refusal("2.6.0", "1.51.7", "1.51.7"));
         LibraryVersions.require();
