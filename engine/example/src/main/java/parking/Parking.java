@@ -27,7 +27,7 @@ public final class Parking implements TypedOnDisk<Parking.Rent, Boolean>, Timed 
     private static final Codec<Stored> STORED = RecordCodec.of(Stored.class).exact();
 
     private final Path file;
-    State state = EMPTY; // with the changes since the last checkpoint
+    volatile State state = EMPTY; // with the changes since the last checkpoint
 
     public Parking(Path dir) throws IOException { file = Files.createDirectories(dir).resolve("parking"); }
 

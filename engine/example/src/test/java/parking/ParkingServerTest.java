@@ -11,6 +11,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 
 import io.balsa.aeron.ClientKey;
@@ -18,6 +19,8 @@ import io.balsa.client.BalsaClient;
 import io.balsa.node.BackupFile;
 import io.balsa.node.BalsaNode;
 import io.balsa.node.Restore;
+import io.balsa.raft.RaftNode;
+import io.balsa.raft.ReadOutcome;
 import io.balsa.raft.Reading;
 import io.balsa.raft.testkit.FreePorts;
 import org.junit.jupiter.api.BeforeEach;
@@ -63,7 +66,16 @@ class ParkingServerTest {
             }
             assertEquals(List.of("first", "second"), expired);
             assertEquals(Set.of("long"), server.node().read(() -> server.parking().state.ends().keySet(), timeout));
+            assertEquals(Optional.of("long"), report(server.node().raft(), server.parking()));
         }
+    }
+
+    private Optional<String> report(RaftNode<?> node, Parking parking) {
+        if (node.awaitReadable(Reading.ANYWHERE, timeout) instanceof ReadOutcome.Readable) {
+            Parking.State state = parking.state; // volatile and immutable, so read it once
+            return Optional.of(String.join(",", state.ends().keySet())); // commands go on meanwhile
+        }
+        return Optional.empty();
     }
 
     @Test

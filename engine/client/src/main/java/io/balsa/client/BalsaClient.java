@@ -301,7 +301,7 @@ public final class BalsaClient implements AutoCloseable {
      */
     public <Q, A> CompletableFuture<@Nullable A> queryAsync(Query<Q, A> query, Q question, Reading reading,
                                                             Duration timeout) {
-        return decodeOnPool(query, startQuery(query, question, reading, timeout, false));
+        return decoded(query, startQuery(query, question, reading, timeout, false));
     }
 
     /**
@@ -324,12 +324,11 @@ public final class BalsaClient implements AutoCloseable {
      */
     public <Q, A> CompletableFuture<@Nullable A> pollAsync(Query<Q, A> query, Q question, Reading reading,
                                                            Duration timeout) {
-        return decodeOnPool(query, startQuery(query, question, reading, timeout, true));
+        return decoded(query, startQuery(query, question, reading, timeout, true));
     }
 
-    private <A> CompletableFuture<@Nullable A> decodeOnPool(
-                                                            Query<?, A> query,
-                                                            CompletableFuture<LookOutcome.Seen<byte @Nullable []>> seen) {
+    private <A> CompletableFuture<@Nullable A> decoded(Query<?, A> query,
+                                                       CompletableFuture<LookOutcome.Seen<byte @Nullable []>> seen) {
         // Unlike thenApplyAsync, this passes a failure on by the pool as well.
         return Cancellation.<@Nullable A>passBack(seen,
             seen.<@Nullable A>handleAsync((value, thrown) -> decode(query, seen.join()).value(), runner.futures()));

@@ -172,9 +172,9 @@ public final class ClientPort implements AutoCloseable {
          * refusal ends a stream, and fails {@code submit} as {@code FORBIDDEN}. It says nothing about earlier copies of
          * the command. Callers in the member's own process are not checked.
          *
-         * @param check takes the name of the client's key, or {@code "loopback"} at a port without keys, and the decoded
-         *     command. It refuses by returning false or by throwing. It runs on the port's thread for each copy of a
-         *     command, so it must neither wait nor read the state machine
+         * @param check takes the name of the client's key, or {@code "loopback"} at a port without keys, and the
+         *     decoded command. It refuses by returning false or by throwing. It runs on the port's thread for each copy
+         *     of a command, so it must neither wait nor read the state machine
          * @see #serve(RaftNode, Codec, Codec)
          */
         public <C, R extends @Nullable Object> Builder serve(RaftNode<R> node, Codec<C> commands, Codec<R> replies,
@@ -222,15 +222,14 @@ public final class ClientPort implements AutoCloseable {
          * Serves a node's group, and answers a long query while commands go on. Clients ask it like any other query.
          * What either function throws reaches the client as one line.
          *
-         * @param take gets the name of the client's key, or {@code "loopback"} at a port without keys, and the question.
-         *     It runs between two commands, and quickly returns a value that later commands leave unchanged
-         * @param compute gets that value and the question. It and the codec of answers run on the port's pool, which has
-         *     a thread for every two cores, so they must not read the state machine
+         * @param take gets the name of the client's key, or {@code "loopback"} at a port without keys, and the
+         *     question. It runs between two commands, and quickly returns a value that later commands leave unchanged
+         * @param compute gets that value and the question. It and the codec of answers run on the port's pool, which
+         *     has a thread for every two cores, so they must not read the state machine
          */
-        public <Q, S extends @Nullable Object, A> Builder answer(
-                                                                 RaftNode<?> node, Query<Q, A> query,
+        public <Q, S extends @Nullable Object, A> Builder answer(RaftNode<?> node, Query<Q, A> query,
                                                                  BiFunction<String, ? super Q, S> take,
-                                                                 BiFunction<S, ? super Q, ? extends @Nullable A> compute) {
+                                                                 BiFunction<S, Q, ? extends @Nullable A> compute) {
             Objects.requireNonNull(query, "query");
             Objects.requireNonNull(take, "take");
             Objects.requireNonNull(compute, "compute");
@@ -240,10 +239,9 @@ public final class ClientPort implements AutoCloseable {
         }
 
         /** Answers a long query at a typed node, as {@link #answer(RaftNode, Query, BiFunction, BiFunction)} does. */
-        public <Q, S extends @Nullable Object, A> Builder answer(
-                                                                 GuardedNode<?> node, Query<Q, A> query,
+        public <Q, S extends @Nullable Object, A> Builder answer(GuardedNode<?> node, Query<Q, A> query,
                                                                  BiFunction<String, ? super Q, S> take,
-                                                                 BiFunction<S, ? super Q, ? extends @Nullable A> compute) {
+                                                                 BiFunction<S, Q, ? extends @Nullable A> compute) {
             return answer(node.raft(), query, take, compute);
         }
 

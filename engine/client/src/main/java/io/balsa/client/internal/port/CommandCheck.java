@@ -3,6 +3,7 @@ package io.balsa.client.internal.port;
 import java.util.Objects;
 import java.util.function.BiPredicate;
 
+import io.balsa.client.internal.message.Result;
 import io.balsa.raft.spi.Codec;
 import io.balsa.raft.spi.RaftException;
 
@@ -29,6 +30,6 @@ record CommandCheck<C>(Codec<C> codec, BiPredicate<String, ? super C> check) {
     }
 
     private static String forbidden(String caller, String verdict) {
-        return "key " + caller + " lacks the right to a command (the port's check " + verdict + ")";
+        return Result.forbidden(caller, "to a command (the port's check " + verdict + ")").why();
     }
 }

@@ -192,9 +192,9 @@ public final class QueryHandler {
     }
 
     /**
-     * Returns whether a query is still worth its turn. One without a ticket may wait for an election timeout: its client
-     * has sent a copy by then. It runs all the same if no such query has run meanwhile, or a long queue would drop every
-     * copy.
+     * Returns whether a query is still worth its turn. One without a ticket may wait for an election timeout: its
+     * client has sent a copy by then. It runs all the same if no such query has run meanwhile, or a long queue would
+     * drop every copy.
      */
     private boolean isInTime(PortRequest request, long arrivedNs, AtomicLong lastUnwatchedNs) {
         final long waitedNs = group.nowNs() - arrivedNs;

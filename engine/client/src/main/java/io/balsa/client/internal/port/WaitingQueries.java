@@ -25,8 +25,8 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Holds the queries of one group that wait for its service to complete their futures, each for one of its
- * {@link PollRounds}. A first look runs the service's function. Unless that has the answer at once, a second look follows
- * the answer: it runs after the command that completed the future, and so its index is at least that command's.
+ * {@link PollRounds}. A first look runs the service's function. Unless that has the answer at once, a second look
+ * follows the answer: it runs after the command that completed the future, so its index is at least that command's.
  *
  * <p>The port's thread begins and sweeps the waits, and any thread may end one. Its end cancels the service's future.
  */
