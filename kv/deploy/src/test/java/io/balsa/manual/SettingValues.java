@@ -65,7 +65,8 @@ final class SettingValues {
             Map.of("withFactory", "factory", "withIdleStrategy", "strategies"));
         all.addComponents("Sessions", "", SessionLimits.DEFAULT);
         all.addSetters("Hosts", BalsaHost.of(0, MEMBERS, dir), Map.of("network", SECTION));
-        all.addSetters("Client port", ClientPort.on(ADDRESS), Map.of("serve", "nodes", "answer", "nodes"));
+        all.addSetters("Client port", ClientPort.on(ADDRESS),
+            Map.of("serve", "nodes", "answer", "nodes", "answerLater", "nodes"));
         all.addSetters("Remote client", BalsaClient.of(List.of(ADDRESS)), Map.of("cluster", "group"));
         all.addMonitor();
         all.addStoreClient();
