@@ -1,6 +1,7 @@
 package io.balsa.benchmarks.rig;
 
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.List;
 
 import io.balsa.benchmarks.rig.peers.Contender;
@@ -9,6 +10,7 @@ import io.balsa.benchmarks.rig.plan.Plan;
 import io.balsa.benchmarks.rig.plan.PlanOptions;
 import io.balsa.benchmarks.rig.scenarios.Growth;
 import io.balsa.benchmarks.rig.scenarios.LeaseReads;
+import io.balsa.benchmarks.rig.scenarios.QueryCosts;
 import io.balsa.benchmarks.rig.scenarios.ReadPlaces;
 import io.balsa.benchmarks.rig.scenarios.Rig;
 import io.balsa.benchmarks.rig.scenarios.SnapshotPause;
@@ -96,6 +98,14 @@ public final class RigCommands {
     @Command(description = "A read by lease beside one by a round, with 20 ms between hosts.")
     Benchmark lease() {
         return LeaseReads::run;
+    }
+
+    @Command(description = "What long queries and 1,000 waiting queries cost commands.", showDefaultValues = true)
+    Benchmark queries(@Parameters(paramLabel = "ROUNDS", arity = "0..1", defaultValue = "6") int rounds,
+                      @Parameters(paramLabel = "TURN_MS", arity = "0..1", defaultValue = "1000") int turnMs) {
+        OptionParser.require(rounds > 0 && turnMs > 0 && turnMs <= 10_000,
+            "ROUNDS must be positive, and TURN_MS between 1 and 10000");
+        return () -> QueryCosts.run(rounds, Duration.ofMillis(turnMs));
     }
 
     @Command(description = "Latency while a large state is written.", showDefaultValues = true)

@@ -65,7 +65,7 @@ final class RigCommandsTest {
         "growth picture.svg,REPEATS", "reads often,REPEATS", "pause,persistent|copied", "young 1 raw,raw",
         "--quick lease,lease must be the first word", "--durability none,--durability", "--reads 1,--reads",
         "--layout hosts --tcp reno,--tcp", "--layout hosts --state 1,--state", "grow,grow",
-        "--baseline=,--baseline needs", "groups --baseline=,--baseline needs"})
+        "--baseline=,--baseline needs", "groups --baseline=,--baseline needs", "queries 0,ROUNDS"})
     void aMistakeIsRefusedInOneLineThatNamesIt(String line, String named) {
         final String refusal =
             assertThrows(IllegalArgumentException.class, () -> RigCommands.parse(words(line))).getMessage();
