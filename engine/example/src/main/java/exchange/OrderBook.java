@@ -9,9 +9,10 @@ import org.pcollections.TreePSet;
 /** Matches limit orders by price, then by arrival. */
 final class OrderBook implements TypedMachine<OrderBook.Command, OrderBook.Receipt, OrderBook.State> {
     enum Side { BUY, SELL }
-    sealed interface Command {}
-    record Cancel(long order) implements Command {}
-    record Place(Side side, long price, long quantity) implements Command {
+    sealed interface Command { String trader(); }
+    record Cancel(String trader, long order) implements Command {}
+    record Confirm(String trader, long fill) implements Command {} // the trader needs no fill up to this one again
+    record Place(String trader, Side side, long price, long quantity) implements Command {
         Place {
             if (side == null || price < 1 || quantity < 1) {
                 throw new IllegalArgumentException("an order needs a side, a positive price and a positive quantity");
@@ -19,8 +20,8 @@ final class OrderBook implements TypedMachine<OrderBook.Command, OrderBook.Recei
         }
     }
     record Receipt(long order, long filled, boolean cancelled) {}
-    record State(long lastId, TreePSet<Order> orders) {} // persistent, so a snapshot copies nothing
-    record Order(long id, Side side, long price, long quantity) implements Comparable<Order> {
+    record State(long lastId, TreePSet<Order> orders, Fills.State fills) {} // persistent, so a snapshot copies nothing
+    record Order(long id, String trader, Side side, long price, long quantity) implements Comparable<Order> {
         /** Sorts bids before asks, and on each side the next to trade first. */
         private static final Comparator<Order> RANK = Comparator.comparing(Order::side)
             .thenComparingLong(o -> o.side == Side.BUY ? -o.price : o.price).thenComparingLong(Order::id);
@@ -29,27 +30,35 @@ final class OrderBook implements TypedMachine<OrderBook.Command, OrderBook.Recei
         public int compareTo(Order other) { return RANK.compare(this, other); }
     }
 
+    final Fills fills = new Fills();
     private TreePSet<Order> orders = TreePSet.empty();
     private long lastId;
 
     @Override
     public Receipt apply(Command command) {
         return switch (command) {
-            case Place(Side side, long price, long quantity) -> match(new Order(++lastId, side, price, quantity));
-            case Cancel(long id) -> new Receipt(id, 0, orders.stream().filter(order -> order.id == id).findFirst()
+            case Place place -> match(new Order(++lastId, place.trader, place.side, place.price, place.quantity));
+            case Cancel(String trader, long id) -> new Receipt(id, 0, orders.stream()
+                .filter(order -> order.id == id && order.trader.equals(trader)).findFirst()
                 .map(order -> rest(order, 0)).isPresent());
+            case Confirm(String trader, long fill) -> {
+                fills.confirm(trader, fill);
+                yield new Receipt(0, 0, false);
+            }
         };
     }
 
     private Receipt match(Order order) {
         final Side other = order.side == Side.BUY ? Side.SELL : Side.BUY;
-        final Order top = new Order(0, other, other == Side.BUY ? Long.MAX_VALUE : 0, 0);
-        final Iterator<Order> offers = orders.subSet(top, new Order(order.id, other, order.price, 0)).iterator();
+        final Order top = new Order(0, "", other, other == Side.BUY ? Long.MAX_VALUE : 0, 0);
+        final Iterator<Order> offers = orders.subSet(top, new Order(order.id, "", other, order.price, 0)).iterator();
         long left = order.quantity;
         while (left > 0 && offers.hasNext()) { // an older order at this price or a better one
             final Order best = offers.next();
             final long traded = Math.min(left, best.quantity);
             rest(best, best.quantity - traded);
+            fills.add(best, best.price, traded);
+            fills.add(order, best.price, traded);
             left -= traded;
         }
         return new Receipt(order.id, order.quantity - rest(order, left), false);
@@ -58,13 +67,14 @@ final class OrderBook implements TypedMachine<OrderBook.Command, OrderBook.Recei
     /** Leaves this much of an order in the book, and returns it. */
     private long rest(Order order, long quantity) {
         orders = orders.minus(order);
-        orders = quantity == 0 ? orders : orders.plus(new Order(order.id, order.side, order.price, quantity));
+        orders = quantity == 0 ? orders
+            : orders.plus(new Order(order.id, order.trader, order.side, order.price, quantity));
         return quantity;
     }
 
     @Override
-    public State snapshot() { return new State(lastId, orders); }
+    public State snapshot() { return new State(lastId, orders, fills.state); }
 
     @Override
-    public void restore(State state) { lastId = state.lastId; orders = state.orders; }
+    public void restore(State state) { lastId = state.lastId; orders = state.orders; fills.state = state.fills; }
 }

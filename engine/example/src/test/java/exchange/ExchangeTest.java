@@ -2,6 +2,7 @@ package exchange;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
+import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
@@ -13,6 +14,7 @@ import java.util.stream.Stream;
 import exchange.OrderBook.Order;
 import exchange.OrderBook.Receipt;
 import exchange.OrderBook.Side;
+import io.balsa.raft.spi.RaftException;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
@@ -21,20 +23,38 @@ import org.junit.jupiter.api.io.TempDir;
 @Timeout(300)
 class ExchangeTest {
     @Test
-    void aTraderPrintsItsReceiptsAndTheBook(@TempDir Path dir) throws IOException {
+    void aTraderPrintsItsReceiptsAndTheBookAndActsOnlyForItself(@TempDir Path dir) throws IOException {
+        try (Members members = new Members(dir)) {
+            assertEquals(lines(new Receipt(1, 0, false), new Receipt(2, 0, false), new Receipt(2, 0, true),
+                List.of(new Order(1, "ann", Side.SELL, 100, 5))),
+                trade(members, "ann", "ann", "SELL/100/5", "BUY/90/1", "CANCEL/2"));
+
+            final RaftException refusal =
+                assertThrows(RaftException.class, () -> trade(members, "ann", "bob", "CANCEL/1"));
+            assertTrue(refusal.getMessage().contains("key bob"), refusal.getMessage());
+            assertEquals(lines(new Receipt(1, 0, false), new Receipt(3, 3, false), new Receipt(0, 0, false),
+                List.of(new Order(1, "", Side.SELL, 100, 2))),
+                trade(members, "bob", "bob", "CANCEL/1", "BUY/101/3", "CONFIRM/2"));
+
+            assertThrows(IllegalArgumentException.class, () -> trade(members, "bob", "bob", "BUY/100/-1"));
+            assertThrows(IllegalArgumentException.class, () -> trade(members, "bob", "bob", "HOLD/100"));
+        }
+    }
+
+    private static List<String> trade(Members members, String name, String key, String... commands) {
         final PrintStream console = System.out;
         final ByteArrayOutputStream printed = new ByteArrayOutputStream();
-        try (Members members = new Members(dir)) {
-            final String port = "" + members.firstPort;
+        try {
             System.setOut(new PrintStream(printed, true));
-            Trader.main(new String[] {port, "SELL/100/5", "BUY/101/3", "BUY/90/1", "CANCEL/3"});
-            assertThrows(IllegalArgumentException.class, () -> Trader.main(new String[] {port, "BUY/100/-1"}));
-            assertThrows(IllegalArgumentException.class, () -> Trader.main(new String[] {port, "HOLD/100"}));
+            Trader.main(Stream.concat(Stream.of(members.firstPort, name, members.key(key)), Stream.of(commands))
+                .map(String::valueOf).toArray(String[]::new));
         } finally {
             System.setOut(console);
         }
-        assertEquals(Stream.of(new Receipt(1, 0, false), new Receipt(2, 3, false), new Receipt(3, 0, false),
-            new Receipt(3, 0, true), List.of(new Order(1, Side.SELL, 100, 2))).map(String::valueOf).toList(),
-            printed.toString().lines().toList());
+        return printed.toString().lines().toList();
+    }
+
+    private static List<String> lines(Object... values) {
+        return Stream.of(values).map(String::valueOf).toList();
     }
 }

@@ -4,10 +4,13 @@ import java.io.IOException;
 import java.lang.management.ManagementFactory;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.attribute.PosixFilePermissions;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.IntStream;
 
+import io.balsa.aeron.ClientKey;
+import io.balsa.client.BalsaClient;
 import io.balsa.raft.testkit.FreePorts;
 import io.balsa.raft.testkit.NodeBuffers;
 
@@ -22,10 +25,28 @@ final class Members implements AutoCloseable {
 
     Members(Path dir) throws IOException {
         this.dir = dir;
+        Files.write(dir.resolve("keys"), List.of(admit("ann", "query,submit"), admit("bob", "query,submit"),
+            admit("operator", "query,admin")));
+        Files.setPosixFilePermissions(dir.resolve("keys"), PosixFilePermissions.fromString("rw-------"));
         Runtime.getRuntime().addShutdownHook(atExit);
         for (int id = 0; id < processes.length; id++) {
             start(id, "new");
         }
+    }
+
+    /** Writes a new key, and returns its line for the members' list. */
+    private String admit(String name, String rights) {
+        final ClientKey key = ClientKey.generate();
+        key.write(key(name));
+        return name + " " + key.text() + " " + rights;
+    }
+
+    Path key(String name) {
+        return dir.resolve(name + ".key");
+    }
+
+    BalsaClient connect(String name) {
+        return Trader.connect(firstPort, key(name));
     }
 
     void start(int id, String... last) throws IOException {
@@ -33,7 +54,8 @@ final class Members implements AutoCloseable {
         ManagementFactory.getRuntimeMXBean().getInputArguments().stream()
             .filter(flag -> flag.matches("--(add|enable)-.*|-Dsun\\.misc\\..*")).forEach(command::add);
         command.addAll(List.of("-Xmx128m", "-XX:TieredStopAtLevel=1", "-cp", System.getProperty("java.class.path"),
-            Exchange.class.getName(), "" + id, dir.resolve("member" + id).toString(), "" + firstPort));
+            Exchange.class.getName(), "" + id, dir.resolve("member" + id).toString(), "" + firstPort,
+            dir.resolve("keys").toString()));
         command.addAll(List.of(last));
         processes[id] = new ProcessBuilder(command).redirectErrorStream(true)
             .redirectOutput(ProcessBuilder.Redirect.appendTo(log(id).toFile())).start();

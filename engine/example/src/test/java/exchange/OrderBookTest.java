@@ -1,15 +1,20 @@
 package exchange;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
 
 import java.io.ByteArrayInputStream;
 import java.io.IOException;
 import java.util.List;
+import java.util.concurrent.CompletableFuture;
 import java.util.random.RandomGenerator;
 import java.util.stream.LongStream;
 
+import exchange.Fills.Fill;
+import exchange.Fills.Page;
 import exchange.OrderBook.Cancel;
 import exchange.OrderBook.Command;
+import exchange.OrderBook.Confirm;
 import exchange.OrderBook.Order;
 import exchange.OrderBook.Place;
 import exchange.OrderBook.Receipt;
@@ -24,23 +29,44 @@ class OrderBookTest {
     @Test
     void theBestPriceTradesFirstAndThenTheOldestOrder() {
         final OrderBook book = new OrderBook();
-        List.of(101, 100, 101, 102).forEach(price -> book.apply(new Place(Side.SELL, price, 5)));
-        assertEquals(new Receipt(5, 12, false), book.apply(new Place(Side.BUY, 101, 12)));
-        assertEquals(new Receipt(3, 0, true), book.apply(new Cancel(3)));
-        assertEquals(new Receipt(6, 0, false), book.apply(new Place(Side.BUY, 101, 2)));
-        assertEquals(new Receipt(7, 1, false), book.apply(new Place(Side.SELL, 101, 1)));
-        assertEquals(List.of(new Order(6, Side.BUY, 101, 1), new Order(4, Side.SELL, 102, 5)),
+        List.of(101, 100, 101, 102).forEach(price -> book.apply(new Place("ann", Side.SELL, price, 5)));
+        assertEquals(new Receipt(5, 12, false), book.apply(new Place("ann", Side.BUY, 101, 12)));
+        assertEquals(new Receipt(3, 0, true), book.apply(new Cancel("ann", 3)));
+        assertEquals(new Receipt(6, 0, false), book.apply(new Place("ann", Side.BUY, 101, 2)));
+        assertEquals(new Receipt(7, 1, false), book.apply(new Place("ann", Side.SELL, 101, 1)));
+        assertEquals(List.of(new Order(6, "ann", Side.BUY, 101, 1), new Order(4, "ann", Side.SELL, 102, 5)),
             List.copyOf(book.snapshot().orders()));
     }
 
     @Test
+    void aTraderGetsItsOwnFillsAfterItsCursorUntilItConfirmsThem() {
+        final OrderBook book = new OrderBook();
+        book.apply(new Place("ann", Side.SELL, 100, 5));
+        final CompletableFuture<Page> waiting = book.fills.after("ann", 0);
+        final CompletableFuture<Page> ahead = book.fills.after("ann", 1); // as at a member that lags
+        book.apply(new Place("bob", Side.BUY, 101, 3));
+        assertEquals(List.of(new Fill("ann", 1, 1, 100, 3)), waiting.resultNow().fills());
+        assertFalse(ahead.isDone());
+
+        book.apply(new Place("bob", Side.BUY, 100, 9));
+        assertEquals(List.of(new Fill("ann", 3, 1, 100, 2)), ahead.resultNow().fills());
+        book.apply(new Confirm("bob", 3));
+        final OrderBook restored = new OrderBook();
+        restored.restore(book.snapshot());
+        assertEquals(List.of(new Fill("bob", 4, 3, 100, 2)), restored.fills.after("bob", 0).resultNow().fills());
+        assertEquals(2, restored.fills.after("ann", 0).resultNow().fills().size());
+    }
+
+    @Test
     void aSnapshotWithAListOfOrdersOpens() throws IOException {
-        record Listed(long lastId, List<Order> orders) {}
-        final Listed old = new Listed(7, List.of(new Order(6, Side.BUY, 101, 1), new Order(4, Side.SELL, 102, 5)));
+        record Listed(long lastId, List<Order> orders, Fills.State fills) {}
+        final Listed old = new Listed(7,
+            List.of(new Order(6, "ann", Side.BUY, 101, 1), new Order(4, "ann", Side.SELL, 102, 5)),
+            new Fills().state);
         final OrderBook book = new OrderBook();
         TypedNode.stateMachine(book).restore(new ByteArrayInputStream(RecordCodec.of(Listed.class).encode(old)));
         final OrderBook.State frozen = book.snapshot();
-        assertEquals(new Receipt(8, 5, false), book.apply(new Place(Side.BUY, 102, 9)));
+        assertEquals(new Receipt(8, 5, false), book.apply(new Place("ann", Side.BUY, 102, 9)));
         assertEquals(old.orders(), List.copyOf(frozen.orders()));
     }
 
@@ -54,7 +80,11 @@ class OrderBookTest {
     }
 
     private static Command anyCommand(RandomGenerator random, long number) {
-        return random.nextInt(4) == 0 ? new Cancel(random.nextLong(number))
-            : new Place(random.nextBoolean() ? Side.BUY : Side.SELL, random.nextInt(95, 106), number);
+        final String trader = random.nextBoolean() ? "ann" : "bob";
+        return switch (random.nextInt(5)) {
+            case 0 -> new Cancel(trader, random.nextLong(number));
+            case 1 -> new Confirm(trader, random.nextLong(number));
+            default -> new Place(trader, random.nextBoolean() ? Side.BUY : Side.SELL, random.nextInt(95, 106), number);
+        };
     }
 }

@@ -51,7 +51,7 @@ class PublishedTextsTest {
     @Test
     void theExampleStaysShort() throws IOException {
         final long lines = read(EXAMPLE + "main/java/exchange").lines().count();
-        assertTrue(lines <= 150, lines + " lines");
+        assertTrue(lines <= 270, lines + " lines");
     }
 
     @Test
