@@ -8,12 +8,13 @@
   <version>1.3.0</version>
   <packaging>pom</packaging>
   <name>Balsa BOM</name>
-  <description>The versions of Balsa's libraries, and of the Agrona and Chronicle Queue that they are tested with.</description>
+  <description>The versions of Balsa's libraries, and of the Agrona, Aeron and Chronicle Queue that they are tested with.</description>
   <licenses>
     <license><name>Apache-2.0</name><url>https://www.apache.org/licenses/LICENSE-2.0</url></license>
   </licenses>
 
   <properties>
+    <aeron.version>1.51.0</aeron.version>
     <agrona.version>2.6.0</agrona.version>
     <chronicle-queue.version>2026.4</chronicle-queue.version>
   </properties>
@@ -33,7 +34,8 @@
       <dependency><groupId>io.balsa</groupId><artifactId>testkit</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>io.balsa</groupId><artifactId>kv</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>io.balsa</groupId><artifactId>mapreduce</artifactId><version>${project.version}</version></dependency>
-      <!-- No Aeron: a version here would replace the one that an application keeps beside transport-aeron-shaded. -->
+      <dependency><groupId>io.aeron</groupId><artifactId>aeron-client</artifactId><version>${aeron.version}</version></dependency>
+      <dependency><groupId>io.aeron</groupId><artifactId>aeron-driver</artifactId><version>${aeron.version}</version></dependency>
       <dependency><groupId>org.agrona</groupId><artifactId>agrona</artifactId><version>${agrona.version}</version></dependency>
       <!-- Only the queue: versions of Core, Bytes, Wire and Threads here would replace those that an
            application's own Chronicle Queue or Map is built on. -->

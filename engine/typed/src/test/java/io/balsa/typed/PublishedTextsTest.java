@@ -58,12 +58,12 @@ class PublishedTextsTest {
     void theBomNamesTheLibrariesAndVersionsOfTheBuild() throws IOException {
         final String root = read("pom.xml");
         final String bom = read("engine/bom/pom.xml");
-        for (final String regex : List.of("(?m)^<version>(.*)</version>\n<packaging>",
+        for (final String regex : List.of("(?m)^<version>(.*)</version>\n<packaging>", "<aeron.version>(.*?)<",
             "<agrona.version>(.*?)<", "<chronicle-queue.version>(.*?)<", "<balsa.repository>(.*?)<")) {
             assertEquals(all(regex, root), all(regex, bom));
         }
         all("<dependency><groupId>io.balsa</groupId>(<artifactId>.*?<)", root)
             .forEach(name -> assertEquals(!name.contains(">harness<"), bom.contains(name), name)); // it is unpublished
-        assertFalse(bom.contains("io.aeron"), "an application keeps its own Aeron");
+        assertEquals(List.of("aeron-client", "aeron-driver"), all("io.aeron</groupId><artifactId>(.*?)<", bom));
     }
 }
