@@ -33,6 +33,7 @@ import io.balsa.raft.GuardedNode;
 import io.balsa.raft.PortMetrics;
 import io.balsa.raft.RaftNode;
 import io.balsa.raft.spi.Codec;
+import io.balsa.raft.spi.GroupFate;
 import io.balsa.raft.spi.TransportException;
 import org.jspecify.annotations.NullMarked;
 import org.jspecify.annotations.Nullable;
@@ -52,11 +53,13 @@ public final class ClientPort implements AutoCloseable {
     private final Dispatcher dispatcher;
     /** Runs the long queries of all groups. */
     private final ExecutorService pool;
-    /** Holds the served groups by name. Its lock also guards {@link #closed}. */
+    /** Holds the served groups by name. Its lock also guards {@link #checked} and {@link #closed}. */
     private final Map<String, Served> served = new HashMap<>();
+    /** Holds the groups that have had a check of commands, also between a member and its successor. */
+    private final Map<String, GroupFate> checked = new HashMap<>();
     private boolean closed;
 
-    private record Served(RaftNode<?> node, ServedGroup group, AdminHandler admin) {
+    private record Served(RaftNode<?> node, ServedGroup group, AdminHandler admin, Builder.Offers offers) {
     }
 
     private ClientPort(RequestLink link, Dispatcher dispatcher, ExecutorService pool) {
@@ -88,6 +91,7 @@ public final class ClientPort implements AutoCloseable {
             final List<Consumer<QueryHandler>> queries = new ArrayList<>();
             /** Registers the command handler of the group. The default handler refuses commands. */
             Consumer<ServedGroup> streams = CommandHandler::decline;
+            boolean hasStreams;
             boolean hasCheck;
 
             void setStreams(Consumer<ServedGroup> next, boolean checks) {
@@ -96,6 +100,7 @@ public final class ClientPort implements AutoCloseable {
                         "serve: a second call for a node would drop the check of its commands; call it once");
                 }
                 streams = next;
+                hasStreams = true;
                 hasCheck = checks;
             }
         }
@@ -313,7 +318,7 @@ public final class ClientPort implements AutoCloseable {
             final List<Served> groups = new ArrayList<>();
             nodes.forEach((node, offers) -> {
                 final ServedGroup group = buildGroup(node, offers, pool);
-                groups.add(new Served(node, group, AdminHandler.serve(group, AdministeredMember.of(node))));
+                groups.add(new Served(node, group, AdminHandler.serve(group, AdministeredMember.of(node)), offers));
             });
             if (groups.stream().map(each -> each.group.name()).distinct().count() < groups.size()) {
                 throw new IllegalArgumentException("port " + address + " would serve two groups of one name; name"
@@ -350,7 +355,7 @@ public final class ClientPort implements AutoCloseable {
      *
      * @param nodes receives a new builder, on which it may call only {@code serve}, {@code answer} and
      *     {@code answerLater}
-     * @throws IllegalArgumentException when the configuration cannot work
+     * @throws IllegalArgumentException when the configuration cannot work, or would drop a group's check of commands
      * @throws IllegalStateException    when the port is closed, or a state machine that is served with streams lacks
      *     sessions
      */
@@ -377,6 +382,13 @@ public final class ClientPort implements AutoCloseable {
             if (closed) {
                 throw new IllegalStateException(
                     "port " + link.address() + " is closed; start another for group " + next.group.name());
+            }
+            checked.values().removeIf(GroupFate::isDeleted);
+            if (next.offers.hasCheck) {
+                checked.put(next.group.name(), next.node.fate());
+            } else if (next.offers.hasStreams && checked.containsKey(next.group.name())) {
+                throw new IllegalArgumentException("port " + link.address() + " would drop the check of commands of"
+                    + " group " + next.group.name() + "; give serve the check again");
             }
             dispatcher.add(next.group);
             Optional.ofNullable(served.put(next.group.name(), next)).ifPresent(last -> last.admin.closeBackups());

@@ -116,6 +116,8 @@ class ServiceTest {
             gate.release(1000);
             assertEquals("ada has 0 kg", report.join());
 
+            assertThrows(IllegalArgumentException.class, () -> port.add(more -> more.serve(group.leader())),
+                "that would drop the check");
             assertInstanceOf(SubmitOutcome.Unknown.class, stream.submitAsync(new Add("bob", 1), TIMEOUT).join());
             assertTrue(stream.failure().orElseThrow().contains("key ada lacks the right to a command"));
             assertNull(client.poll(ABOVE, 5L, Reading.LEADER, Duration.ofMillis(50)));

@@ -15,6 +15,7 @@ import java.util.function.LongSupplier;
 import java.util.function.Supplier;
 
 import io.balsa.client.internal.Cancellation;
+import io.balsa.client.internal.Quota;
 import io.balsa.client.internal.message.PollRounds;
 import io.balsa.client.internal.message.PortRequest;
 import io.balsa.client.internal.message.Result;
@@ -40,6 +41,8 @@ final class WaitingQueries implements ServedGroup.Waits {
     private final LocalMember<?> member;
     private final int maxWaiting;
     private final Set<Wait<?>> waits = Collections.synchronizedSet(new LinkedHashSet<>());
+    /** Counts the answers that await their second look. One command may complete all futures before any look runs. */
+    private final Quota answerBytes = new Quota(8 << 20);
     private long sweptNs;
 
     WaitingQueries(ServedGroup group, LocalMember<?> member, int maxWaiting) {
@@ -119,10 +122,25 @@ final class WaitingQueries implements ServedGroup.Waits {
             return codecs.refusingFailure(() -> {
                 final CompletableFuture<? extends @Nullable A> future =
                     Objects.requireNonNull(function.get(), "its function must return a future");
+                if (future.isCancelled()) { // the client would ask in a loop
+                    return Result.refused("query " + codecs.name() + " returned a cancelled future; the end of any"
+                        + " wait cancels a shared future, so return a new one for each call");
+                }
                 Cancellation.passBack(future, result);
-                answer = future.handle(this::encode).exceptionally(error -> codecs.refusal(error.getCause()));
+                answer = (future.isDone() ? future.handle(this::encode) : future.handle(this::encodeIfRoom))
+                    .exceptionally(error -> codecs.refusal(error.getCause()));
                 return answer.getNow(PollRounds.NOTHING);
             });
+        }
+
+        /** Ends the round if the answer has no room. The first look of the next round then finds it in the state. */
+        private Result encodeIfRoom(@Nullable A value, @Nullable Throwable thrown) {
+            if (thrown == null && answerBytes.left() <= 0) {
+                return PollRounds.NOTHING;
+            }
+            final Result encoded = encode(value, thrown);
+            answerBytes.hold(encoded.body().length, () -> result);
+            return encoded;
         }
 
         private Result encode(@Nullable A value, @Nullable Throwable thrown) {

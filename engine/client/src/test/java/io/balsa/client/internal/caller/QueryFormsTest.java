@@ -194,6 +194,33 @@ class QueryFormsTest {
     }
 
     @Test
+    void oneCommandEncodesBoundedAnswersAndTheOtherCallersAskAgain() {
+        final String event = "x".repeat(1 << 20);
+        final List<CompletableFuture<Seen<byte[]>>> all =
+            Stream.generate(() -> poll("", PATIENCE_NS)).limit(12).toList();
+        final List<Runnable> afterCommand = new ArrayList<>();
+        first.turns = (outcome, function) -> afterCommand.add(function);
+        waiters.forEach(waiter -> waiter.future.complete(event));
+        first.turns = (outcome, function) -> function.run();
+        assertEquals("there", text(poll("there", 0)).value());
+        afterCommand.forEach(Runnable::run);
+        pass(2 * MS);
+        assertEquals(8, all.stream().filter(CompletableFuture::isDone).count());
+        waiters.forEach(waiter -> waiter.future.complete(event));
+        all.forEach(seen -> assertEquals(event, text(seen).value()));
+    }
+
+    @Test
+    void aSharedFutureThatAnotherWaitHasCancelledIsNamed() {
+        final CompletableFuture<String> shared = new CompletableFuture<>();
+        ports.members.forEach(
+            member -> member.queries.addWaiting("shared", Codec.STRING, Codec.STRING, (caller, question) -> shared));
+        assertNull(ports.await(ports.agent.poll("shared", new byte[0], Reading.STALE, MS)).resultNow().value());
+        assertFails(Kind.FAILED, "a new one for each call",
+            ports.agent.poll("shared", new byte[0], Reading.STALE, PATIENCE_NS));
+    }
+
+    @Test
     void failuresAndMistakesAreNamed() {
         final String threw = " threw java.lang.IllegalStateException: planned";
         assertFails(Kind.FAILED, "news" + threw, poll("throw", PATIENCE_NS));
