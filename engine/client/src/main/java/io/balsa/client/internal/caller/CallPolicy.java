@@ -20,7 +20,14 @@ enum CallPolicy {
     POLL {
         @Override
         long trustLimitNs(long timeoutNs, long queuedNs, long electionTimeoutNs) {
-            return PollRounds.lengthNs(timeoutNs, electionTimeoutNs) + PollRounds.GRACE_NS / 2;
+            // A port's round begins on arrival, which a failover or a queue delays.
+            final long twoRoundsNs = 2 * PollRounds.lengthNs(timeoutNs, electionTimeoutNs);
+            return Math.min(twoRoundsNs, timeoutNs - PollRounds.GRACE_NS) + PollRounds.GRACE_NS / 2;
+        }
+
+        @Override
+        boolean waitsForBacklog() {
+            return true;
         }
     },
 
@@ -115,6 +122,11 @@ enum CallPolicy {
     /** Returns whether any long message to or from a port excuses its silence. */
     boolean waitsForAnyTransfer(byte[] body) {
         return true;
+    }
+
+    /** Returns whether many requests on their way to a port excuse its silence, as a full window does for queries. */
+    boolean waitsForBacklog() {
+        return false;
     }
 
     /** Returns how long an answer may take before it is worth a keep-alive. */

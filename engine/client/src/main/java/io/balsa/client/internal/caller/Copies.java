@@ -126,6 +126,9 @@ final class Copies {
             final KeepAliveSender.Wait wait = owed.get(i);
             vouchedNs = Math.max(vouchedNs, wait.vouchedNs(nowNs));
             vouchedNs = Math.max(vouchedNs, wait.queuedNs(nowNs));
+            if (request.policy().waitsForBacklog()) {
+                vouchedNs = Math.max(vouchedNs, wait.backlogNs(nowNs));
+            }
             // A keep-alive queues behind long answers too, and another member may have dropped the replies.
             if (request.policy().isOfStream() && wait.awaitsKeepAlive(nowNs) && mayBeQueued(wait)) {
                 vouchedNs = Math.max(vouchedNs, context.transferCheckNs());

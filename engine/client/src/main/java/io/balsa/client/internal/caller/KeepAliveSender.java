@@ -33,6 +33,10 @@ final class KeepAliveSender {
     private static final long MAX_NS = 30_000_000_000L;
     /** A live port without keep-alives gets a request again after so many election timeouts; the last one repeats. */
     private static final int[] REPEAT_AFTER = {4, 8, 16};
+    /** A busy port gets this long for each request that is ahead of a keep-alive. */
+    private static final long NS_PER_REQUEST = 1_000_000;
+    /** Bounds how long a backlog can hide a dead port. */
+    private static final int MAX_BACKLOG = 4096;
 
     private final KnownPorts ports;
     private final Timers timers;
@@ -92,6 +96,7 @@ final class KeepAliveSender {
         private final Runnable onDoubt;
         private final long sentNs;
         private final long order;
+        private final boolean wasPortSilent;
         private int repeats;
         private long vouchedUntilNs;
         /** Up to here a port without keep-alives has answered without a gap, so it has lost nothing. */
@@ -103,6 +108,7 @@ final class KeepAliveSender {
             this.quietNs = quietNs;
             this.onDoubt = onDoubt;
             order = ++atPort.lastOrder;
+            wasPortSilent = ports.isSilent(atPort.port);
             sentNs = nowNs;
             aliveNs = nowNs;
         }
@@ -119,6 +125,20 @@ final class KeepAliveSender {
         /** Returns how much longer the request counts as queued behind earlier ones, which the port is serving. */
         long queuedNs(long nowNs) {
             return atPort.servedOrder < order ? atPort.servingUntilNs - nowNs : 0;
+        }
+
+        /**
+         * Returns how much longer the requests sent since the last answered keep-alive explain the port's silence. The
+         * next keep-alive queues behind them, and copies of them all would hold up the other ports too.
+         */
+        long backlogNs(long nowNs) {
+            final long backlog = Math.min(atPort.lastOrder - atPort.answeredOrder, atPort.waits.size());
+            final boolean isListed = atPort.answeredOrder >= order;
+            if (backlog <= 1 || (isListed ? vouchedUntilNs <= atPort.answeredNs : wasPortSilent)) {
+                return 0;
+            }
+            return Math.max(sentNs, atPort.answeredNs) + ports.electionTimeoutNs()
+                + Math.min(backlog, MAX_BACKLOG) * NS_PER_REQUEST - nowNs;
         }
 
         /** Returns whether the port's member was out of touch with a leader at its last keep-alive. */

@@ -141,6 +141,10 @@ final class KnownPorts {
         return isRecent(heardNs, port, AWAKE, nowNs) && !silentNs.containsKey(port);
     }
 
+    boolean isSilent(Endpoint port) {
+        return silentNs.containsKey(port);
+    }
+
     /** A request leaves the port that it was sent to at {@code sentNs} for another. */
     void onLeft(Endpoint port, long sentNs, Endpoint next, long nowNs) {
         final Long heard = heardNs.get(port);

@@ -221,6 +221,18 @@ class QueryFormsTest {
     }
 
     @Test
+    void aBurstOfWaitsExcusesItsPortsSilenceForAWhile() {
+        assertEquals("prompt", text(query("echo", "prompt")).value());
+        ports.path = (member, answer) -> member == 0 ? null : answer;
+        final List<? extends CompletableFuture<?>> all = Stream
+            .generate(() -> ports.agent.poll("news", new byte[0], Reading.STALE, PATIENCE_NS)).limit(500).toList();
+        pass(TIMEOUT_NS + 400 * MS);
+        assertEquals(all.size(), waiters.size());
+        pass(110 * MS);
+        assertEquals(2 * all.size(), waiters.size());
+    }
+
+    @Test
     void failuresAndMistakesAreNamed() {
         final String threw = " threw java.lang.IllegalStateException: planned";
         assertFails(Kind.FAILED, "news" + threw, poll("throw", PATIENCE_NS));
