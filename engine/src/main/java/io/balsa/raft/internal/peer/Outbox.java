@@ -176,6 +176,7 @@ public final class Outbox implements Rows.Table, Shrinkable {
     @Override
     public void clear(int row) {
         longEntries[row] = new LongEntry();
+        unreadRows &= ~(1L << row);
     }
 
     /** Sends a handshake. {@code answer} says whether it replies to one of the peer. */
