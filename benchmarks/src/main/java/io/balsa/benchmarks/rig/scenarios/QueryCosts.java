@@ -13,6 +13,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.concurrent.locks.LockSupport;
 import java.util.stream.LongStream;
 import java.util.stream.Stream;
 
@@ -46,6 +47,7 @@ import org.HdrHistogram.Histogram;
 public final class QueryCosts {
     private static final Duration TIMEOUT = Duration.ofSeconds(60);
     private static final long QUERY_NS = TimeUnit.MILLISECONDS.toNanos(50);
+    private static final long PACE_NS = TimeUnit.MILLISECONDS.toNanos(2);
     private static final int WAITING = 1000;
     private static final int IN_FLIGHT = 256;
     /** A rate gets this many turns' time, so that by default the client renews all waiting queries within it. */
@@ -60,7 +62,7 @@ public final class QueryCosts {
     private final BalsaClient asker;
 
     private enum Figure {
-        ALONE("command, p50 us", null),
+        ALONE("command at 500 a second, p50 us", null),
         BESIDE_SPIN("command beside a spinning thread, p50 us", null),
         BESIDE_POOLED("command beside 50 ms queries on the pool, p50 us", BESIDE_SPIN),
         BESIDE_INLINE("command beside 50 ms queries between commands, p50 us", BESIDE_SPIN),
@@ -122,7 +124,7 @@ public final class QueryCosts {
         this.asker = asker;
     }
 
-    /** Warms up for 15 to 30 times {@code turn}, and then measures rounds of 16 times {@code turn}. */
+    /** Warms up for 15 to 90 times {@code turn}, and then measures rounds of 16 times {@code turn}. */
     @SuppressWarnings("try") // The port is only held.
     public static void run(int rounds, Duration turn) throws Exception {
         NodeLogs.warningsOnly();
@@ -154,7 +156,7 @@ public final class QueryCosts {
     }
 
     private void compare(int count, long turnNs) throws Exception {
-        final WarmUp warmUp = new WarmUp(15 * turnNs, 30 * turnNs);
+        final WarmUp warmUp = new WarmUp(15 * turnNs, 90 * turnNs);
         warmUp.run(List.of(this::commands, this::pipelined, ns -> beside(() -> ask(POOLED), ns),
             ns -> whileWaiting(this::events, ns)));
         final List<Figure> figures = List.of(Figure.values());
@@ -181,7 +183,7 @@ public final class QueryCosts {
     private double measure(Figure figure, long ns) throws Exception {
         final long rateNs = RATE_TURNS * ns;
         return switch (figure) {
-            case ALONE -> p50(commands(ns));
+            case ALONE -> p50(paced(ns));
             case BESIDE_SPIN -> p50(beside(() -> spin(QUERY_NS), ns));
             case BESIDE_POOLED -> p50(beside(() -> ask(POOLED), ns));
             case BESIDE_INLINE -> p50(beside(() -> ask(INLINE), ns));
@@ -198,6 +200,26 @@ public final class QueryCosts {
 
     private Histogram commands(long ns) {
         return BlockingCallers.onThisThread(() -> stream.submitAsync(TO_NOBODY, TIMEOUT).join().orElseThrow(), ns);
+    }
+
+    /**
+     * Sends commands at a fixed rate, and times each from when it was due. A caller that awaits each answer would send
+     * most of its commands in the gaps between the queries, and its median would hide their stalls.
+     */
+    private Histogram paced(long ns) {
+        final List<CompletableFuture<Long>> waits = new ArrayList<>();
+        final long startNs = System.nanoTime();
+        for (long offsetNs = 0; offsetNs < ns; offsetNs += PACE_NS) {
+            final long dueNs = startNs + offsetNs;
+            while (System.nanoTime() - dueNs < 0) {
+                LockSupport.parkNanos(dueNs - System.nanoTime());
+            }
+            waits.add(stream.submitAsync(TO_NOBODY, TIMEOUT).thenApply(SubmitOutcome::orElseThrow)
+                .thenApply(reply -> System.nanoTime() - dueNs));
+        }
+        final Histogram latencies = new Histogram(3);
+        waits.forEach(wait -> latencies.recordValue(wait.join()));
+        return latencies;
     }
 
     /** Records one value for each command that is answered. */
@@ -257,7 +279,7 @@ public final class QueryCosts {
                 work.run();
             }
         }, Thread.ofPlatform().daemon()::start);
-        final Histogram latencies = commands(ns);
+        final Histogram latencies = paced(ns);
         isOver.set(true);
         worker.join();
         return latencies;
