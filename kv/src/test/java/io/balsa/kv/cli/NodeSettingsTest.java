@@ -132,7 +132,17 @@ final class NodeSettingsTest {
     void onlyThePathInForceIsChecked() throws IOException {
         environment.put("BALSA_NODE_DIR", "~/data");
         assertTrue(print(2, REQUIRED).startsWith("balsa: BALSA_NODE_DIR: the ~"));
-        assertFalse(print(0, REQUIRED + "aeron-dir = ./~/it's", "--dir", "data").contains("not expanded"));
+        assertAddsNoWarning("aeron-dir = ./~/it's", "--dir", "data");
+    }
+
+    /** The check may also warn of this machine: of its limits, and of ports that other tests take meanwhile. */
+    private void assertAddsNoWarning(String setting, String... options) throws IOException {
+        final String usual = print(0, REQUIRED, options);
+        final List<String> added = print(0, REQUIRED + setting, options).lines()
+            .filter(line -> line.contains("warning") && !usual.contains(line))
+            .filter(line -> !line.contains("cannot listen") && !line.contains("ulimit"))
+            .toList();
+        assertEquals(List.of(), added);
     }
 
     @Test
@@ -147,7 +157,7 @@ final class NodeSettingsTest {
         final String said = print(0, REQUIRED + "cluster-name = 'shop'");
         assertTrue(said.startsWith("balsa: warning: " + file() + ":4: the quotes"), said);
         assertTrue(said.contains("cluster-name = 'shop'"), said);
-        assertFalse(print(0, REQUIRED + "cluster-name = \"shop\"").contains("the quotes"));
+        assertAddsNoWarning("cluster-name = \"shop\"");
     }
 
     @Test
