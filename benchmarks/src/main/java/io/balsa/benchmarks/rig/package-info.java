@@ -64,6 +64,7 @@
  * <li>The system {@code typed} blocks in {@code TypedNode.submit}, with a record of a key and a string. In a closed
  * loop in one JVM each outstanding command is a virtual thread that repeats the call. Elsewhere each command starts a
  * virtual thread. It keeps the default snapshots, while {@code balsa} takes them only on request.
+ * {@code typedcalls} is the same with the log writer {@code CALLS}.
  * <li>The system {@code stream} has the same records and snapshots. One thread calls {@code submitAsync} of one
  * {@code TypedNode.stream()} at the leader, and for {@code followerstream} at a follower.
  * <li>{@code jgroupstyped} and {@code jgroupsstream} give jgroups-raft the records, codec, state machine and way of
@@ -76,7 +77,7 @@
  * <li>The report shows the kernel's count of disk flushes, as proof of forcing, and the cores that other processes and
  * the hypervisor took. Where both together exceed 0.3 of a core during a sample, it is distrusted. The rig repeats it
  * at once, up to {@code --retries} times and for every system alike, and keeps the least disturbed attempt whatever its
- * rates. For a floor or an open loop it repeats the whole set. A row counts the samples that stayed distrusted. Kills,
+ * rates. For a floor or a young JVM it repeats the whole set. A row counts the samples that stayed distrusted. Kills,
  * hosts and the rig's commands are not repeated.
  * <li>UDP reads are those that returned data, as the kernel counts them for a namespace. They need {@code --mtu}.
  * With {@code --syscalls}, {@code perf} counts the system calls of nodes and caller. That slows them, so it has a turn
@@ -122,8 +123,11 @@
  *
  * <h2>Fixed rates</h2>
  * <ul>
- * <li>An open loop follows the closed ones, a full collection in the caller's JVM, and a twelfth of its length to
- * settle. It has one turn in each start.
+ * <li>An open loop follows the closed ones, which {@code --outstanding ''} leaves out, and a full collection in the
+ * caller's JVM. {@code --rate-seconds} is divided into {@code --rounds} turns, each of which settles for 0.15 s or
+ * more. A floor or a young JVM has one turn.
+ * <li>The tables of tails pool the turns of a start, and give the median of the starts, for baselines too. Ratios are
+ * of neighbouring turns, so their p99.9 needs some thousand commands in each turn.
  * <li>With {@code --warmup-cap 0} the open loops come first instead. They begin 0.3 s after the system's first answer,
  * since the caller waits that long for the answers to its other tries.
  * <li>The caller sleeps until a command is due. The kernel wakes it up to 50 us late, which counts for every system.
@@ -138,6 +142,34 @@
  * forces a small file; above 3 ms the disk counts as busy, whoever made it so. The measured JVMs log their safepoints.
  * <li>A net latency is the measured one less the time in which any core was paused. The queue that a pause leaves
  * behind, shorter pauses and a slow disk still count against the system.
+ * </ul>
+ *
+ * <h2>Emulated disks and state machines</h2>
+ * Three members on one disk all stall together, and the rig's state machine takes no time. These options emulate what
+ * a deployment has instead, for Balsa, its baselines and jgroups-raft, in one JVM or as processes.
+ *
+ * <pre>
+ * rig --mtu 1500 --size 64 --disk-us 100 --stalls leader,follower --rates 1000 --outstanding ''
+ * rig --mtu 1500 --size 64 --disk-us 100 --apply-ms 0,2 --outstanding 1
+ * </pre>
+ *
+ * <ul>
+ * <li>With {@code --disk-us} the members' files lie in {@code /dev/shm}, and {@link io.balsa.harness.EmulatedDisks}
+ * makes each force sleep. That needs {@code cc}; otherwise the rig exits with status 69. A start fails unless lone
+ * writes are seen to force a majority of the disks.
+ * <li>A force takes the same time whatever its size and system call, and forces overlap. So these disks cannot compare
+ * log writers, or give a rate in bytes.
+ * <li>With {@code --stalls}, one force of each {@code --stall-every} stops its disk for {@code --stall-ms}. The seed
+ * and the round pick it. A system that forces more often meets more stalls.
+ * <li>An open loop counts the stalls within its turns. One is felt if a call waited through half of it, for whatever
+ * reason. The net count leaves out the computer's pauses, and stalls at a follower show the remaining noise.
+ * <li>With {@code --apply-ms} each member's state machine sleeps for each command, and wakes about 0.1 ms late.
+ * jgroups-raft then gets {@code send_commits_immediately}, so that its followers apply before the next command comes.
+ * With 0 among the values, a table gives the difference of the medians, also as a number of applies.
+ * <li>Each combination of {@code --stalls} and {@code --apply-ms} has all its turns in a row, in the same JVMs. Starts,
+ * warm-ups and reads have neither.
+ * <li>Each emulation has its own tables and charts, with a line that begins "emulated:". Its cells have
+ * {@code emulated} in the JSON, and {@code --from} keeps them apart from real figures.
  * </ul>
  *
  * <h2>Overload, and many streams</h2>

@@ -65,7 +65,11 @@ final class RigCommandsTest {
         "growth picture.svg,REPEATS", "reads often,REPEATS", "pause,persistent|copied", "young 1 raw,raw",
         "--quick lease,lease must be the first word", "--durability none,--durability", "--reads 1,--reads",
         "--layout hosts --tcp reno,--tcp", "--layout hosts --state 1,--state", "grow,grow",
-        "--baseline=,--baseline needs", "groups --baseline=,--baseline needs", "queries 0,ROUNDS"})
+        "--baseline=,--baseline needs", "groups --baseline=,--baseline needs", "queries 0,ROUNDS",
+        "--disk-us 0,--disk-us", "--stalls leader,needs --disk-us", "--disk-us 9 --stall-ms 5,needs --stalls",
+        "--apply-ms NaN,--apply-ms", "--apply-ms 1 --layout sockets,--layout", "--disk-us 9 --systems etcd,etcd",
+        "--disk-us 9 --kills 1,--kills", "--disk-us 9 --durability memory,forced", "--apply-ms 2 --rates 500,keep up",
+        "--disk-us 9 --stalls all --rates 50,between two calls"})
     void aMistakeIsRefusedInOneLineThatNamesIt(String line, String named) {
         final String refusal =
             assertThrows(IllegalArgumentException.class, () -> RigCommands.parse(words(line))).getMessage();

@@ -1,5 +1,13 @@
 package io.balsa.benchmarks.rig.jobs;
 
+import io.balsa.harness.EmulatedDisk;
+import io.balsa.harness.EmulatedDisks;
+import io.balsa.benchmarks.rig.load.Span;
+import io.balsa.benchmarks.rig.load.Subject;
+import io.balsa.benchmarks.rig.peers.Setting;
+import java.util.LinkedHashMap;
+import java.util.stream.Collectors;
+import java.util.stream.IntStream;
 import java.io.IOException;
 import java.lang.ProcessBuilder.Redirect;
 import java.nio.file.Files;
@@ -28,6 +36,8 @@ final class JobProcess implements AutoCloseable {
     private final Job job;
     private final Path scratch;
     private final Path memory;
+    private final Path data;
+    private final List<EmulatedDisk> disks = new ArrayList<>();
     private final Child process;
     private final List<Cell> cells = new ArrayList<>();
     private final List<Watched> openLoops = new ArrayList<>();
@@ -37,16 +47,26 @@ final class JobProcess implements AutoCloseable {
     private record Watched(Cell cell, Watch.Seen seen) {}
 
     /** Starts the process, with a fresh directory under {@code dir} and another in memory. Its first turn begins. */
-    JobProcess(Job job, Path dir, int firstPort) throws IOException {
+    JobProcess(Job job, Path dir, int firstPort) throws IOException, InterruptedException {
         this.job = job;
         scratch = Files.createTempDirectory(dir, "rig-");
-        memory = Files.createTempDirectory(Files.isDirectory(SHARED_MEMORY) ? SHARED_MEMORY : dir, "balsa-rig-");
+        memory = Files.createTempDirectory(job.ownDisks() || Files.isDirectory(SHARED_MEMORY) ? SHARED_MEMORY : dir,
+            "balsa-rig-");
+        data = job.ownDisks() ? memory.resolve("disks") : scratch;
         try {
-            process = Launch.of(job.command(scratch, memory, firstPort)).errorsTo(Redirect.INHERIT).start();
-        } catch (IOException e) {
+            process = Launch.of(job.command(scratch, data, memory, firstPort))
+                .variables(job.ownDisks() ? emulateDisks() : Map.of()).errorsTo(Redirect.INHERIT).start();
+        } catch (IOException | InterruptedException e) {
             deleteDirectories();
             throw e;
         }
+    }
+
+    private Map<String, String> emulateDisks() throws IOException, InterruptedException {
+        final EmulatedDisks emulated = EmulatedDisks.create(scratch, memory,
+            IntStream.range(0, Subject.NODES).mapToObj(id -> Setting.home(data, id)).toList());
+        disks.addAll(emulated.disks());
+        return emulated.variables();
     }
 
     String title() {
@@ -93,7 +113,7 @@ final class JobProcess implements AutoCloseable {
                 if (line.equals(Turn.REQUEST)) {
                     return true;
                 } else if (line.equals(Watch.REQUEST)) {
-                    watch = new Watch(scratch);
+                    watch = new Watch(data);
                 } else if (line.startsWith(Cell.PREFIX) && watch != null) {
                     openLoops.add(new Watched(cell(line, round), watch.stop()));
                     watch = null;
@@ -118,13 +138,26 @@ final class JobProcess implements AutoCloseable {
     /** Returns all cells. It analyses the open loops, which would disturb a measurement. */
     List<Cell> cells() throws IOException {
         final List<Cell> all = new ArrayList<>(cells);
-        for (Watched loop : openLoops) {
-            final List<Incident> incidents = new ArrayList<>(loop.seen().incidents());
-            incidents.addAll(Safepoints.read(memory));
-            all.addAll(new Tails(Timeline.read(memory, (int) loop.cell().number("load")), incidents)
-                .cells(loop.cell().with(Map.of("privileged", loop.seen().privileged() ? 1.0 : 0.0))));
+        for (List<Watched> turns : openLoops.stream().collect(
+            Collectors.groupingBy(turn -> turn.cell().identity(), LinkedHashMap::new, Collectors.toList())).values()) {
+            all.addAll(analysed(turns));
         }
         return all;
+    }
+
+    private List<Cell> analysed(List<Watched> turns) throws IOException {
+        final List<Incident> incidents = new ArrayList<>(Safepoints.read(memory));
+        final List<Timeline> timelines = new ArrayList<>();
+        final List<Cell> measured = new ArrayList<>();
+        for (Watched turn : turns) {
+            incidents.addAll(turn.seen().incidents());
+            timelines.add(Timeline.read(memory.resolve(turn.cell().values().get(Cell.TIMELINE))));
+            measured.add(turn.cell().with(Map.of("privileged", turn.seen().privileged() ? 1.0 : 0.0)));
+        }
+        final List<Span> stalls = disks.stream().flatMap(disk -> disk.stalls().stream())
+            .map(stall -> new Span(stall.fromNs(), stall.toNs())).toList();
+        stalls.forEach(stall -> incidents.add(new Incident(Incident.Cause.DISK, stall)));
+        return new Tails(timelines, incidents, stalls).cells(measured);
     }
 
     void kill() {

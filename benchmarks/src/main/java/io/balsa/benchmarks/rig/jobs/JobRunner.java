@@ -99,7 +99,7 @@ public final class JobRunner {
         return copy;
     }
 
-    private synchronized boolean start(Job job) throws IOException {
+    private synchronized boolean start(Job job) throws IOException, InterruptedException {
         if (!ending) {
             System.err.println(job.title());
             running.add(new JobProcess(job, dir, Ports.firstFor(ProcessHandle.current().pid() + running.size())));

@@ -76,7 +76,7 @@ public interface Subject extends AutoCloseable {
 
     /** The node that took the last write that was answered. */
     default int leader() throws Exception {
-        throw new UnsupportedOperationException("not told where the nodes share a JVM");
+        throw new UnsupportedOperationException("this system does not tell its leader");
     }
 
     /** Begins anew to count how long the stages of an operation take, where the system tells. */

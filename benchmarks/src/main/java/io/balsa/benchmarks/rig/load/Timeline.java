@@ -1,5 +1,6 @@
 package io.balsa.benchmarks.rig.load;
 
+import java.util.stream.Stream;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.file.Files;
@@ -71,6 +72,12 @@ public final class Timeline {
         return new Span(dueNs(operation), dueNs(operation) + latencies[operation]);
     }
 
+    /** Returns the part of each operation's wait that lies in a span, where there is one. */
+    public Stream<Span> waitsWithin(Span span) {
+        return IntStream.range(0, count()).mapToObj(this::waitOf).filter(span::meets)
+            .map(wait -> new Span(Math.max(wait.fromNs(), span.fromNs()), Math.min(wait.toNs(), span.toNs())));
+    }
+
     /** Returns the longest latency of the operations that were due in a span. */
     public long longestNs(Span due) {
         return IntStream.range(0, count())
@@ -122,20 +129,17 @@ public final class Timeline {
         return stalls;
     }
 
-    /** Returns where the measuring process leaves the timeline of this rate. */
-    private static Path file(Path memory, int perSecond) {
-        return memory.resolve("timeline-" + perSecond);
+    /** Writes a new file into this folder, and returns it. */
+    public Path writeTo(Path memory) throws IOException {
+        final ByteBuffer bytes = ByteBuffer.allocate(Long.BYTES * (2 + count()));
+        bytes.asLongBuffer().put(startNs).put(perSecond).put(latencies);
+        return Files.write(memory.resolve("timeline-" + startNs), bytes.array());
     }
 
-    public void writeTo(Path memory) throws IOException {
-        final ByteBuffer bytes = ByteBuffer.allocate(Long.BYTES * (1 + count()));
-        bytes.asLongBuffer().put(startNs).put(latencies);
-        Files.write(file(memory, perSecond), bytes.array());
-    }
-
-    public static Timeline read(Path memory, int perSecond) throws IOException {
-        final ByteBuffer bytes = ByteBuffer.wrap(Files.readAllBytes(file(memory, perSecond)));
+    public static Timeline read(Path file) throws IOException {
+        final ByteBuffer bytes = ByteBuffer.wrap(Files.readAllBytes(file));
         final long startNs = bytes.getLong();
+        final int perSecond = (int) bytes.getLong();
         final long[] latencies = new long[bytes.remaining() / Long.BYTES];
         bytes.asLongBuffer().get(latencies);
         return new Timeline(startNs, perSecond, latencies);

@@ -1,5 +1,6 @@
 package io.balsa.benchmarks.rig.peers;
 
+import java.util.concurrent.TimeUnit;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.channels.FileChannel;
@@ -22,6 +23,7 @@ public final class Board {
     /** Holds how far a running clock is behind the monotonic one, or the negated time of a stopped clock. */
     private static final int CLOCK = 0;
     private static final int WAITING = Long.BYTES;
+    private static final int APPLY_NS = 2 * Long.BYTES;
 
     private final UnsafeBuffer numbers;
 
@@ -38,10 +40,34 @@ public final class Board {
         return STRIDE * (1 + group * Subject.NODES + id);
     }
 
-    /** Returns where a member's state machine reports how many commands it has applied. */
+    /** Returns where a member's state machine reports how many commands it has applied, and spends its time. */
     public LongConsumer counter(int group, int id) {
         final int offset = offset(group, id);
-        return count -> numbers.putLongRelease(offset, count);
+        return count -> {
+            final long applyNs = applyNs();
+            if (applyNs > 0) {
+                sleep(applyNs);
+            }
+            numbers.putLongRelease(offset, count);
+        };
+    }
+
+    /** Spinning would take the cores that the members share, and parking would use up an engine's wake-up. */
+    private static void sleep(long ns) {
+        try {
+            TimeUnit.NANOSECONDS.sleep(ns);
+        } catch (InterruptedException e) {
+            Thread.currentThread().interrupt();
+        }
+    }
+
+    /** Makes all state machines take this time for each command. */
+    public void setApplyNs(long ns) {
+        numbers.putLongVolatile(APPLY_NS, ns);
+    }
+
+    long applyNs() {
+        return numbers.getLongVolatile(APPLY_NS);
     }
 
     /** Returns the counts of the first groups, by group and member. */

@@ -28,6 +28,7 @@ public enum Contender {
     FOLLOWERSTREAM("Balsa, typed stream at a follower", "as the typed stream, called at a follower; one JVM only"),
     SEALED("Balsa, sealed", "as Balsa, with a cluster key"),
     CALLS("Balsa, by calls", "as Balsa, with the log writer CALLS"),
+    TYPEDCALLS("Balsa, typed, by calls", "as typed submit, with the log writer CALLS"),
     BATCHED("Balsa, batch interval", "as Balsa, with the batchInterval of --batch-ms; forced only"),
     CLIENT("Balsa, remote stream", "as Balsa, with sessions; one ordered stream of a BalsaClient, sealed with a client "
         + "key; processes only"),
@@ -82,7 +83,12 @@ public enum Contender {
 
     public boolean isBalsa() {
         return this == BALSA || this == TYPED || this == STREAM || this == SEALED || this == CALLS || this == BATCHED
-            || this == FOLLOWERSTREAM;
+            || this == FOLLOWERSTREAM || this == TYPEDCALLS;
+    }
+
+    /** Tells whether it can be measured with emulated disks and state machines. */
+    public boolean takesEmulation() {
+        return isBalsa() || isTypedPeer() || this == JGROUPS || this == CLIENT;
     }
 
     private boolean isTypedPeer() {
@@ -93,7 +99,7 @@ public enum Contender {
     public Optional<Contender> counterpart() {
         return switch (this) {
             case BALSA, CALLS, BATCHED -> Optional.of(JGROUPS);
-            case TYPED -> Optional.of(JGROUPSTYPED);
+            case TYPED, TYPEDCALLS -> Optional.of(JGROUPSTYPED);
             case STREAM -> Optional.of(JGROUPSSTREAM);
             default -> Optional.empty();
         };
@@ -102,7 +108,7 @@ public enum Contender {
     /** Returns the system that stands for all with the same kind of commands and way of waiting. */
     public Contender family() {
         return switch (this) {
-            case TYPED, JGROUPSTYPED -> JGROUPSTYPED;
+            case TYPED, TYPEDCALLS, JGROUPSTYPED -> JGROUPSTYPED;
             case STREAM, FOLLOWERSTREAM, JGROUPSSTREAM -> JGROUPSSTREAM;
             default -> JGROUPS;
         };
@@ -120,7 +126,7 @@ public enum Contender {
     /** Tells whether it is measured only where the command line names it. */
     public boolean isOptional() {
         return this == TCP || this == CALLS || this == BATCHED || this == CLIENT || this == RATISCLIENT
-            || this == FOLLOWERSTREAM || isOtherLoad();
+            || this == FOLLOWERSTREAM || this == TYPEDCALLS || isOtherLoad();
     }
 
     /** Whether its nodes take operations in their own process; else they come through the system's own client. */
@@ -130,7 +136,7 @@ public enum Contender {
 
     public boolean hasReads() {
         return !isFloor() && this != TYPED && this != STREAM && this != AERON && this != CLIENT
-            && this != RATISCLIENT && this != FOLLOWERSTREAM && !isTypedPeer();
+            && this != RATISCLIENT && this != FOLLOWERSTREAM && this != TYPEDCALLS && !isTypedPeer();
     }
 
     /** Without writes, the reads of Ratis and jgroups-raft wait for no other node. */
@@ -178,7 +184,7 @@ public enum Contender {
             case BALSA -> layout != Layout.SOCKETS || forced;
             case SEALED, CALLS, SOFAJRAFT -> layout != Layout.SOCKETS;
             case BATCHED -> layout != Layout.SOCKETS && forced;
-            case TYPED, STREAM, JGROUPS, JGROUPSTYPED, JGROUPSSTREAM, AERON, RATIS ->
+            case TYPED, TYPEDCALLS, STREAM, JGROUPS, JGROUPSTYPED, JGROUPSSTREAM, AERON, RATIS ->
                 layout == Layout.JVM || layout == Layout.PROCESSES;
         };
     }
@@ -210,8 +216,8 @@ public enum Contender {
 
     private Subject subject(Layout layout, Setting setting, Nodes nodes) {
         return switch (this) {
-            case BALSA, TYPED, STREAM, SEALED, CALLS, BATCHED, JGROUPS, JGROUPSTYPED, JGROUPSSTREAM, SOFAJRAFT, RATIS ->
-                new GateSubject(nodes, false);
+            case BALSA, TYPED, STREAM, SEALED, CALLS, BATCHED, JGROUPS, JGROUPSTYPED, JGROUPSSTREAM, SOFAJRAFT, RATIS,
+                TYPEDCALLS -> new GateSubject(nodes, false);
             case FOLLOWERSTREAM -> throw new IllegalArgumentException(this + " is measured in one JVM");
             case CLIENT -> new ClientSubject(nodes);
             case RATISCLIENT -> new RatisClientSubject(nodes);
@@ -230,11 +236,12 @@ public enum Contender {
 
     /** Starts a node of which {@link #hasMembers()} says so. */
     Member member(int id, Setting setting, Answers answers) throws Exception {
+        final MmapConfig log = this == CALLS || this == TYPEDCALLS
+            ? MmapConfig.defaults().withWriter(MmapConfig.Writer.CALLS) : MmapConfig.defaults();
         return switch (this) {
-            case BALSA, SEALED, BATCHED -> new BalsaMember(id, setting, answers, this == SEALED, MmapConfig.defaults());
-            case TYPED, STREAM, FOLLOWERSTREAM -> new TypedMember(id, setting, answers, this != TYPED);
-            case CALLS ->
-                new BalsaMember(id, setting, answers, false, MmapConfig.defaults().withWriter(MmapConfig.Writer.CALLS));
+            case BALSA, SEALED, BATCHED, CALLS -> new BalsaMember(id, setting, answers, this == SEALED, log);
+            case TYPED, TYPEDCALLS -> new TypedMember(id, setting, answers, false, log);
+            case STREAM, FOLLOWERSTREAM -> new TypedMember(id, setting, answers, true, log);
             case JGROUPS -> new JgroupsMember(id, setting, answers);
             case JGROUPSTYPED, JGROUPSSTREAM -> new TypedJgroupsMember(id, setting, answers, this == JGROUPSSTREAM);
             case SOFAJRAFT -> new SofaJraftMember(id, setting, answers);
@@ -251,7 +258,7 @@ public enum Contender {
             case RATISCLIENT -> RatisMember.forClients(id, setting);
             case AERON -> new AeronClusterNode(id, setting, layout);
             case BALSA, TYPED, STREAM, SEALED, CALLS, BATCHED, JGROUPS, JGROUPSTYPED, JGROUPSSTREAM, SOFAJRAFT, RATIS,
-                FOLLOWERSTREAM, ETCD, REDIS, FOLLOWER, COUNTER, SCRIPT, FILES, MAPPED, UDP, TCP ->
+                TYPEDCALLS, FOLLOWERSTREAM, ETCD, REDIS, FOLLOWER, COUNTER, SCRIPT, FILES, MAPPED, UDP, TCP ->
                 throw new IllegalArgumentException(this + " is not started so");
         };
     }

@@ -1,5 +1,7 @@
 package io.balsa.benchmarks.rig.peers;
 
+import java.nio.file.Files;
+import java.nio.file.Path;
 import java.io.ByteArrayInputStream;
 import java.io.DataInput;
 import java.io.DataOutput;
@@ -52,6 +54,7 @@ final class JgroupsMember implements Member {
 
     private final Answers answers;
     private final RaftHandle handle;
+    private final Board board;
 
     JgroupsMember(int id, Setting setting, Answers answers) throws Exception {
         this(id, setting, answers, new Replica(new SmallMap(setting.counter(id))));
@@ -60,8 +63,10 @@ final class JgroupsMember implements Member {
     JgroupsMember(int id, Setting setting, Answers answers, StateMachine machine) throws Exception {
         this.answers = answers;
         final boolean soon = setting.shortTimeouts();
+        final Path home = Files.createDirectories(setting.home(id));
+        board = new Board(setting);
         final String stack = String.format(Locale.ROOT, STACK, Ports.of(id, 0),
-            Ports.forAll(member -> Ports.host(member) + '[' + Ports.of(member, 0) + ']', ","), name(id), setting.dir(),
+            Ports.forAll(member -> Ports.host(member) + '[' + Ports.of(member, 0) + ']', ","), name(id), home,
             setting.forced(), soon ? 300 : 40_000, soon ? 50 : 8_000, soon ? 150 : 1_500, soon ? 150 : 600, NEVER_CUT,
             soon ? "" : LOW_LATENCY, Ports.host(id));
         final JChannel channel = new JChannel(new ByteArrayInputStream(stack.getBytes(StandardCharsets.UTF_8)));
@@ -86,6 +91,11 @@ final class JgroupsMember implements Member {
 
     /** Hands over a write, and returns the future of its reply. Throws if the node refuses it at once. */
     CompletableFuture<byte[]> set(byte[] command) {
+        // Followers then apply a slow command before the next one comes. For a quick one the messages cost more.
+        final boolean appliesSlowly = board.applyNs() > 0;
+        if (handle.raft().sendCommitsImmediately() != appliesSlowly) {
+            handle.raft().sendCommitsImmediately(appliesSlowly);
+        }
         try {
             return handle.setAsync(command, 0, command.length);
         } catch (Exception e) {

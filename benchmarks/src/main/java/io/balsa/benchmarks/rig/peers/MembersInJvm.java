@@ -36,6 +36,11 @@ final class MembersInJvm implements Subject {
         called = contender == Contender.FOLLOWERSTREAM ? follower() : leader;
     }
 
+    @Override
+    public int leader() throws InterruptedException {
+        return members.indexOf(Await.first(members, Member::leads, "a leader"));
+    }
+
     Member follower() {
         return members.get((members.indexOf(leader) + 1) % NODES);
     }

@@ -45,6 +45,10 @@ public record Setting(Path dir, Path memory, boolean forced, boolean shortTimeou
     }
 
     public Path home(int id) {
+        return home(dir, id);
+    }
+
+    public static Path home(Path dir, int id) {
         return dir.resolve("node" + id);
     }
 

@@ -27,9 +27,8 @@ public final class TypedMember implements Member {
     /** Opened by the first command, so that only the called member has one. */
     private Optional<CommandStream<Change, Long>> stream = Optional.empty();
 
-    TypedMember(int id, Setting setting, Answers answers, boolean streams) {
-        this(BalsaMember.described(id, setting, false, MmapConfig.defaults(), raft -> {}), setting.counter(id),
-            answers, streams);
+    TypedMember(int id, Setting setting, Answers answers, boolean streams, MmapConfig log) {
+        this(BalsaMember.described(id, setting, false, log, raft -> {}), setting.counter(id), answers, streams);
     }
 
     public TypedMember(BalsaNode member, LongConsumer applied, Answers answers, boolean streams) {

@@ -1,5 +1,6 @@
 package io.balsa.benchmarks.rig.plan;
 
+import java.util.concurrent.TimeUnit;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
@@ -22,11 +23,11 @@ import io.balsa.benchmarks.rig.peers.Layout;
  * @param kills       how often the leader is killed; 0: never
  * @param killed      the systems whose leaders are killed, of those that are measured
  * @param repeats     how often each system is started anew; between hosts, how often each figure is taken
- * @param rounds      how many turns each closed loop has in one start
+ * @param rounds      how many turns each load has in one start
  * @param warmNs      the shortest warm-up; three times that where the nodes are processes, which warm up apart
  * @param warmCapNs   the time after which a warm-up ends although the system is not steady; likewise
  * @param measureNs   how long each figure is measured
- * @param rateNs      how long each open loop is measured
+ * @param rateNs      how long each open loop is measured, in all its turns together
  * @param snapshotNs  the time between the snapshots of a node in an open loop; 0: none are asked for
  * @param trimNs      the same for all writes, with the log dropped behind each snapshot; 0: the logs may grow
  * @param from        the files of earlier runs, which are reported together instead of measuring
@@ -39,13 +40,14 @@ import io.balsa.benchmarks.rig.peers.Layout;
  * @param batchNs     the batch interval of {@link Contender#BATCHED}
  * @param baselines   other checkouts, see {@link Build}
  * @param syscalls    whether a further turn of each closed loop counts system calls
+ * @param emulations  what is emulated while the writes are measured, one after the other; all have the same disks
  */
 public record Plan(List<Contender> systems, List<Integer> outstanding, List<Integer> sizes, List<Layout> layouts,
                    List<Boolean> durable, List<Integer> rates, boolean reads, boolean writesOnly, int kills,
                    List<Contender> killed, int repeats, int rounds, long warmNs, long warmCapNs, long measureNs,
                    long rateNs, long snapshotNs, long trimNs, List<Path> from, Path dir, Path out,
                    List<String> jvmOptions, HostsPlan hosts, int mtu, int retries, long batchNs,
-                   List<Path> baselines, boolean syscalls) {
+                   List<Path> baselines, boolean syscalls, List<Emulation> emulations) {
     /** A sample is distrusted when other processes and the hypervisor together took more. */
     public static final double MAX_FOREIGN_CORES = 0.3;
 
@@ -88,9 +90,14 @@ public record Plan(List<Contender> systems, List<Integer> outstanding, List<Inte
         return layout == Layout.JVM ? warmCapNs : 3 * warmCapNs;
     }
 
-    /** Returns how long an open loop runs before it is measured. */
-    public long rateSettleNs() {
-        return rateNs / 12;
+    /** Returns what is emulated during starts, warm-ups and reads. */
+    public Emulation calm() {
+        return emulations.getFirst().calm();
+    }
+
+    /** Returns how long an open loop runs before it is measured for {@code ns}. The watch starts meanwhile. */
+    public static long rateSettleNs(long ns) {
+        return Math.max(ns / 12, TimeUnit.MILLISECONDS.toNanos(150));
     }
 
     /** A median needs fewer writes than a rate does, and a 99th percentile needs more. */

@@ -3,6 +3,7 @@ package io.balsa.benchmarks.rig.plan;
 import static io.balsa.benchmarks.rig.plan.OptionParser.require;
 import static io.balsa.benchmarks.rig.plan.OptionParser.requireWithin;
 
+import picocli.CommandLine.Mixin;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
@@ -17,7 +18,8 @@ import picocli.CommandLine.ParseResult;
 
 /** Holds the options of a comparison, and makes its {@link Plan}. A preset overrides the options before it. */
 public final class PlanOptions {
-    private static final String DEFAULT = " (default: ${DEFAULT-VALUE})";
+    static final String DEFAULT = " (default: ${DEFAULT-VALUE})";
+
     private static final List<String> ONLY_HOSTS =
         List.of("--link", "--measures", "--rmem-max", "--tcp", "--large", "--state");
     private static final List<String> NOT_HOSTS = List.of("--outstanding", "--rates", "--reads", "--warmup-cap",
@@ -27,10 +29,11 @@ public final class PlanOptions {
         "files, mapped, udp (the floors), balsa, typed (its submit), stream (its typed stream), sealed (with a cluster "
             + "key), jgroups, jgroupstyped and jgroupsstream (with the work of typed and stream), aeron, sofajraft, "
             + "ratis, etcd, redis (default: all that are installed)",
-        "only when named: calls (Balsa with the other log writer), batched (with a batch interval); in one "
-            + "JVM followerstream (stream at a follower); as processes "
+        "only when named: calls and typedcalls (balsa and typed with the log writer CALLS), "
+            + "batched (with a batch interval); in one JVM followerstream (stream at a follower); as processes "
             + "client (Balsa's remote stream) and ratisclient; at sockets follower (SET there), counter (INCR of one "
             + "key) and script (the same by EVAL)",
+        "with --disk-us or --apply-ms: those of Balsa and jgroups-raft (default: typed,jgroupstyped)",
         "hosts: tcp (the limit), sealed, balsa, etcd, sofajraft (default: all but balsa)"})
     List<Contender> systems = Stream.of(Contender.values()).filter(any -> !any.isOptional()).toList();
     @Option(names = "--baseline", paramLabel = "DIR", description = Build.HELP)
@@ -48,14 +51,17 @@ public final class PlanOptions {
     @Option(names = "--durability", paramLabel = "NAME", description = "forced; memory" + DEFAULT)
     List<String> durability = List.of(Plan.durability(true));
     @Option(names = "--outstanding", paramLabel = "N",
-        description = "operations under way in a closed loop; at sockets, connections" + DEFAULT)
+        description = "operations under way in a closed loop; at sockets, connections; '' for none" + DEFAULT)
     List<Integer> outstanding = List.of(1, 16, 64, 256, 1024);
     @Option(names = "--size", paramLabel = "BYTES", description = "of a command; hosts: of a small value" + DEFAULT)
     List<Integer> sizes = List.of(64, 1024);
     @Option(names = "--rates", paramLabel = "N", description = "operations a second in an open loop of the first size")
     List<Integer> rates = List.of();
-    @Option(names = "--rate-seconds", paramLabel = "S", description = "for each open loop (default: --seconds, or 3)")
-    double rateSeconds = 3;
+    @Option(names = "--rate-seconds", paramLabel = "S",
+        description = "for each open loop, which --rounds divides into turns (default: --seconds for each turn)")
+    double rateSeconds;
+    @Mixin
+    final EmulationOptions emulation = new EmulationOptions();
     @Option(names = "--snapshots", paramLabel = "S", description = "between the snapshots of a node in an open loop")
     double snapshotSeconds;
     @Option(names = "--trim", paramLabel = "S",
@@ -75,7 +81,7 @@ public final class PlanOptions {
     @Option(names = "--retries", paramLabel = "N", description = "how often a turn is repeated when others took more "
         + "than " + Plan.MAX_FOREIGN_CORES + " of a core" + DEFAULT)
     int retries = 2;
-    @Option(names = "--rounds", paramLabel = "N", description = "turns of each closed loop in one start" + DEFAULT)
+    @Option(names = "--rounds", paramLabel = "N", description = "turns of each load in one start" + DEFAULT)
     int rounds = 5;
     @Option(names = "--seconds", paramLabel = "S", description = {"of a turn; best a multiple of --trim" + DEFAULT,
         "hosts: for pipelined; a third for small and large, twice that for down (default: 2)"})
@@ -163,11 +169,14 @@ public final class PlanOptions {
         }
         if (hosts) {
             fitToHosts(given, durable);
+        } else if (emulation.emulates() && !given.hasMatchedOption("--systems")
+            && !given.hasMatchedOption("--clients")) {
+            systems = List.of(Contender.TYPED, Contender.JGROUPSTYPED);
         } else if (given.hasMatchedOption("--quick") && !given.hasMatchedOption("--systems")) {
             systems = systems.stream().filter(system -> system != Contender.SEALED).toList();
         }
-        if (given.hasMatchedOption("--seconds") && !given.hasMatchedOption("--rate-seconds")) {
-            rateSeconds = seconds;
+        if (!given.hasMatchedOption("--rate-seconds")) {
+            rateSeconds = rounds * seconds;
         }
         require(rounds > 0, "--rounds takes 1 or more, not " + rounds);
         require(seconds > 0 && rateSeconds > 0 && snapshotSeconds >= 0,
@@ -186,12 +195,14 @@ public final class PlanOptions {
             require(rate > 0 && rate * rateSeconds <= Timeline.MAX_OPERATIONS, "an open loop has 1 to "
                 + Timeline.MAX_OPERATIONS + " operations: change --rates " + rate + " or --rate-seconds");
         }
-        return new Plan(systems, outstanding, sizes, layouts, durable, rates,
+        final Plan plan = new Plan(systems, outstanding, sizes, layouts, durable, rates,
             OptionParser.is("--reads", reads, "yes", "no"), writesOnly, kills, killed, repeats, rounds, nanos(warm),
             nanos(warmCap), nanos(seconds), nanos(rateSeconds), nanos(snapshotSeconds), nanos(trimSeconds), from,
             dir.toAbsolutePath(), out.toAbsolutePath(),
             jvmOptions.isBlank() ? List.of() : List.of(jvmOptions.trim().split(" +")), hostsPlan(given), mtu, retries,
-            nanos(batchMs / 1e3), baselines, syscalls);
+            nanos(batchMs / 1e3), baselines, syscalls, emulation.emulations(given));
+        emulation.requireFit(plan);
+        return plan;
     }
 
     private void fitToHosts(ParseResult given, List<Boolean> durable) {

@@ -1,5 +1,6 @@
 package io.balsa.benchmarks.rig.reports;
 
+import io.balsa.benchmarks.rig.plan.Emulation;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Locale;
@@ -19,6 +20,10 @@ public record Cell(Map<String, String> values) {
     public static final String PREFIX = "CELL ";
     /** Names the value that the cells of neighbouring turns have in common. */
     public static final String ROUND = "round";
+    /** Names the file with the latencies of an open loop's turn. */
+    public static final String TIMELINE = "timeline";
+    /** Names the {@link Emulation#label}, which only emulated figures have. */
+    static final String EMULATED = "emulated";
 
     /** What kind of figure it is. */
     public enum Kind { WRITE, READ, PING, RATE, STALL, START, FAILOVER, IDLE }
@@ -106,6 +111,22 @@ public record Cell(Map<String, String> values) {
         final Map<String, String> all = new LinkedHashMap<>(values);
         all.put(name, text);
         return new Cell(all);
+    }
+
+    /** Returns this cell with the label of what was emulated, if anything was. */
+    public Cell under(Emulation emulation) {
+        return emulation.label().isEmpty() ? this : with(EMULATED, emulation.label());
+    }
+
+    String emulated() {
+        return values.getOrDefault(EMULATED, "");
+    }
+
+    /** Returns a cell of the values that all turns of this system and load have in common. */
+    public Cell identity() {
+        final Map<String, String> common = new LinkedHashMap<>(values);
+        common.keySet().retainAll(List.of("system", "layout", "durability", "kind", "bytes", "load", EMULATED));
+        return new Cell(common);
     }
 
     private static void number(Map<String, String> values, String name, double value) {

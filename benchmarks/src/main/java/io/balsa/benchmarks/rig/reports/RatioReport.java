@@ -11,7 +11,7 @@ import io.balsa.benchmarks.rig.peers.Contender;
 import io.balsa.benchmarks.rig.plan.Build;
 import io.balsa.harness.report.Table;
 
-/** Prints Balsa's ratios to jgroups-raft with the same work, and to other builds of Balsa. */
+/** Prints Balsa's ratios to jgroups-raft with the same work, to other builds, and between its log writers. */
 public final class RatioReport {
     /** Samples are compared where they agree in all of these. */
     private static final List<String> LOAD =
@@ -41,11 +41,13 @@ public final class RatioReport {
         if (rows.isEmpty()) {
             return;
         }
-        out.printf("%nratios: the median of neighbouring turns (quartiles); without pairs, that of the medians%n%n");
+        out.printf("%n%s%n%n",
+            results.titled("ratios: the median of neighbouring turns (quartiles); without pairs, that of the medians"));
         new Table<Row>().text("load", Row::load).text("systems", Row::systems)
             .text("rate", row -> row.ratio().of(row.rate()))
             .text("p50", row -> row.ratio().of("p50us"))
             .text("p99", row -> row.ratio().of("p99us"))
+            .text("p99.9", row -> row.ratio().of("p999us"))
             .text("cpu/op", row -> row.ratio().of("cpuUsPerOp"))
             .text("pairs", row -> row.ratio().byRound(row.rate()).length)
             .print(out, rows);
@@ -60,6 +62,9 @@ public final class RatioReport {
     }
 
     private static boolean isCompared(String one, String other) {
+        if (one.equals(Contender.TYPEDCALLS.toString()) && other.equals(Contender.TYPED.toString())) {
+            return true;
+        }
         return other.startsWith(one + Build.MARK) || Contender.named(one.split(Build.MARK, -1)[0]).counterpart()
             .filter(peer -> peer.toString().equals(other)).isPresent();
     }

@@ -1,5 +1,7 @@
 package io.balsa.benchmarks.rig.reports;
 
+import java.util.function.ToDoubleFunction;
+import io.balsa.benchmarks.rig.plan.Emulation;
 import java.io.PrintStream;
 import java.util.Arrays;
 import java.util.List;
@@ -34,6 +36,10 @@ public final class Report {
 
     /** Holds the figures of one system under one load. */
     private record Row(Results results, Topic topic, Contender system, String build, int load) {
+        Row in(Results other) {
+            return new Row(other, topic, system, build, load);
+        }
+
         List<Cell> samples() {
             return results.samples(topic, system + build, load);
         }
@@ -78,6 +84,13 @@ public final class Report {
             out.println(Calls.line(plan.systems(), Layout.HOSTS, Cell.Kind.WRITE));
             new HostsReport(plan, results).print(out);
         }
+        results.byEmulation().forEach(part -> new Report(plan, part).printTables(out));
+        plan.emulations().stream().filter(any -> any.applyNs() > 0).forEach(slow -> printApplyCost(out, slow));
+        out.println();
+        plan.systems().forEach(system -> out.printf("%s: %s%n", system.label(), system.settings()));
+    }
+
+    private void printTables(PrintStream out) {
         for (Layout layout : Layout.values()) {
             for (boolean forced : List.of(true, false)) {
                 for (int bytes : plan.sizes()) {
@@ -96,15 +109,39 @@ public final class Report {
             }
         }
         RatioReport.print(results, out);
-        out.println();
-        plan.systems().forEach(system -> out.printf("%s: %s%n", system.label(), system.settings()));
+    }
+
+    private void printApplyCost(PrintStream out, Emulation emulation) {
+        final Report slow = new Report(plan, results.under(emulation.label()));
+        final Results quick = results.under(emulation.withoutApply().label());
+        for (Layout layout : plan.layouts()) {
+            for (boolean forced : plan.durable()) {
+                for (int bytes : plan.sizes()) {
+                    slow.printApplyCost(out, new Topic(layout, forced, Cell.Kind.WRITE, bytes), quick, emulation);
+                    slow.printApplyCost(out, new Topic(layout, forced, Cell.Kind.RATE, bytes), quick, emulation);
+                }
+            }
+        }
+    }
+
+    private void printApplyCost(PrintStream out, Topic topic, Results quick, Emulation emulation) {
+        final List<Integer> loads = topic.kind() == Cell.Kind.RATE ? plan.rates() : plan.outstanding();
+        final ToDoubleFunction<Row> addedUs =
+            row -> row.spread("p50us").median() - row.in(quick).spread("p50us").median();
+        printRows(out, "what the apply adds to the p50: " + topic.title(),
+            rows(topic, plan.systems(), loads, "p50us").stream().filter(row -> row.in(quick).has("p50us")).toList(),
+            systemAndLoad(topic)
+                .text("us without", row -> row.in(quick).median("p50us"))
+                .text("us with", row -> row.median("p50us"))
+                .number("us added", "%,.0f", addedUs)
+                .number("applies", "%.2f", row -> 1e3 * addedUs.applyAsDouble(row) / emulation.applyNs()));
     }
 
     private void printLoads(PrintStream out, Topic topic, List<Integer> loads) {
         if (!results.any(topic::covers)) {
             return;
         }
-        out.printf("%n%s%n", topic.title());
+        out.printf("%n%s%n", results.titled(topic.title()));
         printCalls(out, topic);
         final Table<Row> measured = loads(topic);
         final Table<Row> missing =
@@ -229,9 +266,9 @@ public final class Report {
             .filter(row -> row.has(name)).toList();
     }
 
-    private static void printRows(PrintStream out, String title, List<Row> rows, Table<Row> table) {
+    private void printRows(PrintStream out, String title, List<Row> rows, Table<Row> table) {
         if (!rows.isEmpty()) {
-            out.printf("%n%s%n%n", title);
+            out.printf("%n%s%n%n", results.titled(title));
             table.print(out, rows);
         }
     }

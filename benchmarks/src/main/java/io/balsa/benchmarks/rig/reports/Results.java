@@ -49,6 +49,26 @@ public record Results(List<Cell> cells) {
         }
     }
 
+    /** Returns the results of each emulation apart, since no table, ratio or chart may mix them. */
+    List<Results> byEmulation() {
+        return cells.stream().map(Cell::emulated).distinct().map(this::under).toList();
+    }
+
+    Results under(String label) {
+        return new Results(cells.stream().filter(cell -> cell.emulated().equals(label)).toList());
+    }
+
+    /** Returns the label of one part of {@link #byEmulation}. It is empty for real figures. */
+    String label() {
+        return cells.isEmpty() || cells.getFirst().emulated().isEmpty() ? ""
+            : "emulated: " + cells.getFirst().emulated();
+    }
+
+    /** Returns the title of a table or chart, with any label as a second line. */
+    String titled(String title) {
+        return label().isEmpty() ? title : title + '\n' + label();
+    }
+
     /** All repeats of one figure. */
     double[] values(Topic topic, Contender system, int load, String name) {
         return new Results(samples(topic, system.toString(), load)).values(any -> true, name);

@@ -21,10 +21,11 @@ public final class Surroundings {
 
     public static String describe(Plan plan) throws IOException {
         final FileStore disk = Files.getFileStore(plan.dir());
-        return String.format(Locale.ROOT, "%s, %s, %d cores, %s %s, JDK %s, data on %s (%s), load %.1f at the start",
+        return String.format(Locale.ROOT, "%s, %s, %d cores, %s %s, JDK %s, data on %s, load %.1f at the start",
             Instant.now().truncatedTo(ChronoUnit.MINUTES), processor(), Runtime.getRuntime().availableProcessors(),
             System.getProperty("os.name"), System.getProperty("os.version"), System.getProperty("java.version"),
-            disk.name(), disk.type(), ManagementFactory.getOperatingSystemMXBean().getSystemLoadAverage())
+            plan.calm().hasDisks() ? "emulated disks" : disk.name() + " (" + disk.type() + ")",
+            ManagementFactory.getOperatingSystemMXBean().getSystemLoadAverage())
             + (plan.layout() == Layout.HOSTS ? network(plan) : "")
             + (plan.mtu() > 0 ? ", off loopback with an MTU of " + plan.mtu() : "")
             + (plan.systems().contains(Contender.BATCHED) ? ", batch interval " + plan.batchNs() / 1e6 + " ms" : "");

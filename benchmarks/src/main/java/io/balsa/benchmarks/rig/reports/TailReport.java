@@ -1,5 +1,6 @@
 package io.balsa.benchmarks.rig.reports;
 
+import java.util.Arrays;
 import java.io.PrintStream;
 import java.math.BigDecimal;
 import java.util.Comparator;
@@ -22,7 +23,18 @@ record TailReport(Plan plan, Results results, Topic topic, int rate) {
     private static final List<Double> SHOWN_NET = List.of(99.0, 99.9, 99.99);
     private static final int STALLS_SHOWN = 3;
 
-    private record Stall(Contender system, Cell cell) {
+    /** Names a system in one build. */
+    private record Row(Contender contender, String build) {
+        String label() {
+            return contender.label() + build;
+        }
+
+        boolean isFloor() {
+            return contender.isFloor();
+        }
+    }
+
+    private record Stall(Row system, Cell cell) {
     }
 
     /** Returns a report for each rate that was measured. */
@@ -32,28 +44,46 @@ record TailReport(Plan plan, Results results, Topic topic, int rate) {
     }
 
     /** Returns the systems that were measured; the floors stand beside those of every layout. */
-    private List<Contender> systems() {
-        final List<Contender> measured =
-            plan.systems().stream().filter(system -> values(system, Tails.name(50, false)).length > 0).toList();
-        return topic.layout() != Layout.JVM && measured.stream().allMatch(Contender::isFloor) ? List.of() : measured;
+    private List<Row> systems() {
+        final List<Row> measured = plan.systems().stream()
+            .flatMap(system -> results.builds(system).stream().map(build -> new Row(system, build)))
+            .filter(system -> values(system, Tails.name(50, false)).length > 0).toList();
+        return topic.layout() != Layout.JVM && measured.stream().allMatch(Row::isFloor) ? List.of() : measured;
     }
 
     void print(PrintStream out) {
-        out.printf(Locale.ROOT, "%n%s, ms from when each was due; net: less the machine's pauses%n%n", title());
-        final Table<Contender> table = new Table<Contender>().text("system", Contender::label);
-        SHOWN.forEach(at -> table.text(title(at), system -> milliseconds(system, Tails.name(at, false))));
-        table.text("longest", system -> milliseconds(system, "maxus"));
+        printTitle(out, title() + ", ms from when each was due; net: less the machine's pauses");
+        final Table<Row> table = new Table<Row>().text("system", Row::label);
+        SHOWN.forEach(at -> table.text(title(at), system -> milliseconds(median(system, Tails.name(at, false)))));
+        table.text("longest", system -> milliseconds(Spread.of(values(system, "maxus")).greatest()));
         SHOWN_NET.forEach(at -> table.text((SHOWN_NET.indexOf(at) == 0 ? "net: " : "") + title(at),
-            system -> milliseconds(system, Tails.name(at, true))));
-        table.number("never sent", "%,.0f", system -> median(system, "unsent")).print(out, systems());
+            system -> milliseconds(median(system, Tails.name(at, true)))));
+        table.number("never sent", "%,.0f", system -> total(system, "unsent")).print(out, systems());
+        printFelt(out);
         printIncidents(out);
         printStalls(out);
     }
 
+    private void printTitle(PrintStream out, String title) {
+        out.printf("%n%s%n%n", results.titled(title));
+    }
+
+    private void printFelt(PrintStream out) {
+        if (systems().stream().anyMatch(system -> total(system, FeltStalls.STALLS) > 0)) {
+            printTitle(out, "stalls of the disks in all starts; a call feels one if it waits through half of it");
+            new Table<Row>().text("system", Row::label)
+                .number("stalls", "%,.0f", system -> total(system, FeltStalls.STALLS))
+                .number("felt", "%,.0f", system -> total(system, FeltStalls.FELT))
+                .number("net: felt", "%,.0f", system -> total(system, FeltStalls.FELT_NET))
+                .number("calls that felt one", "%,.0f", system -> total(system, FeltStalls.CALLS))
+                .print(out, systems());
+        }
+    }
+
     private void printIncidents(PrintStream out) {
-        out.printf("%nmeanwhile, on all nodes together: ms in all (the longest), and in the last three columns how "
-            + "often (ms of the longest latency around them)%n%n");
-        final Table<Contender> table = new Table<Contender>().text("system", Contender::label);
+        printTitle(out, "meanwhile, on all nodes together: ms in all (the longest), and in the last three columns how "
+            + "often (ms of the longest latency around them)");
+        final Table<Row> table = new Table<Row>().text("system", Row::label);
         for (Cause cause : Cause.values()) {
             table.text(cause.words(), system -> sum(system, cause));
         }
@@ -64,14 +94,14 @@ record TailReport(Plan plan, Results results, Topic topic, int rate) {
         }
     }
 
-    private String sum(Contender system, Cause cause) {
+    private String sum(Row system, Cause cause) {
         final double amount = median(system, Tails.name(cause, cause.lasts() ? "Ms" : "Count"));
         return amount == 0 ? "0"
             : String.format(Locale.ROOT, "%,.0f (%,.0f)", amount, median(system, Tails.name(cause, "LongestMs")));
     }
 
     private void printStalls(PrintStream out) {
-        out.printf("%nthe longest stalls%n%n");
+        printTitle(out, "the longest stalls");
         new Table<Stall>()
             .text("system", stall -> stall.system().label())
             .number("ms", "%,.1f", stall -> stall.cell().number("ms"))
@@ -80,26 +110,28 @@ record TailReport(Plan plan, Results results, Topic topic, int rate) {
             .print(out, systems().stream().flatMap(this::longestStalls).toList());
     }
 
-    private Stream<Stall> longestStalls(Contender system) {
-        final Topic stalls = topicOf(system, Cell.Kind.STALL);
-        return results.cells().stream()
-            .filter(cell -> stalls.covers(cell) && cell.is("system", system) && cell.is("load", rate))
+    private Stream<Stall> longestStalls(Row system) {
+        return samples(system, Cell.Kind.STALL).stream()
             .sorted(Comparator.comparingDouble(cell -> -cell.number("ms"))).limit(STALLS_SHOWN)
             .map(cell -> new Stall(system, cell));
     }
 
     /** Returns the percentile plot, as SVG. */
     String chart() {
-        return Chart.beside(title(), List.of(plot("milliseconds from when a command was due", false),
+        return Chart.beside(results.titled(title()), List.of(plot("milliseconds from when a command was due", false),
             plot("the same, less the machine's pauses", true)));
     }
 
     private Chart plot(String yTitle, boolean net) {
         final Chart chart = Chart.ofPercentiles(yTitle);
-        for (Contender system : systems()) {
+        for (Row system : systems()) {
             for (double at : Tails.PERCENTILES) {
-                chart.percentile(system.colour(), system.label(), at,
-                    Math.max(1, median(system, Tails.name(at, net))) / 1e3);
+                final double ms = Math.max(1, median(system, Tails.name(at, net))) / 1e3;
+                if (system.build().isEmpty()) {
+                    chart.percentile(system.contender().colour(), system.label(), at, ms);
+                } else {
+                    chart.percentile(system.contender() + system.build(), at, ms);
+                }
             }
         }
         return chart;
@@ -114,20 +146,26 @@ record TailReport(Plan plan, Results results, Topic topic, int rate) {
         return "p" + BigDecimal.valueOf(percentile).stripTrailingZeros().toPlainString();
     }
 
-    private String milliseconds(Contender system, String name) {
-        final double ms = median(system, name) / 1e3;
+    private static String milliseconds(double us) {
+        final double ms = us / 1e3;
         return String.format(Locale.ROOT, ms < 10 ? "%.2f" : ms < 100 ? "%.1f" : "%,.0f", ms);
     }
 
-    private double median(Contender system, String name) {
+    private double median(Row system, String name) {
         return Spread.of(values(system, name)).median();
     }
 
-    private double[] values(Contender system, String name) {
-        return results.values(topicOf(system, Cell.Kind.RATE), system, rate, name);
+    private double[] values(Row system, String name) {
+        return new Results(samples(system, Cell.Kind.RATE)).values(any -> true, name);
     }
 
-    private Topic topicOf(Contender system, Cell.Kind kind) {
-        return new Topic(system.isFloor() ? Layout.JVM : topic.layout(), topic.forced(), kind, topic.bytes());
+    private double total(Row system, String name) {
+        return Arrays.stream(values(system, name)).sum();
+    }
+
+    private List<Cell> samples(Row system, Cell.Kind kind) {
+        final Layout layout = system.isFloor() ? Layout.JVM : topic.layout();
+        return results.samples(new Topic(layout, topic.forced(), kind, topic.bytes()),
+            system.contender() + system.build(), rate);
     }
 }

@@ -1,5 +1,6 @@
 package io.balsa.benchmarks.rig.reports;
 
+import java.util.Comparator;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -12,8 +13,12 @@ import io.balsa.benchmarks.rig.watch.Incident;
 import io.balsa.benchmarks.rig.watch.Incident.Cause;
 import org.HdrHistogram.Histogram;
 
-/** Sets the latencies of an open loop beside what happened meanwhile. */
-public record Tails(Timeline timeline, List<Incident> incidents) {
+/**
+ * Pools the turns of an open loop, and sets their latencies beside what happened meanwhile.
+ *
+ * @param diskStalls the stalls of emulated disks
+ */
+public record Tails(List<Timeline> turns, List<Incident> incidents, List<Span> diskStalls) {
     /** The points of the plot. */
     static final List<Double> PERCENTILES =
         List.of(50.0, 75.0, 90.0, 95.0, 98.0, 99.0, 99.5, 99.8, 99.9, 99.95, 99.98, 99.99);
@@ -35,40 +40,56 @@ public record Tails(Timeline timeline, List<Incident> incidents) {
         return cause.name().toLowerCase(Locale.ROOT) + figure;
     }
 
-    /** Returns the cell of the open loop with more figures, and then a cell for each of its longest stalls. */
-    public List<Cell> cells(Cell measured) {
-        final List<Cell> cells = new ArrayList<>(List.of(measured.with(figures())));
-        for (Span stall : timeline.longestStalls(STALLS)) {
-            final Map<String, String> values = new LinkedHashMap<>();
-            for (String name : List.of("system", "layout", "durability", "bytes", "load")) {
-                values.put(name, measured.values().get(name));
+    /** Returns a cell of the pooled figures, the {@code measured} cells of the turns, and one for each long stall. */
+    public List<Cell> cells(List<Cell> measured) {
+        final Cell loop = measured.getFirst().identity();
+        final List<Cell> cells = new ArrayList<>(List.of(loop.with(figures())));
+        cells.addAll(measured);
+        final List<Cell> stalls = new ArrayList<>();
+        long earlierNs = 0;
+        for (Timeline turn : turns) {
+            for (Span stall : turn.longestStalls(STALLS)) {
+                stalls.add(loop.with("kind", "stall").with("coincided", coincided(stall)).with(Map.of(
+                    "ms", stall.ns() / 1e6, "atSecond", (earlierNs + stall.fromNs() - turn.span().fromNs()) / 1e9)));
             }
-            values.put("kind", "stall");
-            values.put("coincided", coincided(stall));
-            cells.add(Cell.of(values, stall.ns() / 1e6)
-                .with(Map.of("atSecond", (stall.fromNs() - timeline.span().fromNs()) / 1e9)));
+            earlierNs += turn.span().ns();
         }
+        stalls.stream().sorted(Comparator.comparingDouble(cell -> -cell.number("ms"))).limit(STALLS)
+            .forEach(cells::add);
         return cells;
     }
 
     private Map<String, Double> figures() {
         final Map<String, Double> figures = new LinkedHashMap<>();
+        figures.put("seconds", turns.stream().mapToLong(turn -> turn.span().ns()).sum() / 1e9);
+        if (!diskStalls.isEmpty()) {
+            figures.putAll(FeltStalls.figures(turns, diskStalls, spansInTurns(Cause.MACHINE)));
+        }
         for (boolean net : List.of(false, true)) {
-            final Histogram latencies = timeline.without(net ? spans(Cause.MACHINE, timeline.span()) : List.of());
+            final Histogram latencies = new Histogram(3);
+            turns.forEach(turn -> latencies.add(turn.without(net ? spans(Cause.MACHINE, turn.span()) : List.of())));
             PERCENTILES.forEach(at -> figures.put(name(at, net), latencies.getValueAtPercentile(at) / 1e3));
         }
         for (Cause cause : Cause.values()) {
-            final List<Span> spans = spans(cause, timeline.span());
+            final List<Span> spans = spansInTurns(cause);
             figures.put(name(cause, "Count"), (double) spans.size());
             if (cause.lasts()) {
                 figures.put(name(cause, "Ms"), Span.union(spans).stream().mapToLong(Span::ns).sum() / 1e6);
                 figures.put(name(cause, "LongestMs"), spans.stream().mapToLong(Span::ns).max().orElse(0) / 1e6);
             } else {
                 figures.put(name(cause, "LongestMs"),
-                    spans.stream().map(Tails::around).mapToLong(timeline::longestNs).max().orElse(0) / 1e6);
+                    spans.stream().map(Tails::around).mapToLong(this::longestNs).max().orElse(0) / 1e6);
             }
         }
         return figures;
+    }
+
+    private long longestNs(Span due) {
+        return turns.stream().mapToLong(turn -> turn.longestNs(due)).max().orElseThrow();
+    }
+
+    private List<Span> spansInTurns(Cause cause) {
+        return turns.stream().flatMap(turn -> spans(cause, turn.span()).stream()).toList();
     }
 
     private String coincided(Span stall) {

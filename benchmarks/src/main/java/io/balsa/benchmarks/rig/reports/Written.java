@@ -5,7 +5,6 @@ import java.math.BigDecimal;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
-import java.util.Collections;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Locale;
@@ -45,6 +44,18 @@ public final class Written {
         final List<Path> files = new ArrayList<>();
         Files.createDirectories(plan.out().getParent());
         files.add(Files.writeString(Path.of(plan.out() + ".json"), json()));
+        for (Results part : results.byEmulation()) {
+            new Written(plan, part, surroundings).writePictures(files);
+        }
+        return files;
+    }
+
+    /** Returns what the name of each picture begins with. */
+    private String prefix() {
+        return plan.out() + (results.label().isEmpty() ? "" : '-' + results.label().replaceAll("[:, ]+", "-"));
+    }
+
+    private void writePictures(List<Path> files) throws IOException {
         for (Layout layout : Layout.values()) {
             for (boolean forced : List.of(true, false)) {
                 for (int bytes : plan.sizes()) {
@@ -55,12 +66,11 @@ public final class Written {
                 writeRates(layout, bytes, files);
             }
         }
-        return files;
     }
 
     private void writeCharts(Layout layout, boolean forced, int bytes, List<Path> files) throws IOException {
         final String name =
-            String.format(Locale.ROOT, "%s-%s-%s-%d", plan.out(), layout, Plan.durability(forced), bytes);
+            String.format(Locale.ROOT, "%s-%s-%s-%d", prefix(), layout, Plan.durability(forced), bytes);
         final Topic topic = new Topic(layout, forced, Cell.Kind.WRITE, bytes);
         if (plan.outstanding().size() > 1 && results.any(topic::covers)) {
             files.add(Files.writeString(Path.of(name + ".svg"), chart(topic)));
@@ -72,13 +82,14 @@ public final class Written {
 
     /** Draws the rates of the widest load, if the run covers several kinds of work or both durabilities. */
     private void writeRates(Layout layout, int bytes, List<Path> files) throws IOException {
-        final int load = Collections.max(plan.outstanding());
+        final int load = plan.outstanding().stream().reduce(0, Math::max);
         final List<Bars.Section> sections = Stream.of(true, false)
             .flatMap(forced -> rates(new Topic(layout, forced, Cell.Kind.WRITE, bytes), load)).toList();
         if (sections.size() > 1) {
-            final Path file = Path.of(plan.out() + "-" + layout + "-" + bytes + ".svg");
+            final Path file = Path.of(prefix() + "-" + layout + "-" + bytes + ".svg");
             final String unit = String.format(Locale.ROOT, "writes a second, %,d B each, %,d outstanding", bytes, load);
-            files.add(Files.writeString(file, Bars.draw(unit, sections)));
+            final Stream<Bars.Section> label = results.label().lines().map(line -> new Bars.Section(line, List.of()));
+            files.add(Files.writeString(file, Bars.draw(unit, Stream.concat(label, sections.stream()).toList())));
         }
     }
 
@@ -150,7 +161,7 @@ public final class Written {
             }
         }
         results.floor(topic).ifPresent(floor -> latency.line("floor", floor));
-        return Chart.beside(topic.title(), List.of(throughput, latency));
+        return Chart.beside(results.titled(topic.title()), List.of(throughput, latency));
     }
 
     private void add(Chart chart, Topic topic, Contender system, int load, String name) {

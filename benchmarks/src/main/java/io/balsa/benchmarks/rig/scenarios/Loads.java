@@ -1,7 +1,8 @@
 package io.balsa.benchmarks.rig.scenarios;
 
+import io.balsa.benchmarks.rig.plan.Emulation;
+import java.util.concurrent.Callable;
 import java.io.IOException;
-import java.util.Collections;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
@@ -41,6 +42,7 @@ final class Loads {
     private static final int BEFORE_IDLE_SECONDS = 5;
     private static final int IDLE_SECONDS = 8;
     private static final int WARM_WIDTH = 64;
+    private static final int PROVING_WRITES = 32;
     /** After so many segments of the default size, Balsa's log has freed some, and begun others since. */
     private static final int AGEING_SEGMENTS = 5;
     private static final int AGEING_COMMAND_BYTES = 1024;
@@ -52,15 +54,17 @@ final class Loads {
     private final Subject subject;
     private final Caller caller;
     private final Sampler sampler;
+    private final Emulator emulator;
     /** The figures of the last warm-up. */
     private Map<String, Double> warmed = Map.of();
 
-    Loads(Plan plan, Setting setting, Subject subject, Caller caller) throws IOException {
+    Loads(Plan plan, Setting setting, Subject subject, Caller caller, Emulator emulator) throws IOException {
         contender = plan.systems().getFirst();
         this.plan = plan;
         this.setting = setting;
         this.subject = subject;
         this.caller = caller;
+        this.emulator = emulator;
         sampler = new Sampler(subject, caller, setting, 1, contender.nodes());
     }
 
@@ -82,19 +86,27 @@ final class Loads {
 
     private void writes() throws Exception {
         if (plan.startsCold()) {
-            openLoops();
+            coldOpenLoops();
         }
+        final Command[] proving = Command.some(PROVING_WRITES, plan.sizes().getFirst());
+        emulator.requireForces(proving.length, () -> {
+            caller.writeOnce(proving, 1);
+            return proving;
+        });
         WarmUp.favourCompilers(true);
         if (setting.trims()) {
             SnapshotRequests.make(setting, setting.trimNs());
             age();
         }
-        warmUp(plan.sizes().stream().flatMap(bytes -> Stream.concat(
-            warmWidths().mapToObj(closedWrites(Command.all(bytes))), subject.writesAtLeader(bytes).stream())));
+        final Stream<Load> closed = plan.sizes().stream().flatMap(bytes -> Stream.concat(
+            warmWidths().mapToObj(closedWrites(Command.all(bytes))), subject.writesAtLeader(bytes).stream()));
+        warmUp(Stream.concat(closed, warmingForOpenLoops()));
         for (int bytes : plan.sizes()) {
-            closedLoops(Cell.Kind.WRITE, bytes, closedWrites(Command.all(bytes)));
-            if (bytes == plan.sizes().getFirst() && !plan.startsCold()) {
-                openLoops();
+            for (Emulation emulation : plan.emulations()) {
+                closedLoops(Cell.Kind.WRITE, bytes, emulation, closedWrites(Command.all(bytes)));
+                if (bytes == plan.sizes().getFirst() && !plan.startsCold()) {
+                    openLoops(emulation);
+                }
             }
         }
         SnapshotRequests.withdraw(setting);
@@ -103,7 +115,7 @@ final class Loads {
     /** Takes the log through several segments. Short commands would need longer for that than a warm-up lasts. */
     private void age() throws Exception {
         final IntFunction<Load> closed = closedWrites(Command.all(AGEING_COMMAND_BYTES));
-        final int widest = Math.max(WARM_WIDTH, Collections.max(plan.outstanding()));
+        final int widest = warmWidths().max().orElseThrow();
         final long untilNs = System.nanoTime() + MAX_AGEING_NS;
         long left = (long) AGEING_SEGMENTS * MmapConfig.defaults().segmentBytes();
         // The load widens step by step, since a cold leader that is flooded can miss its heartbeats.
@@ -124,35 +136,71 @@ final class Loads {
             .orElse(ns -> caller.closedLoop(write, width, ns));
     }
 
-    private void openLoops() throws Exception {
-        final Caller.Operation write = caller.writes(Command.all(plan.sizes().getFirst()));
+    private Caller.Operation openWrites() {
+        return caller.writes(Command.all(plan.sizes().getFirst()));
+    }
+
+    /** Hands single commands over as an open loop does, which for a blocking call starts a thread each time. */
+    private Stream<Load> warmingForOpenLoops() {
+        final Caller.Operation write = openWrites();
+        return plan.rates().isEmpty() ? Stream.empty() : Stream.of(ns -> caller.closedLoop(write, 1, ns));
+    }
+
+    /** Gives each rate a single turn, which neither settles nor is repeated in this JVM. */
+    private void coldOpenLoops() throws Exception {
+        final Caller.Operation write = openWrites();
         for (int rate : plan.rates()) {
-            if (!plan.startsCold()) {
-                sampler.nextTurn();
-                sampler.resumeSnapshots();
-            }
             System.out.println(Watch.REQUEST);
-            if (!plan.startsCold()) {
-                System.gc(); // moves what the start left behind out of the young generation, as a long life would
-            }
-            if (plan.snapshotNs() > 0) {
-                SnapshotRequests.make(setting, plan.snapshotNs());
-            }
-            if (!plan.startsCold()) {
-                caller.openLoop(write, new Timeline(System.nanoTime(), rate, plan.rateSettleNs()));
-            }
-            final Machine before = Machine.now();
-            final long otherNs = subject.otherCpuNs();
-            final Timeline timeline = new Timeline(System.nanoTime() + Timeline.LEAD_NS, rate, plan.rateNs());
-            final int unsent = caller.openLoop(write, timeline);
-            if (plan.snapshotNs() > 0) {
-                SnapshotRequests.withdraw(setting);
-            }
-            final Cell cell =
-                Measure.openLoopCell(plan, setting, rate, timeline, unsent, before, subject.otherCpuNs() - otherNs);
-            sampler.awaitMembers();
-            Measure.print(cell.with(warmed).with(trimmed()));
+            requestSnapshots(true);
+            Measure.print(emulator.during(plan.emulations().getFirst(), 0, () -> openLoop(write, rate, plan.rateNs())));
+            requestSnapshots(false);
         }
+    }
+
+    private void openLoops(Emulation emulation) throws Exception {
+        final Caller.Operation write = openWrites();
+        final long ns = plan.rateNs() / plan.rounds();
+        for (int rate : plan.rates()) {
+            for (int round = 0; round < plan.rounds(); round++) {
+                sampler.nextTurn();
+                System.out.println(Watch.REQUEST);
+                if (round == 0) {
+                    System.gc(); // moves what the start left behind out of the young generation, as a long life would
+                    requestSnapshots(true);
+                }
+                final long settleNs = Plan.rateSettleNs(round == 0 ? plan.rateNs() : ns);
+                Measure.print(leastDisturbed(emulation, round, () -> {
+                    caller.openLoop(write, new Timeline(System.nanoTime(), rate, settleNs));
+                    sampler.resumeSnapshots();
+                    return openLoop(write, rate, ns);
+                }));
+            }
+            requestSnapshots(false);
+        }
+    }
+
+    private void requestSnapshots(boolean wanted) throws IOException {
+        if (plan.snapshotNs() > 0 && wanted) {
+            SnapshotRequests.make(setting, plan.snapshotNs());
+        } else if (plan.snapshotNs() > 0) {
+            SnapshotRequests.withdraw(setting);
+        }
+    }
+
+    private Cell openLoop(Caller.Operation write, int rate, long ns) throws Exception {
+        final Machine before = Machine.now();
+        final long otherNs = subject.otherCpuNs();
+        final Timeline timeline = new Timeline(System.nanoTime() + Timeline.LEAD_NS, rate, ns);
+        final int unsent = caller.openLoop(write, timeline);
+        final Cell cell =
+            Measure.openLoopCell(plan, setting, rate, timeline, unsent, before, subject.otherCpuNs() - otherNs);
+        sampler.awaitMembers();
+        return cell.with(trimmed());
+    }
+
+    private Cell leastDisturbed(Emulation emulation, int round, Callable<Cell> sample) throws Exception {
+        return Attempts.leastDisturbed(contender.toString(), plan.retries(),
+            () -> List.of(emulator.during(emulation, round, sample))).getFirst().with(warmed);
     }
 
     private void warmAndMeasure(Cell.Kind kind, Caller.Operation operation) throws Exception {
@@ -160,7 +208,7 @@ final class Loads {
         sampler.nextTurn();
         WarmUp.favourCompilers(true);
         warmUp(warmWidths().mapToObj(closed));
-        closedLoops(kind, plan.sizes().getFirst(), closed);
+        closedLoops(kind, plan.sizes().getFirst(), plan.calm(), closed);
     }
 
     /** Adds a wide load to those of the plan, since a narrow one alone makes too few calls for the compiler. */
@@ -177,7 +225,8 @@ final class Loads {
     }
 
     /** Takes all turns of a load in a row, since a snapshot drops the log that the turn before has written. */
-    private void closedLoops(Cell.Kind kind, int bytes, IntFunction<Load> closed) throws Exception {
+    private void closedLoops(Cell.Kind kind, int bytes, Emulation emulation, IntFunction<Load> closed)
+        throws Exception {
         for (int width : plan.outstanding()) {
             final Map<String, String> circumstances = Cell.circumstances(contender, plan, kind, bytes, width);
             final Load load = closed.apply(width);
@@ -185,17 +234,19 @@ final class Loads {
                 kind == Cell.Kind.WRITE && width == 1 ? subject.writesAtLeader(bytes) : Optional.empty();
             for (int round = 0; round < plan.rounds(); round++) {
                 sampler.nextTurn();
-                final Cell cell = Attempts.leastDisturbed(contender.toString(), plan.retries(),
-                    () -> List.of(sampler.sample(circumstances, load, bytes, plan.measureNs())))
-                    .getFirst().with(warmed).with(kind == Cell.Kind.WRITE ? trimmed() : Map.of());
-                Measure.print(atLeader.isPresent() ? beside(cell, atLeader.get()) : cell);
+                final Cell cell =
+                    leastDisturbed(emulation, round, () -> sampler.sample(circumstances, load, bytes, plan.measureNs()))
+                        .with(kind == Cell.Kind.WRITE ? trimmed() : Map.of());
+                Measure.print(atLeader.isEmpty() ? cell
+                    : emulator.during(emulation, round, () -> beside(cell, atLeader.get())));
             }
             if (plan.syscalls()) {
                 sampler.nextTurn();
                 sampler.resumeSnapshots();
-                final Map<String, Double> calls = KernelCalls.count(load, plan.measureNs());
+                final Cell calls = emulator.during(emulation, 0,
+                    () -> Cell.of(circumstances, KernelCalls.count(load, plan.measureNs())));
                 sampler.awaitMembers();
-                Measure.print(Cell.of(circumstances, calls));
+                Measure.print(calls);
             }
         }
     }

@@ -89,7 +89,7 @@ final class Measure {
             try (Floors.Disks disks = new Floors.Disks(setting.dir(), contender == Contender.MAPPED)) {
                 for (int rate : plan.rates()) {
                     System.out.println(Watch.REQUEST);
-                    disks.atRate(plan.sizes().getFirst(), rate, plan.rateSettleNs());
+                    disks.atRate(plan.sizes().getFirst(), rate, Plan.rateSettleNs(plan.rateNs()));
                     final Machine before = Machine.now();
                     final Timeline timeline = disks.atRate(plan.sizes().getFirst(), rate, plan.rateNs());
                     print(openLoopCell(plan, setting, rate, timeline, 0, before, 0));
@@ -101,8 +101,9 @@ final class Measure {
     private void loads() throws Exception {
         final Subject subject = contender.subject(plan.layout(), setting);
         final Caller caller = new Caller(subject);
+        final Emulator emulator = new Emulator(plan.calm(), setting, subject);
         start(subject, caller);
-        new Loads(plan, setting, subject, caller).measure();
+        new Loads(plan, setting, subject, caller, emulator).measure();
         closeWithin(subject, 5);
     }
 
@@ -112,11 +113,12 @@ final class Measure {
         throws IOException {
         final Contender contender = plan.systems().getFirst();
         final Machine after = Machine.now();
-        timeline.writeTo(setting.memory());
+        final Path file = timeline.writeTo(setting.memory());
         final double answeredPerSecond = (timeline.count() - unsent) * 1e9 / (after.atNs() - timeline.span().fromNs());
         return Cell.of(Cell.circumstances(contender, plan, Cell.Kind.RATE, plan.sizes().getFirst(), rate),
             timeline.histogram(), before, after, otherCpuNs)
-            .with(Map.of("opsPerSecond", answeredPerSecond, "unsent", (double) unsent, "seconds", plan.rateNs() / 1e9));
+            .with(Map.of("opsPerSecond", answeredPerSecond, "unsent", (double) unsent))
+            .with(Cell.TIMELINE, file.getFileName().toString());
     }
 
     private void start(Subject subject, Caller caller) throws Exception {
@@ -124,7 +126,8 @@ final class Measure {
         final long startNs = System.nanoTime();
         subject.start(caller);
         final long firstNs = caller.firstAnswer(caller.writes(Command.all(bytes)));
-        print(Cell.of(Cell.circumstances(contender, plan, Cell.Kind.START, bytes, 1), (firstNs - startNs) / 1e6));
+        print(Cell.of(Cell.circumstances(contender, plan, Cell.Kind.START, bytes, 1), (firstNs - startNs) / 1e6)
+            .under(plan.calm()));
     }
 
     private void failovers() throws Exception {

@@ -1,5 +1,6 @@
 package io.balsa.benchmarks.rig.scenarios;
 
+import io.balsa.harness.EmulatedDisks;
 import java.io.IOException;
 import java.lang.management.ManagementFactory;
 import java.nio.file.Path;
@@ -69,6 +70,9 @@ public final class Rig {
         }
         if (plan.syscalls()) {
             KernelCalls.obstacle().ifPresent(JobRunner::refuse);
+        }
+        if (plan.calm().hasDisks()) {
+            EmulatedDisks.obstacle().ifPresent(JobRunner::refuse);
         }
         Build.obstacle(plan.baselines()).ifPresent(JobRunner::refuse);
         JobRunner.prepareFolder(plan.dir()).ifPresent(JobRunner::refuse);
@@ -190,8 +194,8 @@ public final class Rig {
         final String title = ", " + layout + ", " + Plan.durability(forced)
             + (more.isEmpty() ? "" : ", " + String.join(" ", more));
         return Build.of(system, plan.baselines()).stream().map(build -> new Job(system + build.suffix() + title,
-            Measure.class, system, build, memory -> jvmOptions(Plan.parse(arguments), memory), arguments, this::around))
-            .toList();
+            Measure.class, system, build, memory -> jvmOptions(Plan.parse(arguments), memory), arguments, this::around,
+            plan.calm().hasDisks())).toList();
     }
 
     private static List<String> jvmOptions(Plan narrowed, Path memory) {

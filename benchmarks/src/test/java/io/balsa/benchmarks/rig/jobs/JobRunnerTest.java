@@ -86,6 +86,6 @@ final class JobRunnerTest {
 
     private static Job job(Contender system, int turns) {
         return new Job(system.toString(), Clocked.class, system, Build.OWN, memory -> List.of("-Xms16m"),
-            List.of(String.valueOf(turns)), command -> command);
+            List.of(String.valueOf(turns)), command -> command, false);
     }
 }

@@ -1,9 +1,12 @@
 package io.balsa.benchmarks.rig.reports;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import java.util.ArrayList;
+import io.balsa.benchmarks.rig.plan.Emulation;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.io.PrintStream;
@@ -56,11 +59,11 @@ final class TailsTest {
         final Machine before = new Machine(0, 0, 0, 0, 0, 0);
         final Cell measured = Cell.of(Cell.circumstances(Contender.BALSA, plan, Cell.Kind.RATE, 64, 1_000),
             timeline.histogram(), before, new Machine(10_000 * MS, 0, 0, 0, 0, 0), 0)
-            .with(Map.of("unsent", 0.0, "seconds", 10.0, "privileged", 1.0));
-        return new Tails(timeline, List.of(new Incident(Cause.MACHINE, PAUSE),
+            .with(Map.of("unsent", 0.0, "privileged", 1.0));
+        return new Tails(List.of(timeline), List.of(new Incident(Cause.MACHINE, PAUSE),
             new Incident(Cause.MACHINE, span(2_010, 2_050)), new Incident(Cause.MACHINE, span(7_010, 7_012)),
             new Incident(Cause.SEGMENT, span(7_005, 7_005)), new Incident(Cause.SEGMENT, span(-100, -100)),
-            new Incident(Cause.SNAPSHOT, span(9_000, 9_000)))).cells(measured);
+            new Incident(Cause.SNAPSHOT, span(9_000, 9_000))), List.of()).cells(List.of(measured));
     }
 
     @Test
@@ -86,6 +89,48 @@ final class TailsTest {
     }
 
     @Test
+    void aStallIsFeltByTheCallsThatWaitThroughHalfOfIt() {
+        final List<Span> stalls = List.of(span(1_000, 1_020), span(2_010, 2_030), span(7_000, 7_020),
+            span(7_025, 7_045), span(9_990, 10_010));
+        assertEquals(
+            Map.of(FeltStalls.STALLS, 4.0, FeltStalls.FELT, 2.0, FeltStalls.FELT_NET, 1.0, FeltStalls.CALLS, 32.0),
+            FeltStalls.figures(List.of(stalledBy(PAUSE, ROLL)), stalls, List.of(PAUSE)));
+    }
+
+    @Test
+    void percentilesAreOfAllTurnsTogether() {
+        final Cell pooled = new Tails(List.of(stalledBy(), stalledBy(PAUSE), stalledBy()), List.of(), List.of())
+            .cells(cells(Plan.parse(List.of()))).getFirst();
+        assertEquals(30, pooled.number("seconds"));
+        assertEquals(51_000, pooled.number(Tails.name(99.9, false)), 1_100);
+    }
+
+    @Test
+    void emulatedFiguresStayApartAndAreLabelledInEachTableAndFile(@TempDir Path dir) throws IOException {
+        final Plan plan = Plan.parse(List.of("--systems", "balsa", "--size", "64", "--rates", "1000", "--apply-ms",
+            "0,0.5", "--out", dir.resolve("r").toString()));
+        final Emulation slow = plan.emulations().getLast();
+        final List<Cell> all = new ArrayList<>(cells(plan));
+        cells(plan).forEach(cell -> all.add(cell.with(Map.of("p50us", 2_000.0)).under(slow)));
+        List.copyOf(all).forEach(cell -> all.add(cell.with("system", "balsa@former")));
+
+        final ByteArrayOutputStream printed = new ByteArrayOutputStream();
+        new Report(plan, new Results(all)).print(new PrintStream(printed, true, StandardCharsets.UTF_8), "");
+        final String text = printed.toString(StandardCharsets.UTF_8);
+        final String label = "emulated: apply of 0.5 ms";
+        assertEquals(text.substring(text.indexOf(label)).lines().filter(line -> line.startsWith("|-")).count(),
+            text.lines().filter(label::equals).count(), text);
+        assertTrue(text.contains("| Balsa@former | 81.0 | 2.0 | machine paused 80 ms |"), text);
+        assertTrue(text.contains("| Balsa@former | 1,000 | 1,000 | 2,000 | 1,000 | 2.00 |"), text);
+
+        final List<Path> files = new Written(plan, new Results(all), "").toFiles();
+        assertTrue(Files.readString(files.get(0)).contains("\"emulated\": \"apply of 0.5 ms\""));
+        assertFalse(Files.readString(files.get(1)).contains("emulated"));
+        assertTrue(Files.readString(files.get(2)).contains(label));
+        assertTrue(Files.readString(files.get(2)).contains("balsa@former"));
+    }
+
+    @Test
     void theFloorIsAsFastAsAMajority() {
         final Timeline floor = Timeline.ofMajority(List.of(stalledBy(PAUSE), stalledBy(ROLL), stalledBy(ROLL)));
         assertEquals(List.of(span(7_000, 7_031)), floor.longestStalls(1));
@@ -104,8 +149,7 @@ final class TailsTest {
 
     @Test
     void aTimelinePassesBetweenProcesses(@TempDir Path dir) throws IOException {
-        stalledBy(ROLL).writeTo(dir);
-        assertEquals(List.of(span(7_000, 7_031)), Timeline.read(dir, 1_000).longestStalls(1));
+        assertEquals(List.of(span(7_000, 7_031)), Timeline.read(stalledBy(ROLL).writeTo(dir)).longestStalls(1));
     }
 
     @Test

@@ -90,7 +90,13 @@ public final class Chart {
 
     /** Adds to a system's line in a chart {@link #ofPercentiles}. */
     public void percentile(SystemColour system, String name, double percentile, double y) {
-        point(system, name, (double) Math.round(100 / (100 - percentile)), y);
+        systems.put(name, system);
+        percentile(name, percentile, y);
+    }
+
+    /** Adds to the line {@code name} in a chart {@link #ofPercentiles}. */
+    public void percentile(String name, double percentile, double y) {
+        point(name, (double) Math.round(100 / (100 - percentile)), y);
     }
 
     /** Adds to a system's line, which has that system's colour. */
@@ -114,12 +120,15 @@ public final class Chart {
         levels.put(name, y);
     }
 
-    /** Returns one picture of some charts side by side, with the legend of the first below. */
+    /** Returns one picture of some charts side by side, with a title of one or two lines and the first's legend. */
     public static String beside(String title, List<Chart> charts) {
         final List<String> names = new ArrayList<>(charts.getFirst().lines.keySet());
         final int width = charts.getFirst().width() * charts.size();
         final Svg svg = new Svg(width, HEIGHT + LEGEND_LINE * (1 + (names.size() + 3) / 4));
-        svg.text(width / 2.0, 24, "middle", title);
+        final List<String> titleLines = title.lines().toList();
+        for (int i = 0; i < titleLines.size(); i++) {
+            svg.text(width / 2.0, 32 - 8 * titleLines.size() + 16 * i, "middle", titleLines.get(i));
+        }
         for (int i = 0; i < charts.size(); i++) {
             final Chart chart = charts.get(i);
             svg.shifted(width / charts.size() * i, () -> chart.draw(svg, names));

@@ -9,6 +9,7 @@ public enum SystemColour {
     FOLLOWERSTREAM("#7fd4d9"),
     SEALED("#8a8f12"),
     CALLS("#8fd6a8"),
+    TYPEDCALLS("#3d7a1f"),
     BATCHED("#2f8f83"),
     CLIENT("#0d5c73"),
     FOLLOWER("#3ecf8e"),

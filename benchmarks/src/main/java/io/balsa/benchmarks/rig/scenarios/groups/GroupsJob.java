@@ -40,7 +40,8 @@ public final class GroupsJob {
                 // Only the builds of one system take turns: a peer's hundreds of threads are never idle.
                 final List<Job> jobs = Build.of(system, plan.baselines()).stream()
                     .map(build -> new Job(system + build.suffix(), GroupsJob.class, system, build,
-                        memory -> plan.jobOptions(), Launch.of(system).with(words).words(), command -> command))
+                        memory -> plan.jobOptions(), Launch.of(system).with(words).words(), command -> command,
+                        false))
                     .toList();
                 cells.addAll(runner.run(jobs, GroupsPlan.ns(plan.plannedSeconds() + SPARE_SECONDS)));
             }
