@@ -158,7 +158,7 @@
  * makes each force sleep. That needs {@code cc}; otherwise the rig exits with status 69. A start fails unless lone
  * writes are seen to force a majority of the disks.
  * <li>A force takes the same time whatever its size and system call, and forces overlap. So these disks cannot compare
- * log writers, or give a rate in bytes.
+ * log writers, or give a rate in bytes. The column of flushes still counts those of the computer's real disks.
  * <li>With {@code --stalls}, one force of each {@code --stall-every} stops its disk for {@code --stall-ms}. The seed
  * and the round pick it. A system that forces more often meets more stalls.
  * <li>An open loop counts the stalls within its turns. One is felt if a call waited through half of it, for whatever
@@ -221,6 +221,7 @@
  * {@code no-bundler} and no thread pool; credits of 10 MB; file log with {@code log_use_fsync} and a cache of 16,384
  * entries; snapshots on request only; FD_SOCK2 and FD_ALL3. The bundlers {@code transfer-queue} and
  * {@code sender-sends} are slower.
+ * Its members join one after the other, and the load waits for the last: only an idle leader resends missed entries.
  * For failover it keeps its default bundler and thread pool, without which it takes no write after a kill.
  * Without the pool its start is slower. Without writes, it answers a read before any follower has replied: the table of
  * reads shows it, and never takes it for the best peer.

@@ -1,31 +1,31 @@
 package io.balsa.benchmarks.rig.jobs;
 
-import io.balsa.harness.EmulatedDisk;
-import io.balsa.harness.EmulatedDisks;
-import io.balsa.benchmarks.rig.load.Span;
-import io.balsa.benchmarks.rig.load.Subject;
-import io.balsa.benchmarks.rig.peers.Setting;
-import java.util.LinkedHashMap;
-import java.util.stream.Collectors;
-import java.util.stream.IntStream;
 import java.io.IOException;
 import java.lang.ProcessBuilder.Redirect;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Future;
 import java.util.concurrent.TimeUnit;
+import java.util.stream.Collectors;
+import java.util.stream.IntStream;
 
+import io.balsa.benchmarks.rig.load.Span;
+import io.balsa.benchmarks.rig.load.Subject;
 import io.balsa.benchmarks.rig.load.Timeline;
+import io.balsa.benchmarks.rig.peers.Setting;
 import io.balsa.benchmarks.rig.reports.Cell;
 import io.balsa.benchmarks.rig.reports.Tails;
 import io.balsa.benchmarks.rig.watch.Incident;
 import io.balsa.benchmarks.rig.watch.Safepoints;
 import io.balsa.benchmarks.rig.watch.Watch;
 import io.balsa.harness.Child;
+import io.balsa.harness.EmulatedDisk;
+import io.balsa.harness.EmulatedDisks;
 import io.balsa.harness.Launch;
 import io.balsa.raft.spi.Trees;
 

@@ -1,18 +1,21 @@
 package io.balsa.benchmarks.rig.peers;
 
-import java.nio.file.Files;
-import java.nio.file.Path;
 import java.io.ByteArrayInputStream;
 import java.io.DataInput;
 import java.io.DataOutput;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
 import java.util.Locale;
 import java.util.concurrent.CompletableFuture;
 
 import io.balsa.benchmarks.rig.load.Answers;
+import io.balsa.benchmarks.rig.load.Await;
 import io.balsa.benchmarks.rig.load.Command;
+import io.balsa.benchmarks.rig.load.Subject;
 import org.jgroups.JChannel;
 import org.jgroups.raft.RaftHandle;
 import org.jgroups.raft.StateMachine;
@@ -55,6 +58,7 @@ final class JgroupsMember implements Member {
     private final Answers answers;
     private final RaftHandle handle;
     private final Board board;
+    private final Path lastJoined;
 
     JgroupsMember(int id, Setting setting, Answers answers) throws Exception {
         this(id, setting, answers, new Replica(new SmallMap(setting.counter(id))));
@@ -72,16 +76,31 @@ final class JgroupsMember implements Member {
         final JChannel channel = new JChannel(new ByteArrayInputStream(stack.getBytes(StandardCharsets.UTF_8)));
         channel.setName(name(id));
         handle = new RaftHandle(channel, machine);
+        lastJoined = joined(setting, Subject.NODES - 1);
+        if (id > 0) {
+            // Members that connect at once may found several groups, which take seconds to merge.
+            Await.first(List.of(joined(setting, id - 1)), Files::exists, "member " + (id - 1) + " to join");
+        }
         channel.connect("rig");
+        Files.writeString(joined(setting, id), "");
+    }
+
+    /** Returns the file that a member leaves when it has joined. It outlasts a kill, so a failover waits for none. */
+    private static Path joined(Setting setting, int id) {
+        return setting.memory().resolve("joined" + id);
     }
 
     private static String name(int id) {
         return String.valueOf((char) ('A' + id));
     }
 
+    /**
+     * Holds the caller back until all members have joined. The leader resends entries only after a second without any
+     * request, so under load a member that has missed the first entry would never get one.
+     */
     @Override
     public boolean leads() {
-        return handle.isLeader();
+        return handle.isLeader() && Files.exists(lastJoined);
     }
 
     @Override

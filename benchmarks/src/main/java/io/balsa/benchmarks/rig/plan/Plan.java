@@ -1,9 +1,9 @@
 package io.balsa.benchmarks.rig.plan;
 
-import java.util.concurrent.TimeUnit;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.concurrent.TimeUnit;
 
 import io.balsa.benchmarks.hosts.Link;
 import io.balsa.benchmarks.rig.peers.Contender;

@@ -3,7 +3,6 @@ package io.balsa.benchmarks.rig.plan;
 import static io.balsa.benchmarks.rig.plan.OptionParser.require;
 import static io.balsa.benchmarks.rig.plan.OptionParser.requireWithin;
 
-import picocli.CommandLine.Mixin;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
@@ -13,6 +12,7 @@ import io.balsa.benchmarks.hosts.Link;
 import io.balsa.benchmarks.rig.load.Timeline;
 import io.balsa.benchmarks.rig.peers.Contender;
 import io.balsa.benchmarks.rig.peers.Layout;
+import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.ParseResult;
 

@@ -1,6 +1,5 @@
 package io.balsa.benchmarks.rig.reports;
 
-import io.balsa.benchmarks.rig.plan.Emulation;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Locale;
@@ -8,6 +7,7 @@ import java.util.Map;
 
 import io.balsa.benchmarks.hosts.Link;
 import io.balsa.benchmarks.rig.peers.Contender;
+import io.balsa.benchmarks.rig.plan.Emulation;
 import io.balsa.benchmarks.rig.plan.Plan;
 import io.balsa.benchmarks.rig.plan.Trial;
 import io.balsa.benchmarks.rig.watch.Machine;

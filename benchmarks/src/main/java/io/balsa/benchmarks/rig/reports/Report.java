@@ -1,16 +1,16 @@
 package io.balsa.benchmarks.rig.reports;
 
-import java.util.function.ToDoubleFunction;
-import io.balsa.benchmarks.rig.plan.Emulation;
 import java.io.PrintStream;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Locale;
 import java.util.OptionalDouble;
+import java.util.function.ToDoubleFunction;
 
 import io.balsa.benchmarks.rig.peers.Contender;
 import io.balsa.benchmarks.rig.peers.Layout;
 import io.balsa.benchmarks.rig.peers.Trimming;
+import io.balsa.benchmarks.rig.plan.Emulation;
 import io.balsa.benchmarks.rig.plan.Plan;
 import io.balsa.benchmarks.rig.reports.Results.Topic;
 import io.balsa.benchmarks.rig.watch.Device;

@@ -1,8 +1,8 @@
 package io.balsa.benchmarks.rig.reports;
 
-import java.util.Arrays;
 import java.io.PrintStream;
 import java.math.BigDecimal;
+import java.util.Arrays;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Locale;

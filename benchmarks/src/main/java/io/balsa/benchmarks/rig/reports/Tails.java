@@ -1,7 +1,7 @@
 package io.balsa.benchmarks.rig.reports;
 
-import java.util.Comparator;
 import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Locale;

@@ -1,12 +1,11 @@
 package io.balsa.benchmarks.rig.scenarios;
 
-import io.balsa.benchmarks.rig.plan.Emulation;
-import java.util.concurrent.Callable;
 import java.io.IOException;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
+import java.util.concurrent.Callable;
 import java.util.concurrent.TimeUnit;
 import java.util.function.IntFunction;
 import java.util.stream.IntStream;
@@ -25,6 +24,7 @@ import io.balsa.benchmarks.rig.peers.Layout;
 import io.balsa.benchmarks.rig.peers.Setting;
 import io.balsa.benchmarks.rig.peers.SnapshotRequests;
 import io.balsa.benchmarks.rig.peers.Trimming;
+import io.balsa.benchmarks.rig.plan.Emulation;
 import io.balsa.benchmarks.rig.plan.Plan;
 import io.balsa.benchmarks.rig.reports.Attempts;
 import io.balsa.benchmarks.rig.reports.Cell;

@@ -1,6 +1,5 @@
 package io.balsa.benchmarks.rig.scenarios;
 
-import io.balsa.harness.EmulatedDisks;
 import java.io.IOException;
 import java.lang.management.ManagementFactory;
 import java.nio.file.Path;
@@ -33,6 +32,7 @@ import io.balsa.benchmarks.rig.reports.Surroundings;
 import io.balsa.benchmarks.rig.reports.Written;
 import io.balsa.benchmarks.rig.watch.KernelCalls;
 import io.balsa.benchmarks.rig.watch.Safepoints;
+import io.balsa.harness.EmulatedDisks;
 import io.balsa.harness.Launch;
 
 /**

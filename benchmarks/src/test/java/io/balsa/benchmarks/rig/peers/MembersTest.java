@@ -1,6 +1,7 @@
 package io.balsa.benchmarks.rig.peers;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
@@ -81,6 +82,30 @@ final class MembersTest {
                 new CatchUp(() -> board.applied(1), write, () -> TimeUnit.SECONDS.toNanos(seconds.incrementAndGet()));
             final String refusal = assertThrows(IllegalStateException.class, stuck::await).getMessage();
             assertTrue(refusal.contains("the sample does not count"), refusal);
+        }
+    }
+
+    @Test
+    @Tag("system")
+    void thePeerIsNotCalledBeforeItsLastMemberHasJoined(@TempDir Path dir) throws Exception {
+        OwnPorts.claim();
+        final Setting setting = new Setting(dir, dir, true, false, false, 0, 0);
+        final Gate answers = new Gate(false);
+        try (JgroupsMember first = new JgroupsMember(0, setting, answers);
+             JgroupsMember second = new JgroupsMember(1, setting, answers)) {
+            Poll.await("two members commit", () -> commits(first));
+            assertFalse(first.leads() || second.leads());
+            try (JgroupsMember third = new JgroupsMember(2, setting, answers)) {
+                assertTrue(first.leads() || second.leads() || third.leads());
+            }
+        }
+    }
+
+    private static boolean commits(JgroupsMember member) {
+        try {
+            return member.set(Command.some(1, 64)[0].bytes()).handle((reply, failure) -> failure == null).join();
+        } catch (IllegalStateException noLeader) {
+            return false;
         }
     }
 
