@@ -7,7 +7,7 @@ import io.balsa.raft.internal.thread.PoolShare;
 
 /**
  * Completes the futures of a remote client, on the same kind of thread pool that a host uses. The pool grows while
- * tasks block, and idle threads end. Tasks run after {@link #close} as well.
+ * tasks block, and idle threads end, except for one. Tasks run after {@link #close} as well.
  *
  * @hidden
  */
@@ -20,6 +20,7 @@ public final class FuturePool implements Executor {
     /** Creates a pool that starts up to {@code width} threads on demand, and more while its queue makes no progress. */
     public FuturePool(String threadName, int width) {
         threads = new FutureThreads(Thread.ofPlatform().daemon().name(threadName).factory(), width, STALL_NS);
+        threads.keepOneWhile(() -> true);
     }
 
     /** Runs one group's tasks. However many of them block, they delay other groups no longer than one does. */

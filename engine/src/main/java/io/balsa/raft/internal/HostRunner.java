@@ -99,6 +99,7 @@ public final class HostRunner {
         pools = new HostPools(name);
         idle = new LoopIdle(wake -> true, transport.bell(), false);
         loop = new HostLoop<>(id, peers, transport, addressCheck, this::nowNs, idle::wake, memory);
+        pools.stayReadyWhile(() -> !loop.members().isEmpty());
         shared = new PooledNodeRunner.Host(loop, pools, this::nowNs, logger, this::countMembers);
         silentHosts = new SilentHosts(loop.hosts()::isHeard, this::nowNs, log);
         watcher = Thread.ofPlatform().name(name + "-watch").unstarted(this::watch);

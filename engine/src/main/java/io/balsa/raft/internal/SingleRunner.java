@@ -75,6 +75,7 @@ public final class SingleRunner<R extends @Nullable Object> extends NodeRunner<R
         loop = first;
         idle = new LoopIdle(storage.log()::onProgress, transport.bell(), config.thrifty(), strategy);
         futures = FutureThreads.forRuns(Thread.ofPlatform().name(name + "-future-", 1).daemon().factory());
+        futures.keepOneWhile(() -> !ended);
     }
 
     /**

@@ -2,6 +2,7 @@ package io.balsa.raft.internal.thread;
 
 import java.util.List;
 import java.util.concurrent.ThreadFactory;
+import java.util.function.BooleanSupplier;
 
 /**
  * Holds the threads that the members of a host share. Each pool starts threads on demand: without delay up to a number
@@ -40,6 +41,12 @@ public final class HostPools {
         snapshots = new FutureThreads(daemonFactory(name + "-snapshot-"), 2, CHORE_STALL_NS);
         futures = new FutureThreads(daemonFactory(name + "-future-"));
         alarm = new Alarm(daemonFactory(name + "-alarm-"));
+    }
+
+    /** Keeps one idle thread in the pools that every command may need, while {@code hasMembers} holds. */
+    public void stayReadyWhile(BooleanSupplier hasMembers) {
+        forces.keepOneWhile(hasMembers);
+        futures.keepOneWhile(hasMembers);
     }
 
     /**
