@@ -6,7 +6,7 @@
  *   admin          administration, built on both ends
  *   caller, port   the two ends of the protocol, which share only the rows below
  *   message        requests, answers and their bodies
- *   this package   quotas and the cancellation of futures
+ *   this package   quotas, a pool of threads, and the cancellation of futures
  * </pre>
  *
  * <p>To add an operation, name a {@link io.balsa.client.internal.message.PortOperation}, give each

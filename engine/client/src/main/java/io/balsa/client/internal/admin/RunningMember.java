@@ -4,12 +4,12 @@ import java.time.Duration;
 import java.util.Optional;
 import java.util.OptionalInt;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.ScheduledThreadPoolExecutor;
 import java.util.concurrent.ThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Supplier;
 
+import io.balsa.client.internal.IdleFirstPool;
 import io.balsa.client.shared.Downloads;
 import io.balsa.raft.ChangeFence;
 import io.balsa.raft.ChangeOutcome;
@@ -36,12 +36,12 @@ final class RunningMember implements AdministeredMember {
 
     RunningMember(RaftNode<?> node) {
         this.node = node;
-        threads = new ThreadPoolExecutor(THREADS, THREADS, 2, TimeUnit.SECONDS, new LinkedBlockingQueue<>(MAX_WAITING),
-            Thread.ofPlatform().daemon().name(node.name() + "-admin").factory(), (task, pool) -> {
-                throw new RaftException(MAX_WAITING + " requests of administration wait at " + node.name()
-                    + " already; ask again later");
-            });
-        threads.allowCoreThreadTimeOut(true);
+        threads = new IdleFirstPool(THREADS, MAX_WAITING, Duration.ofSeconds(2),
+            Thread.ofPlatform().daemon().name(node.name() + "-admin").factory());
+        threads.setRejectedExecutionHandler((task, pool) -> {
+            throw new RaftException(MAX_WAITING + " requests of administration wait at " + node.name()
+                + " already; ask again later");
+        });
         timer = new ScheduledThreadPoolExecutor(1, threads.getThreadFactory(), new ThreadPoolExecutor.DiscardPolicy());
         timer.setKeepAliveTime(2, TimeUnit.SECONDS);
         timer.allowCoreThreadTimeOut(true);

@@ -1,15 +1,15 @@
 package io.balsa.client.internal.port;
 
+import java.time.Duration;
 import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.SequencedMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
-import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.ThreadPoolExecutor;
-import java.util.concurrent.TimeUnit;
 import java.util.function.Supplier;
 
+import io.balsa.client.internal.IdleFirstPool;
 import io.balsa.client.internal.message.Result;
 import org.jspecify.annotations.Nullable;
 
@@ -23,7 +23,7 @@ public final class Computations {
     /** The other cores are left to the members. */
     static final int THREADS = Math.max(1, Runtime.getRuntime().availableProcessors() / 2);
 
-    private static final long IDLE_SECONDS = 10;
+    private static final Duration IDLE = Duration.ofSeconds(10);
 
     private final Executor pool;
     private final SequencedMap<CompletableFuture<Result>, Supplier<Result>> queued = new LinkedHashMap<>();
@@ -36,11 +36,8 @@ public final class Computations {
 
     /** Returns the pool of one port, which has threads only while it is in use. */
     public static ThreadPoolExecutor newPool() {
-        final ThreadPoolExecutor pool = new ThreadPoolExecutor(THREADS, THREADS, IDLE_SECONDS, TimeUnit.SECONDS,
-            new LinkedBlockingQueue<>(),
+        return new IdleFirstPool(THREADS, Integer.MAX_VALUE, IDLE,
             Thread.ofPlatform().daemon().inheritInheritableThreadLocals(false).name("balsa-query-", 0).factory());
-        pool.allowCoreThreadTimeOut(true);
-        return pool;
     }
 
     /** Counts the queries that are queued or running. One that runs counts even after its caller has left. */
