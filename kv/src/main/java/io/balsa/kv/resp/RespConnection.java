@@ -10,7 +10,11 @@ import java.net.Socket;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.concurrent.Executor;
+import java.util.concurrent.ExecutorService;
+import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.ThreadFactory;
+import java.util.concurrent.ThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
 import java.util.function.LongPredicate;
 import java.util.stream.Stream;
@@ -32,10 +36,14 @@ public final class RespConnection implements AutoCloseable {
     private static final byte[] RECEIPT_REQUEST = "*1\r\n$12\r\nBALSA.DIRECT\r\n".getBytes(UTF_8);
     /** The number of unanswered TCP keep-alive probes after which the kernel breaks the connection. */
     private static final int PROBES = 2;
+    private static final long SENDER_IDLE_SECONDS = 10;
     private static final ThreadFactory PLATFORM = Thread.ofPlatform().daemon().name("resp-send").factory();
 
     /** The plain socket below TLS. It is closed directly, since closing TLS would wait for a blocked writer. */
     private final Socket socket = new Socket();
+    /** Runs the long writes of {@code flush()}. It drops those after {@code close}, which {@code receive} reports. */
+    private final ExecutorService sender = new ThreadPoolExecutor(0, 1, SENDER_IDLE_SECONDS, TimeUnit.SECONDS,
+        new LinkedBlockingQueue<>(), PLATFORM, new ThreadPoolExecutor.DiscardPolicy());
     /** The output that precedes {@code unsent}: long words that were not copied, each behind the bytes before it. */
     private final List<byte[]> pieces = new ArrayList<>();
     private ByteArrayOutputStream unsent = new ByteArrayOutputStream();
@@ -210,11 +218,11 @@ public final class RespConnection implements AutoCloseable {
     }
 
     /**
-     * Sends the buffered commands as {@code flush(ThreadFactory)} does, with a platform thread for a long write. A
+     * Sends the buffered commands as {@code flush(ThreadFactory)} does, with one platform thread for all long writes. A
      * virtual thread might never run, since the caller may pin the last carrier thread while it waits.
      */
     public void flush() throws IOException {
-        flush(PLATFORM);
+        flushOn(sender);
     }
 
     /**
@@ -223,6 +231,10 @@ public final class RespConnection implements AutoCloseable {
      * which {@code receive} then reports.
      */
     public void flush(ThreadFactory senders) throws IOException {
+        flushOn(write -> senders.newThread(write).start());
+    }
+
+    private void flushOn(Executor longWrites) throws IOException {
         writer.flush();
         final byte[] bytes = unsent.toByteArray(); // writeTo() would hold a lock, and with it a carrier thread
         if (!hasMuchToSend()) {
@@ -236,7 +248,7 @@ public final class RespConnection implements AutoCloseable {
             final List<byte[]> output = List.copyOf(pieces);
             pieces.clear();
             // The other side may stop reading until we read its replies: who sends much must not wait to be done.
-            senders.newThread(() -> sendOrClose(output)).start();
+            longWrites.execute(() -> sendOrClose(output));
         }
     }
 
@@ -276,6 +288,7 @@ public final class RespConnection implements AutoCloseable {
         } catch (IOException e) {
             // nothing depends on it any more
         }
+        sender.shutdown();
     }
 
     /** Returns the time left as a socket timeout, which is at least 1 ms even after the deadline. */

@@ -134,6 +134,7 @@ public final class RespServer implements AutoCloseable {
     private final Shared shared;
     private final PeerPorts peerPorts;
     private final Upstreams upstreams;
+    private final Forwarder forwarder;
     private final OpenConnections open;
     private final CompletableFuture<Users> confirmedUsers = new CompletableFuture<>();
     private final List<Loop> loops;
@@ -174,7 +175,8 @@ public final class RespServer implements AutoCloseable {
             node, clock);
         machine.shareHeapWith(shared.budget()::used);
         router.answerScriptsBy(request -> NodeCommands.answerScript(shared, request));
-        this.loops = Loop.openAll(replica, router.forwarder());
+        this.forwarder = router.forwarder();
+        this.loops = Loop.openAll(replica, forwarder);
         // Not virtual: the connections may have work for every carrier.
         this.acceptor = Thread.ofPlatform().daemon().name("resp-accept").unstarted(this::accept);
         this.loginChecker = Thread.ofVirtual().name("resp-idle").unstarted(this::closeUnauthenticated);
@@ -450,6 +452,7 @@ public final class RespServer implements AutoCloseable {
         loops.forEach(loop -> loop.sockets.close());
         open.closeAll();
         upstreams.close();
+        forwarder.close();
         shared.node().statusLinks().close();
         if (Thread.currentThread() != acceptor) {
             Threads.join(acceptor); // the port is free only after accept() has returned

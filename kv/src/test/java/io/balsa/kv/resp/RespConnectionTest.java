@@ -11,6 +11,7 @@ import java.net.ServerSocket;
 import java.net.Socket;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 
 import com.sun.management.ThreadMXBean;
 import io.balsa.harness.Poll;
@@ -55,5 +56,24 @@ final class RespConnectionTest {
             final String expected = "*3\r\n$4000000\r\n" + text + "\r\n$1\r\na\r\n$4000000\r\n" + text + "\r\n";
             assertEquals(expected, new String(node.getInputStream().readNBytes(expected.length()), US_ASCII));
         }
+    }
+
+    @Test
+    void longCommandsShareOneThreadThatEndsWithTheConnection() throws Exception {
+        final Set<Thread> before = Thread.getAllStackTraces().keySet();
+        final List<Thread> senders;
+        try (ServerSocket port = new ServerSocket(0, 1, InetAddress.getByName("127.0.0.1"));
+             RespConnection client = new RespConnection(HostPort.parse("127.0.0.1:" + port.getLocalPort()),
+                 (InetSocketAddress) port.getLocalSocketAddress(), Optional.empty(), ManualClock.patientDeadlineNs())) {
+            final byte[] word = new byte[16 << 20]; // more than the kernel takes while nobody reads
+            for (int i = 0; i < 3; i++) {
+                client.sendImmutable(List.of(word));
+                client.flush();
+            }
+            senders = Thread.getAllStackTraces().keySet().stream()
+                .filter(thread -> thread.getName().equals("resp-send") && !before.contains(thread)).toList();
+        }
+        assertEquals(1, senders.size());
+        assertTrue(senders.getFirst().join(Poll.PATIENCE));
     }
 }

@@ -6,7 +6,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.concurrent.Executor;
+import java.util.concurrent.ExecutorService;
 import java.util.concurrent.SynchronousQueue;
 import java.util.concurrent.ThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
@@ -32,6 +32,8 @@ final class ForwardBatcher {
     /** The limit on senders while the leader answers slowly. The additional ones start {@link #APART_NS} apart. */
     private static final int MAX_SENDERS = 8;
     private static final long APART_NS = TimeUnit.MILLISECONDS.toNanos(20);
+    /** So many idle threads stay until {@code close}, so that rare commands need not each start one. */
+    private static final int KEPT_THREADS = 1;
     private static final int PLATFORM_THREADS = 16;
     private static final long IDLE_THREAD_SECONDS = 2;
     private static final int BATCH_CALLS = 256;
@@ -64,8 +66,8 @@ final class ForwardBatcher {
 
     private final LongFunction<Optional<Route>> leader;
     /** Runs the senders, on platform threads if possible: they need no poller, which about halves the CPU time. */
-    private final Executor threads = new ThreadPoolExecutor(0, PLATFORM_THREADS, IDLE_THREAD_SECONDS, TimeUnit.SECONDS,
-        new SynchronousQueue<>(), Thread.ofPlatform().daemon().name("resp-forward-", 0).factory(),
+    private final ExecutorService threads = new ThreadPoolExecutor(KEPT_THREADS, PLATFORM_THREADS, IDLE_THREAD_SECONDS,
+        TimeUnit.SECONDS, new SynchronousQueue<>(), Thread.ofPlatform().daemon().name("resp-forward-", 0).factory(),
         (sender, full) -> Thread.ofVirtual().name("resp-forward").start(sender));
     private final Map<Kind, RoundQueue> queues = new HashMap<>();
     private volatile boolean hasNewRounds;
@@ -96,6 +98,11 @@ final class ForwardBatcher {
         if (hasNewRounds) {
             startSenders();
         }
+    }
+
+    /** Ends each platform thread once it is idle. Later senders run on virtual threads. */
+    void close() {
+        threads.shutdown();
     }
 
     /** Clears {@code hasNewRounds}, and starts senders, each with a first batch, while a queue needs one. */

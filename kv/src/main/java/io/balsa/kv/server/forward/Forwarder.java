@@ -91,6 +91,11 @@ public final class Forwarder {
         batcher.dispatch();
     }
 
+    /** Ends the threads of the shared routes once they are idle. Does not wait. */
+    public void close() {
+        batcher.close();
+    }
+
     /**
      * Returns a route over a connection borrowed from {@code upstreams}. If connecting fails, the route refuses every
      * call. It returns empty if this node leads or the leader's address is unknown. After a FINE round the leader has

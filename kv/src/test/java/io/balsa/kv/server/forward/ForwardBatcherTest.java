@@ -19,6 +19,7 @@ import io.balsa.kv.server.route.Route.Result;
 import io.balsa.kv.store.Caller;
 import io.balsa.kv.store.Command;
 import io.balsa.kv.wire.OpCode;
+import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 
 /** Replies that are longer than the follower expected stay within its budget. */
@@ -69,6 +70,11 @@ final class ForwardBatcherTest {
         public void close() {
             // it has no connection
         }
+    }
+
+    @AfterEach
+    void closeBatcher() {
+        batcher.close();
     }
 
     private long answeredOf64(int bytes, Function<Route, Attempt> call) {

@@ -39,6 +39,7 @@ class PipelineTest {
     @AfterEach
     void stop() {
         upstreams.close();
+        forwarder.close();
         cluster.close();
     }
 
