@@ -40,6 +40,8 @@ final class SegmentByMapping implements ActiveSegment {
     private static final int MANY_PAGES_BYTES = 2 * SegmentSpace.PAGE;
     /** The write length from which a new file's pages are brought into the cache by writing zeros. */
     private static final int BULK_BYTES = 32 << 10;
+    /** The bytes of durable records that leave the mapping in one step. It is a multiple of every page size. */
+    private static final int UNMAP_BYTES = 256 << 10;
     private static final int PAGE = SegmentSpace.PAGE;
 
     private final Journal journal;
@@ -59,6 +61,8 @@ final class SegmentByMapping implements ActiveSegment {
     /** The file offset at which the stored records end. They are durable up to {@code forcedTo}. */
     private int storedTo;
     private int forcedTo;
+    /** The file offset up to which {@code unmapBehind} has removed the records' pages from the mapping. */
+    private int unmappedTo;
     /**
      * Whether a {@code write} or {@code prepareEnd} is under way or has failed. If so, {@code close} truncates the
      * file.
@@ -91,6 +95,7 @@ final class SegmentByMapping implements ActiveSegment {
         lastWord = payload - WORD;
         storedTo = SegmentSpace.fileEnd(end);
         forcedTo = storedTo;
+        unmappedTo = SegmentSpace.BEGIN;
         pages.begin(file, mapped);
         pages.check(journal.address(), lastWord, storedTo);
     }
@@ -185,9 +190,22 @@ final class SegmentByMapping implements ActiveSegment {
         if (forcedTo < storedTo) {
             disk.forcePart(channel, mapped, forcedTo, storedTo);
             forcedTo = storedTo;
+            unmapBehind();
             if (pages.countForce()) {
                 pages.check(journal.address(), lastWord, storedTo);
             }
+        }
+    }
+
+    /**
+     * Removes the pages before the last record from the mapping, a step at a time. Chronicle's {@code munmap} at the
+     * segment's end would otherwise remove them all, and hold the lock of the address space for milliseconds.
+     */
+    private void unmapBehind() {
+        final int end = lastWord / UNMAP_BYTES * UNMAP_BYTES;
+        if (end > unmappedTo) {
+            journal.unmapPages(unmappedTo, end);
+            unmappedTo = end;
         }
     }
 

@@ -18,6 +18,7 @@ import java.util.SplittableRandom;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicReference;
+import java.util.regex.Pattern;
 
 import io.balsa.mmap.BadSector;
 import io.balsa.mmap.ChildJvm;
@@ -145,6 +146,21 @@ class SegmentByMappingTest {
 
     private static int end(Place record) {
         return record.payload() + record.length();
+    }
+
+    @Test
+    void shortRecordsLeaveFewPagesToUnmapAtTheSegmentsEnd() throws IOException {
+        final Path mappings = Path.of("/proc/self/smaps");
+        assumeTrue(Files.isReadable(mappings), "needs Linux");
+        try (MmapStorage storage = Seams.open(dir, new MmapConfig(8 << 20, 2 << 20), new PlainDisk())) {
+            for (int i = 0; i < 600; i++) {
+                Directories.appendDurably(storage.log(), 1, 1, PAGE);
+            }
+            final String file = Directories.segments(dir).getLast().toRealPath().toString();
+            final int mappedKib = Pattern.compile(Pattern.quote(file) + "\n.*?\nRss: +(\\d+)", Pattern.DOTALL)
+                .matcher(Files.readString(mappings)).results().mapToInt(rss -> Integer.parseInt(rss.group(1))).sum();
+            assertTrue(mappedKib > 0 && mappedKib < 1024, mappedKib + " KiB are mapped");
+        }
     }
 
     @Test
