@@ -6,6 +6,7 @@ import java.lang.ref.Reference;
 import java.nio.ByteBuffer;
 import java.nio.MappedByteBuffer;
 import java.nio.channels.FileChannel;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
 import java.util.List;
@@ -32,6 +33,11 @@ public final class ChronicleLibrary {
     private static final int POSIX_FADV_DONTNEED = 4;
     private static final int MADV_POPULATE_WRITE = 23;
     private static final int EFAULT = 14;
+    private static final int F_SETSIG = 10;
+    private static final int F_SETLEASE = 1024;
+    private static final int F_WRLCK = 1;
+    private static final int F_UNLCK = 2;
+    private static final int SIGURG = 23;
     /** The bytes requested by one {@code madvise}, which reads at most the device's read-ahead: 128 KiB by default. */
     private static final int LOAD_STEP = 128 << 10;
 
@@ -46,12 +52,14 @@ public final class ChronicleLibrary {
         }
     }
 
-    /** Binds {@code posix_fadvise}, which Chronicle lacks. It is public so that JNR can generate its implementation. */
+    /** Binds the calls that Chronicle lacks. It is public so that JNR can generate its implementation. */
     public interface FileAdvice {
         FileAdvice LIBC = LibraryLoader.create(FileAdvice.class)
             .load(jnr.ffi.Platform.getNativePlatform().getStandardCLibraryName());
 
         int posix_fadvise(int descriptor, long offset, long length, int advice);
+
+        int fcntl(int descriptor, int command, long argument);
     }
 
     private ChronicleLibrary() {
@@ -182,6 +190,23 @@ public final class ChronicleLibrary {
             return PosixAPI.posix().fallocate(descriptor, mode, from, length) == 0;
         } catch (UnsatisfiedLinkError absent) {
             return false;
+        }
+    }
+
+    /**
+     * Returns whether only {@code channel} can reach its file: the file has no name left, and no process has it open or
+     * mapped otherwise. Linux grants a write lease only in the latter case. Any doubt gives false.
+     */
+    public static boolean isLastReference(FileChannel channel) {
+        try {
+            final int descriptor = descriptorOf(channel);
+            return (int) Files.getAttribute(Path.of("/proc/self/fd/" + descriptor), "unix:nlink") == 0
+                // A broken lease sends SIGIO by default, which would end the process. SIGURG is ignored.
+                && FileAdvice.LIBC.fcntl(descriptor, F_SETSIG, SIGURG) == 0
+                && FileAdvice.LIBC.fcntl(descriptor, F_SETLEASE, F_WRLCK) == 0
+                && FileAdvice.LIBC.fcntl(descriptor, F_SETLEASE, F_UNLCK) == 0;
+        } catch (IOException | RuntimeException | LinkageError | AssertionError unknown) {
+            return false; // Chronicle throws an AssertionError for a channel that hides its descriptor
         }
     }
 

@@ -294,7 +294,16 @@ public final class SnapshotFiles implements SnapshotStore, AutoCloseable {
         newest = Optional.of(all.getLast().snapshot); // after what lets it be opened
         for (final Kept old : all.subList(0, retired)) {
             closeQuietly(old);
-            deleteQuietly(old.file);
+            retire(old.file);
+        }
+    }
+
+    /** Deletes a snapshot that a newer one has displaced, without holding up the log's forces. */
+    private void retire(Path file) {
+        try {
+            new PacedDeletion(disk, pace, () -> closed).delete(file);
+        } catch (IOException e) {
+            warnUndeleted(file, e);
         }
     }
 
@@ -319,9 +328,13 @@ public final class SnapshotFiles implements SnapshotStore, AutoCloseable {
         try {
             disk.delete(file);
         } catch (IOException e) {
-            LOGGER.log(System.Logger.Level.WARNING, file + " cannot be deleted: " + Causes.of(e)
-                + "; the next start tries again");
+            warnUndeleted(file, e);
         }
+    }
+
+    private static void warnUndeleted(Path file, IOException e) {
+        LOGGER.log(System.Logger.Level.WARNING, file + " cannot be deleted: " + Causes.of(e)
+            + "; the next start tries again");
     }
 
     private void closeQuietly(Kept snapshot) {
