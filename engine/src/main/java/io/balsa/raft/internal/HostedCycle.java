@@ -51,6 +51,7 @@ public final class HostedCycle {
     public HostedCycle(Wiring<?> parts, DutyCycle cycle, HostLoop<?> loop, Visits visits) {
         this.cycle = cycle;
         this.visits = visits;
+        cycle.orderForces(false);
         core = parts.core;
         window = loop.commandWindow();
         place = window.newPlace(visits::wake);

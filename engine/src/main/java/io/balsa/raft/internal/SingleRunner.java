@@ -114,9 +114,7 @@ public final class SingleRunner<R extends @Nullable Object> extends NodeRunner<R
         try {
             logStartAndEvents();
             parts.loopOwner.watch();
-            if (factory.isEmpty()) { // a factory is asked for two threads, and a stalled force takes a third
-                cycle.forces().allow();
-            }
+            cycle.orderForces(factory.isEmpty()); // a factory is asked for two threads, and a stall takes a third
             if (factory.isPresent()) { // a thread that a pinned loop started would share its core
                 offLoop.allowCoreThreadTimeOut(false);
                 offLoop.prestartAllCoreThreads();
@@ -225,9 +223,11 @@ public final class SingleRunner<R extends @Nullable Object> extends NodeRunner<R
                 if (parts.state.applier.heldUpAt() != 0) {
                     warnings.logPending(); // the watcher is in that call
                 }
-                if (cycle.forces().isPlanned()) {
-                    if (!cycle.forces().force()) {
-                        return false; // another thread has taken its place
+                if (cycle.isForceDue()) {
+                    final DutyCycle.Forced forced = cycle.forceAndApply();
+                    if (forced != DutyCycle.Forced.KEPT_LOOP) {
+                        idle.wake();
+                        return forced == DutyCycle.Forced.LOST_LOOP_IN_CALL;
                     }
                     idle.worked(cycleNs);
                 } else if (work > 0) {

@@ -17,6 +17,7 @@ import java.util.stream.IntStream;
 
 import io.balsa.raft.core.Role;
 import io.balsa.raft.core.Rows;
+import io.balsa.raft.internal.DutyCycle;
 import io.balsa.raft.internal.Resources;
 import io.balsa.raft.internal.Wiring;
 import io.balsa.raft.internal.peer.Links;
@@ -46,6 +47,7 @@ final class AgentGroup {
     final List<RingLog> logs = new ArrayList<>();
     final List<RaftAgent<Long>> agents = new ArrayList<>();
     private final Map<Integer, Wiring<Long>> parts = new HashMap<>();
+    private final Map<Integer, DutyCycle> duties = new HashMap<>();
     private final List<MemoryStorage> storages = new ArrayList<>();
     private final List<HeldTasks> offLoop = new ArrayList<>();
     private final UnaryOperator<RaftConfig.Builder> change;
@@ -98,7 +100,14 @@ final class AgentGroup {
             stateMachine, offLoop(id), new SplittableRandom(id), nowNs[id - 1],
             () -> applyNs[id - 1] += applyTakesNs[id - 1],
             Resources.ofOwn(Long.MAX_VALUE)));
-        return new RaftAgent<>(parts(id));
+        duties.put(id, new DutyCycle(parts(id)));
+        return new RaftAgent<>(parts(id), duties.get(id));
+    }
+
+    /** From now on the nodes order forces and applies as on threads of their own, or else as in a host. */
+    void ordersForces(boolean ownThreads) {
+        duties.values().forEach(duty -> duty.orderForces(ownThreads));
+        logs.forEach(log -> log.isQuick = true);
     }
 
     Wiring<Long> parts(int id) {
@@ -199,6 +208,12 @@ final class AgentGroup {
         }
         try {
             agent(id).doWork(nowNs[id - 1]);
+            if (log(id).isQuick && duties.get(id).isForceDue()) {
+                stopped[id - 1] = log(id).hangs; // no watcher takes this loop over
+                if (!stopped[id - 1]) {
+                    duties.get(id).forceAndApply();
+                }
+            }
         } catch (RaftException e) {
             if (!nodesMayStop) {
                 throw e;

@@ -208,6 +208,20 @@ class HostLoadTest {
     }
 
     @Test
+    void aHostWhoseDiskStallsCommitsOnTheOtherDisks() {
+        start(20, 1);
+        for (final Member member : hosts.getFirst().loop.members()) {
+            member.log.isQuick = true;
+            member.log.hangs = true;
+        }
+        hosts.forEach(host -> host.entryNs = MILLISECOND);
+        leaders().forEach(Member::offer);
+        run(1);
+        assertTrue(leaders().anyMatch(leader -> leader.log.hangs));
+        assertEquals(20, leaders().filter(leader -> leader.commits >= 10).count());
+    }
+
+    @Test
     void aLateTickLeavesTheNextOneAtTheTimeOfTheHeartbeats() {
         final Host host = new Host(1);
         host.nowNs = 1_033 * MILLISECOND;

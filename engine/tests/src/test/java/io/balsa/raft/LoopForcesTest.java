@@ -93,6 +93,20 @@ class LoopForcesTest {
     }
 
     @Test
+    void aSlowCallThatFollowsAForceIsTakenOver() throws InterruptedException {
+        group.storage(follower).log.isQuick = true;
+        commitUntil(() -> group.storage(follower).log.forcedByLoop.get() > 0, "it forces on its loop");
+        group.machine(follower).dwellOn(commands);
+        commit();
+        commit();
+        group.machine(follower).awaitEntered();
+        group.heartbeatsPass(leader, 2);
+        group.machine(follower).release();
+        group.allApplied(commands, 1, 2, 3);
+        group.endsWith(commands);
+    }
+
+    @Test
     void aFollowerVotesDuringAStalledForce() {
         stallLoopOf(follower);
         final int other = follower % 3 + 1;
@@ -131,8 +145,12 @@ class LoopForcesTest {
     @Test
     void aLeaderCommitsOnTheOtherDisksDuringAStalledForce() {
         final long term = group.node(leader).status().term();
-        stallLoopOf(leader);
+        final RingLog log = group.storage(leader).log;
+        log.isQuick = true;
+        log.hangs = true;
         commit();
+        commit();
+        assertEquals(0, log.forcedByLoop.get());
         assertInstanceOf(ReadOutcome.Readable.class, group.node(leader).awaitReadable(Reading.LEADER, PATIENCE));
         final RaftStatus status = group.node(leader).status();
         assertTrue(status.durableIndex() < status.commitIndex());

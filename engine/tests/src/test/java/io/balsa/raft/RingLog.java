@@ -28,6 +28,8 @@ final class RingLog implements RaftLog {
     /** A longer command finds the disk full. */
     int roomBytes = Integer.MAX_VALUE;
     volatile boolean stalled;
+    /** No force ends, but unlike with {@code stalled} the log cannot tell before it begins one. */
+    volatile boolean hangs;
     /** A read that begins at or before this index finds no free descriptor. */
     long unopenedUpTo;
     int refusedReads;
@@ -187,7 +189,7 @@ final class RingLog implements RaftLog {
 
     @Override
     public int pollPersisted(PersistedConsumer consumer) {
-        if (stalled || reportedIndex == lastIndex) {
+        if (stalled || hangs || reportedIndex == lastIndex) {
             return 0;
         }
         reportedIndex = lastIndex;

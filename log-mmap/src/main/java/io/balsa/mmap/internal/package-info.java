@@ -49,7 +49,7 @@
  * <li>The loop leaves a new segment and the level's mark to the log thread.
  * <li>The loop wakes the log thread for all that came meanwhile: entries, a level or a close.
  * <li>A failure on the loop ends the log, and the loop leaves a failed log alone.
- * <li>The log offers only a short batch, behind 100 quick forces in a row. It lends the work only under forced
+ * <li>The log offers only a short batch, while most forces are quick. It lends the work only under forced
  * durability, and only that of a thread that it made itself.
  * </ol>
  *

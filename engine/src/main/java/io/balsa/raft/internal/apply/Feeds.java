@@ -225,6 +225,11 @@ public final class Feeds {
         return new Feed.Command<>(index, term, command);
     }
 
+    /** Returns whether any request has yet to be answered. */
+    public boolean areWaiting() {
+        return !waiting.isEmpty() || !asked.isEmpty();
+    }
+
     /** Returns when {@link #doWork} must next check the waiting requests, or {@code Long.MAX_VALUE} if none waits. */
     public long dueNs() {
         return waiting.isEmpty() ? Long.MAX_VALUE : dueNs;

@@ -90,6 +90,11 @@ public final class Looks {
         });
     }
 
+    /** Returns whether any look waits for its turn. */
+    public boolean areWaiting() {
+        return !waiting.isEmpty();
+    }
+
     private void dropAbandoned() {
         for (Look<?> look = abandoned.poll(); look != null; look = abandoned.poll()) {
             waiting.remove(look);

@@ -114,15 +114,15 @@ class LogCallsTest {
             null, Resources.ofOwn(Long.MAX_VALUE));
         final DutyCycle cycle = new DutyCycle(parts);
         runThreeSeconds(cycle::doWork);
-        cycle.forces().allow();
+        cycle.orderForces(true);
         @SuppressWarnings("unchecked")
         final Completion<Long> ignored = proxy(Completion.class, (self, method, arguments) -> null);
         parts.proposals.offer(new UnsafeBuffer(new byte[8]), 0, 8, ignored);
         cycle.doWork(nowNs + 1);
-        assertTrue(cycle.forces().isPlanned()); // a thread that loses the loop in this cycle does not force
+        assertTrue(cycle.isForceDue());
         parts.proposals.offer(new UnsafeBuffer(new byte[8]), 0, 8, ignored);
         cycle.doWork(nowNs + 2);
-        assertFalse(cycle.forces().isPlanned());
+        assertFalse(cycle.isForceDue());
         cycle.close();
     }
 
@@ -135,20 +135,19 @@ class LogCallsTest {
             }
             return true;
         });
-        final LoopForces forces = new LoopForces(log, new LoopOwner(), 1, () -> 0);
-        forces.allow();
+        final LoopForces forces = new LoopForces(log, new LoopOwner());
         for (int round = 0; round < 3; round++) {
             final AtomicLong ended = new AtomicLong();
             duringForce = () -> ended.set(forces.underWay());
-            assertTrue(forces.plan(true, 0) && forces.force());
+            assertTrue(forces.isPossible() && forces.force());
             duringForce = () -> {
                 assertFalse(forces.take(ended.get()), "that force has ended");
                 assertTrue(forces.take(forces.underWay()));
-                assertFalse(forces.plan(true, 0), "the former loop is still in its force");
+                assertFalse(forces.isPossible(), "the former loop is still in its force");
             };
-            assertTrue(forces.plan(true, 0));
+            assertTrue(forces.isPossible());
             assertFalse(forces.force(), "the loop was taken");
         }
-        assertTrue(forces.plan(true, 0)); // which throws what a force has thrown
+        forces.rethrowFailure(); // a failed assertion within a force
     }
 }

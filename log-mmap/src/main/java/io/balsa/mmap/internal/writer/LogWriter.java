@@ -46,11 +46,8 @@ import org.agrona.concurrent.UnsafeBuffer;
 public final class LogWriter implements Runnable {
     // Bounds how long the first entry of a batch waits for the last.
     private static final int BATCH_BYTES = 4 << 20;
-    /**
-     * The disk counts as quick after this many forces in a row of at most {@link #QUICK_NS}. So fewer than one force in
-     * a hundred is slow on a leader's loop, where it would delay commits that the followers' disks could have made.
-     */
-    private static final int QUICK_FORCES = 100;
+    /** The disk counts as quick while this many of its last 32 forces took at most {@link #QUICK_NS}. */
+    private static final int QUICK_FORCES = 24;
     private static final long QUICK_NS = 1_000_000;
 
     private final Identity identity;
@@ -102,8 +99,8 @@ public final class LogWriter implements Runnable {
     /** The tail position before which all items were added to {@code batch}. They need not be durable yet. */
     private long written;
     private boolean isReleased;
-    private int quickForces;
-    private volatile boolean isQuick;
+    /** Has a bit for each of the last 32 forces, which is set if that force was quick. */
+    private volatile int quickForces;
     private volatile boolean isShrinkDue;
     /**
      * The tail position of the last item with entries that was added to {@code batch}, or {@code Progress.NO_ENTRY}.
@@ -283,12 +280,9 @@ public final class LogWriter implements Runnable {
         isShrinkDue = true;
     }
 
-    /**
-     * Returns whether each of the last {@code QUICK_FORCES} forces took at most {@code QUICK_NS}. It is false until
-     * there were that many. Any thread may call this.
-     */
+    /** Returns whether most of the recent forces were quick. Any thread may call this. */
     public boolean isQuick() {
-        return isQuick;
+        return Integer.bitCount(quickForces) >= QUICK_FORCES;
     }
 
     /**
@@ -403,10 +397,8 @@ public final class LogWriter implements Runnable {
         batch.force();
         final long endedNs = clock.getAsLong();
         meter.end(nextIndex - 1, nextRecordSeq - 1 - durableRecordSeq, endedNs);
-        quickForces = endedNs - beganNs <= QUICK_NS ? Math.min(quickForces + 1, QUICK_FORCES) : 0;
-        if (isQuick != (quickForces == QUICK_FORCES)) {
-            isQuick = quickForces == QUICK_FORCES;
-        }
+        final int earlier = quickForces << 1; // one thread at a time forces
+        quickForces = endedNs - beganNs <= QUICK_NS ? earlier | 1 : earlier;
         if (progress.poisoned()) { // the preparer forces this file too, and may have got this batch's error
             throw new IOException("the log has failed elsewhere");
         }

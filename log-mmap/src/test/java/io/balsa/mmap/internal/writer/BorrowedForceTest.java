@@ -117,17 +117,21 @@ class BorrowedForceTest {
     @Test
     void onlyAShortBatchBehindQuickForcesIsOffered() {
         for (int round = 0; round < 2; round++) {
-            for (int forces = 0; forces < 100; forces++) {
+            for (int forces = 0; forces < 24; forces++) {
                 Borrowing.beginBatch(log, 8);
                 assertFalse(log.isBatchQuick(), "after " + forces + " quick forces");
                 endBatchDurably();
             }
-            Borrowing.beginBatch(log, 8);
-            Poll.await("the batch is offered", log::isBatchQuick);
-            Directories.append(log, 1, 20 * LENGTH);
-            assertFalse(log.isBatchQuick());
             forceNs = 1_000_001;
-            endBatchDurably();
+            for (int slow = 0; slow <= 8; slow++) {
+                Borrowing.beginBatch(log, 8);
+                Poll.await("the batch is offered after " + slow + " slow forces", log::isBatchQuick);
+                if (slow == 0) {
+                    Directories.append(log, 1, 20 * LENGTH);
+                    assertFalse(log.isBatchQuick());
+                }
+                endBatchDurably();
+            }
             forceNs = 0;
         }
     }
