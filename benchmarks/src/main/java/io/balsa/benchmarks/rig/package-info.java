@@ -164,7 +164,7 @@
  * <li>An open loop counts the stalls within its turns. One is felt if a call waited through half of it, for whatever
  * reason. The net count leaves out the computer's pauses, and stalls at a follower show the remaining noise.
  * <li>With {@code --apply-ms} each member's state machine sleeps for each command, and wakes about 0.1 ms late.
- * jgroups-raft then gets {@code send_commits_immediately}, so that its followers apply before the next command comes.
+ * jgroups-raft keeps {@code send_commits_immediately} off, its default.
  * With 0 among the values, a table gives the difference of the medians, also as a number of applies.
  * <li>Each combination of {@code --stalls} and {@code --apply-ms} has all its turns in a row, in the same JVMs. Starts,
  * warm-ups and reads have neither.

@@ -44,7 +44,7 @@ public final class Board {
     public LongConsumer counter(int group, int id) {
         final int offset = offset(group, id);
         return count -> {
-            final long applyNs = applyNs();
+            final long applyNs = numbers.getLongVolatile(APPLY_NS);
             if (applyNs > 0) {
                 sleep(applyNs);
             }
@@ -64,10 +64,6 @@ public final class Board {
     /** Makes all state machines take this time for each command. */
     public void setApplyNs(long ns) {
         numbers.putLongVolatile(APPLY_NS, ns);
-    }
-
-    long applyNs() {
-        return numbers.getLongVolatile(APPLY_NS);
     }
 
     /** Returns the counts of the first groups, by group and member. */

@@ -57,7 +57,6 @@ final class JgroupsMember implements Member {
 
     private final Answers answers;
     private final RaftHandle handle;
-    private final Board board;
     private final Path lastJoined;
 
     JgroupsMember(int id, Setting setting, Answers answers) throws Exception {
@@ -68,7 +67,6 @@ final class JgroupsMember implements Member {
         this.answers = answers;
         final boolean soon = setting.shortTimeouts();
         final Path home = Files.createDirectories(setting.home(id));
-        board = new Board(setting);
         final String stack = String.format(Locale.ROOT, STACK, Ports.of(id, 0),
             Ports.forAll(member -> Ports.host(member) + '[' + Ports.of(member, 0) + ']', ","), name(id), home,
             setting.forced(), soon ? 300 : 40_000, soon ? 50 : 8_000, soon ? 150 : 1_500, soon ? 150 : 600, NEVER_CUT,
@@ -110,11 +108,6 @@ final class JgroupsMember implements Member {
 
     /** Hands over a write, and returns the future of its reply. Throws if the node refuses it at once. */
     CompletableFuture<byte[]> set(byte[] command) {
-        // Followers then apply a slow command before the next one comes. For a quick one the messages cost more.
-        final boolean appliesSlowly = board.applyNs() > 0;
-        if (handle.raft().sendCommitsImmediately() != appliesSlowly) {
-            handle.raft().sendCommitsImmediately(appliesSlowly);
-        }
         try {
             return handle.setAsync(command, 0, command.length);
         } catch (Exception e) {
