@@ -6,9 +6,9 @@ import java.util.function.BooleanSupplier;
 
 /**
  * Holds the threads that the members of a host share. Each pool starts threads on demand: without delay up to a number
- * called its <i>width</i>, and beyond that while its queue stands still. A thread ends after ten idle seconds. A member
- * has a fixed number of tasks in each pool, which bounds the threads; only the code that the program chains to futures
- * has no such bound.
+ * called its <i>width</i>, and beyond that while its queue stands still. A thread ends after ten idle seconds, unless
+ * {@link #stayReadyWhile} keeps it. A member has a fixed number of tasks in each pool, which bounds the threads; only
+ * the code that the program chains to futures has no such bound.
  */
 public final class HostPools {
     /** A disk serves the forces that wait together with one flush of its cache. */
