@@ -19,6 +19,9 @@ import io.balsa.mmap.snapshot.Pace;
  *
  * <p>A shortened snapshot would count as damaged. So the steps begin only once the name is durably gone, and only if
  * nobody else, such as a backup, still reads the file.
+ *
+ * <p>With a journal, ext4 discards at its next commit, which may join the steps again. Forcing each step has its own
+ * cost: every commit would discard the free blocks next to the step once more.
  */
 final class PacedDeletion {
     static final int STEP_BYTES = 4 << 20;

@@ -298,12 +298,17 @@ public final class SnapshotFiles implements SnapshotStore, AutoCloseable {
         }
     }
 
-    /** Deletes a snapshot that a newer one has displaced, without holding up the log's forces. */
+    /** Deletes a displaced snapshot in steps. A failure is only logged, since the newer ones are durable already. */
     private void retire(Path file) {
         try {
             new PacedDeletion(disk, pace, () -> closed).delete(file);
         } catch (IOException e) {
-            warnUndeleted(file, e);
+            if (Files.notExists(file, LinkOption.NOFOLLOW_LINKS)) {
+                LOGGER.log(System.Logger.Level.WARNING, file + " is deleted, but forcing its folder or freeing its "
+                    + "blocks failed: " + FileFailures.explain(e, "check the disk's health"));
+            } else {
+                warnUndeleted(file, e);
+            }
         }
     }
 

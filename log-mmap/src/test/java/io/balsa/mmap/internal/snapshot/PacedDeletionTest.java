@@ -3,6 +3,7 @@ package io.balsa.mmap.internal.snapshot;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertThrows;
+import static org.junit.jupiter.api.Assertions.assertTrue;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import java.io.IOException;
@@ -13,6 +14,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.TreeSet;
 
+import io.balsa.mmap.LogLines;
 import io.balsa.mmap.PlainDisk;
 import io.balsa.mmap.SnapshotPace;
 import io.balsa.mmap.internal.disk.FileSpace;
@@ -37,7 +39,7 @@ class PacedDeletionTest {
         @Override
         public void forceDirectory(Path directory) throws IOException {
             calls.add(Files.exists(file) ? "force" : "force without the name");
-            if (failsForces) {
+            if (failsForces && Files.notExists(file)) {
                 throw new IOException("broken");
             }
         }
@@ -100,5 +102,20 @@ class PacedDeletionTest {
             }
         }
         assertEquals("cut to 1", calls.getLast());
+    }
+
+    @Test
+    void aFailedForceIsReportedAsSuchAndTheNewSnapshotStays() throws IOException {
+        try (LogLines lines = new LogLines(SnapshotFiles.class);
+             SnapshotFiles files = SnapshotFiles.open(dir, 1, SnapshotPace.unpaced(), disk)) {
+            final TreeSet<Integer> members = new TreeSet<>(List.of(0));
+            file = SnapshotDirectory.file(dir.resolve("snapshots"),
+                files.save(1, 1, 0, members, out -> out.write(new byte[LENGTH])));
+            failsForces = true;
+            files.save(2, 1, 0, members, out -> out.write(1));
+            files.save(3, 1, 0, members, out -> out.write(1));
+            assertEquals(3, files.newest().orElseThrow().index());
+            assertTrue(lines.all().getFirst().startsWith(file + " is deleted, but forcing"), lines.all()::toString);
+        }
     }
 }
