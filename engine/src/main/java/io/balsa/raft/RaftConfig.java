@@ -69,6 +69,10 @@ import org.jspecify.annotations.NullMarked;
  * @param rebuild           whether a storage that began empty under a voter's id, and so would never vote, becomes
  *                          {@link io.balsa.raft.spi.Storage.Standing#VOTE_LOST} and regains the vote from its peers.
  *                          Every other storage is left as it is. {@code BalsaNode.rebuild} sets it
+ * @param handOverWhenStalled whether a leader hands over by itself when its own disk or state machine holds callers up,
+ *                          and a majority without it keeps up; true by default
+ * @param crashHints        whether followers campaign before their election timeout when the leader's host reports
+ *                          that its port is closed; true by default
  */
 @NullMarked
 public record RaftConfig(int nodeId, SortedSet<Integer> members, Duration electionTimeout, Duration heartbeatInterval,
@@ -76,7 +80,8 @@ public record RaftConfig(int nodeId, SortedSet<Integer> members, Duration electi
                          int windowBytes, int proposalBytes, int maxPending, Duration applyBudget, int stateHashEvery,
                          long snapshotEveryBytes, long keepLogBytes, long snapshotBytesPerSecond,
                          Duration diskStallTimeout, String advertise, boolean unsafeRecovery,
-                         boolean thrifty, Set<EntryId> passedOver, Duration batchInterval, boolean rebuild) {
+                         boolean thrifty, Set<EntryId> passedOver, Duration batchInterval, boolean rebuild,
+                         boolean handOverWhenStalled, boolean crashHints) {
     /** Checks each value against its bounds. It keeps unmodifiable copies of {@code members} and {@code passedOver}. */
     public RaftConfig {
         passedOver = Set.copyOf(passedOver);
@@ -109,6 +114,24 @@ public record RaftConfig(int nodeId, SortedSet<Integer> members, Duration electi
             "batchInterval: 0 to the heartbeatInterval of " + heartbeatInterval + ", not " + batchInterval);
         require(batchInterval.multipliedBy(2).compareTo(diskStallTimeout) <= 0,
             "batchInterval " + batchInterval + " is more than half of diskStallTimeout " + diskStallTimeout);
+    }
+
+    /**
+     * Creates a configuration with {@code handOverWhenStalled} and {@code crashHints} on.
+     *
+     * @deprecated Use {@link #builder}.
+     */
+    @Deprecated
+    public RaftConfig(int nodeId, SortedSet<Integer> members, Duration electionTimeout, Duration heartbeatInterval,
+                      boolean preVote, boolean checkQuorum, boolean noOpPerTerm, int maxCommandBytes, int windowBytes,
+                      int proposalBytes, int maxPending, Duration applyBudget, int stateHashEvery,
+                      long snapshotEveryBytes, long keepLogBytes, long snapshotBytesPerSecond,
+                      Duration diskStallTimeout, String advertise, boolean unsafeRecovery, boolean thrifty,
+                      Set<EntryId> passedOver, Duration batchInterval, boolean rebuild) {
+        this(nodeId, members, electionTimeout, heartbeatInterval, preVote, checkQuorum, noOpPerTerm, maxCommandBytes,
+            windowBytes, proposalBytes, maxPending, applyBudget, stateHashEvery, snapshotEveryBytes, keepLogBytes,
+            snapshotBytesPerSecond, diskStallTimeout, advertise, unsafeRecovery, thrifty, passedOver, batchInterval,
+            rebuild, true, true);
     }
 
     /**
@@ -175,7 +198,7 @@ public record RaftConfig(int nodeId, SortedSet<Integer> members, Duration electi
             .stateHashEvery(stateHashEvery).snapshotEveryBytes(snapshotEveryBytes).keepLogBytes(keepLogBytes)
             .snapshotBytesPerSecond(snapshotBytesPerSecond).diskStallTimeout(diskStallTimeout).advertise(advertise)
             .unsafeRecovery(unsafeRecovery).thrifty(thrifty).passedOver(passedOver).batchInterval(batchInterval)
-            .rebuild(rebuild);
+            .rebuild(rebuild).handOverWhenStalled(handOverWhenStalled).crashHints(crashHints);
     }
 
     /** Returns the defaults for member {@code nodeId} of {@code members}. */
@@ -323,6 +346,8 @@ public record RaftConfig(int nodeId, SortedSet<Integer> members, Duration electi
         private boolean thrifty;
         private Set<EntryId> passedOver = Set.of();
         private Duration batchInterval = Duration.ZERO;
+        private boolean handOverWhenStalled = true;
+        private boolean crashHints = true;
 
         private Builder() {
         }
@@ -446,6 +471,18 @@ public record RaftConfig(int nodeId, SortedSet<Integer> members, Duration electi
             return this;
         }
 
+        /** Sets whether a leader hands over when its own disk or state machine holds callers up; true by default. */
+        public Builder handOverWhenStalled(boolean handOverWhenStalled) {
+            this.handOverWhenStalled = handOverWhenStalled;
+            return this;
+        }
+
+        /** Sets whether a leader's closed port starts an election before the timeout; true by default. */
+        public Builder crashHints(boolean crashHints) {
+            this.crashHints = crashHints;
+            return this;
+        }
+
         /** Sets a text of up to 255 characters that the peers see, such as this member's address for clients. */
         public Builder advertise(String advertise) {
             this.advertise = advertise;
@@ -499,7 +536,7 @@ public record RaftConfig(int nodeId, SortedSet<Integer> members, Duration electi
             return new RaftConfig(nodeId, members, electionTimeout, heartbeatInterval, preVote, checkQuorum,
                 noOpPerTerm, maxCommandBytes, windowBytes, proposalBytes, maxPending, applyBudget, stateHashEvery,
                 snapshotEveryBytes, keepLogBytes, snapshotBytesPerSecond, diskStallTimeout, advertise, unsafeRecovery,
-                thrifty, passedOver, batchInterval, rebuild);
+                thrifty, passedOver, batchInterval, rebuild, handOverWhenStalled, crashHints);
         }
     }
 }

@@ -88,6 +88,8 @@ public final class KvNode implements AutoCloseable {
      * @param http              where to serve the status page, metrics and probes; if absent, nowhere
      * @param mtu               see {@link AeronConfig#mtu()}
      * @param udpOffload        see {@link AeronConfig#udpOffload()}
+     * @param handOverWhenStalled see {@link RaftConfig#handOverWhenStalled()}
+     * @param crashHints        see {@link RaftConfig#crashHints()}
      */
     public record Options(int id, SortedMap<Integer, String> members, Optional<String> raftBind, String respHost,
                           int respPort, Optional<String> respAdvertised, Path dir, boolean bootstrap,
@@ -96,7 +98,7 @@ public final class KvNode implements AutoCloseable {
                           DiskUse disk, boolean rebuild, OptionalLong clusterId,
                           Optional<Durability> durability, boolean unsafeRecovery, boolean joining,
                           Optional<ClusterKey> clusterKey, Optional<NodeTls> tls, Optional<HttpSettings> http,
-                          int mtu, boolean udpOffload) {
+                          int mtu, boolean udpOffload, boolean handOverWhenStalled, boolean crashHints) {
         public Options {
             members = Collections.unmodifiableSortedMap(new TreeMap<>(members));
             require(respPort >= 0 && respPort <= 0xFFFF, "respPort: 0 to 65535, not " + respPort);
@@ -111,6 +113,19 @@ public final class KvNode implements AutoCloseable {
             require(!(joining && (bootstrap || rebuild || unsafeRecovery)),
                 "a node that joins a cluster neither founds "
                     + "nor rebuilds nor recovers it: not both");
+        }
+
+        /** Describes a node with {@code handOverWhenStalled} and {@code crashHints} on. */
+        public Options(int id, SortedMap<Integer, String> members, Optional<String> raftBind, String respHost,
+                       int respPort, Optional<String> respAdvertised, Path dir, boolean bootstrap, String clusterName,
+                       Duration electionTimeout, Duration heartbeatInterval, Duration requestDeadline,
+                       int maxConnections, Optional<Path> aeronDirectory, DiskUse disk, boolean rebuild,
+                       OptionalLong clusterId, Optional<Durability> durability, boolean unsafeRecovery, boolean joining,
+                       Optional<ClusterKey> clusterKey, Optional<NodeTls> tls, Optional<HttpSettings> http, int mtu,
+                       boolean udpOffload) {
+            this(id, members, raftBind, respHost, respPort, respAdvertised, dir, bootstrap, clusterName,
+                electionTimeout, heartbeatInterval, requestDeadline, maxConnections, aeronDirectory, disk, rebuild,
+                clusterId, durability, unsafeRecovery, joining, clusterKey, tls, http, mtu, udpOffload, true, true);
         }
 
         /** Describes a node that uses UDP offload where it can. */

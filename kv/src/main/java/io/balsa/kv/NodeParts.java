@@ -49,6 +49,8 @@ final class NodeParts {
                 .keepLogBytes(options.disk().keepLog())
                 .batchInterval(options.disk().batchInterval())
                 .diskStallTimeout(options.disk().stallTimeout())
+                .handOverWhenStalled(options.handOverWhenStalled())
+                .crashHints(options.crashHints())
                 .unsafeRecovery(options.unsafeRecovery()))
             .network(network -> {
                 options.raftBind().ifPresent(bind -> Addresses.bind(bind, network));

@@ -43,6 +43,8 @@ public final class OptionsBuilder {
     private Optional<HttpSettings> http = Optional.empty();
     private int mtu = AeronConfig.DEFAULT_MTU;
     private boolean udpOffload = true;
+    private boolean handOverWhenStalled = true;
+    private boolean crashHints = true;
 
     /** Begins with the defaults. */
     OptionsBuilder(int id, Map<Integer, String> members, int respPort, Path dir) {
@@ -83,6 +85,8 @@ public final class OptionsBuilder {
         http = options.http();
         mtu = options.mtu();
         udpOffload = options.udpOffload();
+        handOverWhenStalled = options.handOverWhenStalled();
+        crashHints = options.crashHints();
     }
 
     /**
@@ -93,7 +97,8 @@ public final class OptionsBuilder {
     public KvNode.Options build() {
         return new KvNode.Options(id, members, raftBind, respHost, respPort, respAdvertised, dir, bootstrap,
             clusterName, electionTimeout, heartbeatInterval, requestDeadline, maxConnections, aeronDirectory, disk,
-            rebuild, clusterId, durability, unsafeRecovery, joining, clusterKey, tls, http, mtu, udpOffload);
+            rebuild, clusterId, durability, unsafeRecovery, joining, clusterKey, tls, http, mtu, udpOffload,
+            handOverWhenStalled, crashHints);
     }
 
     /** Sets this member's id. */
@@ -167,6 +172,18 @@ public final class OptionsBuilder {
     /** Sets how often an idle leader sends heartbeats. */
     public OptionsBuilder heartbeatInterval(Duration heartbeatInterval) {
         this.heartbeatInterval = heartbeatInterval;
+        return this;
+    }
+
+    /** Sets whether a leader hands over when its own disk or state machine holds callers up; true by default. */
+    public OptionsBuilder handOverWhenStalled(boolean handOverWhenStalled) {
+        this.handOverWhenStalled = handOverWhenStalled;
+        return this;
+    }
+
+    /** Sets whether a leader's closed port starts an election before the timeout; true by default. */
+    public OptionsBuilder crashHints(boolean crashHints) {
+        this.crashHints = crashHints;
         return this;
     }
 

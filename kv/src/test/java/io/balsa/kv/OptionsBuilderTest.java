@@ -34,7 +34,7 @@ class OptionsBuilderTest {
         Duration.ofSeconds(1), Duration.ofMillis(100), Duration.ofSeconds(1), 8, Optional.of(Path.of("buffers")),
         new DiskUse(1 << 20, 0, 16 << 20, Duration.ofSeconds(1)), true, OptionalLong.of(42),
         Optional.of(Durability.MEMORY_QUORUM), true).toBuilder().clusterKey(ClusterKey.generate())
-        .http(HttpSettings.onPort(8400)).mtu(9000).udpOffload(false)
+        .http(HttpSettings.onPort(8400)).mtu(9000).udpOffload(false).handOverWhenStalled(false).crashHints(false)
         .tls(new NodeTls(Path.of("node.pem"), Path.of("node.key"), Path.of("ca.pem"), true)).build();
     /** Options that do not fit the others that differ. */
     private static final Set<String> ALONE = Set.of("bootstrap", "joining");

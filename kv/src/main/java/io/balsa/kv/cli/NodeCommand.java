@@ -331,6 +331,8 @@ final class NodeCommand implements Callable<Integer> {
             connections::addTo,
             builder -> builder.electionTimeout(timing.electionTimeoutOr(defaults.electionTimeout()))
                 .heartbeatInterval(timing.heartbeatOr(defaults.heartbeatInterval())),
+            builder -> builder.handOverWhenStalled(timing.failover().handOverWhenStalled())
+                .crashHints(timing.failover().crashHints()),
             durability::addTo,
             builder -> Optional.ofNullable(aeronDir).map(SystemPaths::absolute).ifPresent(builder::aeronDirectory));
         final AtomicReference<Options> options = new AtomicReference<>(defaults);

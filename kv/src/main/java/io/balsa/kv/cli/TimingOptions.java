@@ -4,6 +4,8 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 
+import io.balsa.cli.FailoverOptions;
+import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 
 /** How fast a group notices a dead leader; equal on all nodes. */
@@ -16,6 +18,13 @@ final class TimingOptions {
         description = "how often an idle leader sends heartbeats, at most a third of --election-timeout")
     private Duration heartbeat;
 
+    @Mixin
+    private final FailoverOptions failover = new FailoverOptions();
+
+    FailoverOptions failover() {
+        return failover;
+    }
+
     Duration electionTimeoutOr(Duration otherwise) {
         return electionTimeout == null ? otherwise : electionTimeout;
     }
@@ -26,7 +35,7 @@ final class TimingOptions {
 
     /** The same options for another process. */
     List<String> asArguments() {
-        final List<String> arguments = new ArrayList<>();
+        final List<String> arguments = new ArrayList<>(failover.asArguments());
         if (electionTimeout != null) {
             arguments.addAll(List.of("--election-timeout", electionTimeout.toMillis() + "ms"));
         }
