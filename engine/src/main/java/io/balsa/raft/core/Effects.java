@@ -150,6 +150,10 @@ public interface Effects {
      */
     void readsConfirmed(long round);
 
+    /** Reports that this follower is about to campaign in {@code term} before its timeout, on a crash hint. */
+    default void campaignsEarly(int leaderId, long term) {
+    }
+
     /** Reports that this leader is about to step down, since no majority has answered for an election timeout. */
     default void quorumLost(long nowNs) {
     }

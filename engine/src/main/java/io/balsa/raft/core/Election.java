@@ -101,6 +101,10 @@ final class Election implements Rows.Table {
         restartTimer(nowNs);
     }
 
+    long heardFromLeaderNs() {
+        return heardFromLeaderNs;
+    }
+
     /**
      * Returns whether this server leads, or has heard a leader within the shortest election timeout. Such a server does
      * not help to depose the leader (thesis §4.2.3).
@@ -191,7 +195,7 @@ final class Election implements Rows.Table {
     }
 
     /** Returns the mask of the peer with the id {@code from}, or 0 if it has no row. */
-    private long bitOf(int from) {
+    long bitOf(int from) {
         final int row = rows.rowOf(from);
         return row >= 0 ? 1L << row : 0;
     }

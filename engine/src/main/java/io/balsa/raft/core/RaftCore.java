@@ -34,6 +34,7 @@ public final class RaftCore {
     private final Leadership leadership;
     private final Roles roles;
     private final Voting voting;
+    private final EarlyPreVote early;
     private final Invariants invariants;
     private final Administration administration;
     private final Belonging belonging;
@@ -95,8 +96,10 @@ public final class RaftCore {
             new Leadership(state, log, rows, peers, electorate, group, commitment, ownDisk, effects, settings);
         roles =
             new Roles(state, effects, election, rights, group, follower, leadership, promise, settings.preVote());
-        voting = new Voting(state, log, effects, election, rights, roles, promise, settings.preVote());
         readiness = new Readiness(state, ownDisk, effects, settings.electionTimeoutNs());
+        early = new EarlyPreVote(state, log, rows, electorate, group, election, rights, promise, readiness, effects,
+            settings);
+        voting = new Voting(state, log, effects, election, rights, roles, promise, early, settings.preVote());
         invariants = new Invariants(state, log, peers);
         administration = new Administration(state, leadership, invariants);
         belonging = new Belonging(state, rows, group, rights, leadership, election);
@@ -145,6 +148,7 @@ public final class RaftCore {
             if (mayLead() && election.isDue(nowNs - ownDisk.handicapNs(nowNs))) {
                 roles.campaign(nowNs);
             }
+            early.poll(nowNs);
             if (nowNs >= forgetsLeaderNs()) {
                 roles.forgetLeader();
             }
@@ -159,7 +163,7 @@ public final class RaftCore {
         if (state.is(Role.LEADER)) {
             return leadership.dueNs(nowNs);
         }
-        return Math.min(campaignsNs(nowNs), forgetsLeaderNs());
+        return Math.min(Math.min(campaignsNs(nowNs), early.dueNs(nowNs)), forgetsLeaderNs());
     }
 
     /** Returns when this server will campaign, or {@code Long.MAX_VALUE} if it may not lead. */
@@ -232,6 +236,17 @@ public final class RaftCore {
      */
     public boolean isReadyToLead(long nowNs) {
         return group.hasPriority() && readiness.pollReady(nowNs);
+    }
+
+    /**
+     * Records which peers' processes seem to have ended. A follower whose leader is among them asks for pre-votes
+     * before its timeout. A driver that has such hints calls this method in every cycle, after the messages.
+     *
+     * @param peerRows bit {@code i} is the peer in row {@code i} of {@link Rows}; 0 will do while the leader seems up
+     * @param clusterId a number that all members share, which decides between equally good candidates
+     */
+    public void onPeersDown(long peerRows, long clusterId, long nowNs) {
+        early.onPeersDown(peerRows, clusterId, nowNs);
     }
 
     /** Records the measured round-trip time to the peer in {@code row}. A leader's timers allow for it. */

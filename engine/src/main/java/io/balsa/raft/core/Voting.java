@@ -9,10 +9,12 @@ final class Voting {
     private final VotingRights rights;
     private final Roles roles;
     private final VotePromise promise;
+    private final EarlyPreVote early;
     private final boolean preVoteIsOn;
 
     Voting(RaftState state, LogTerms log, Effects effects, Election election, VotingRights rights, Roles roles,
-           VotePromise promise, boolean preVoteIsOn) {
+           VotePromise promise, EarlyPreVote early, boolean preVoteIsOn) {
+        this.early = early;
         this.promise = promise;
         this.state = state;
         this.log = log;
@@ -29,16 +31,19 @@ final class Voting {
      * adopt a newer term, even if it refuses. A new term or vote is durable before the answer leaves. A newcomer may
      * vote if {@code admitted} is set, which means that the candidate lists its storage id as a voter's, and becomes a
      * voter by a real vote. {@code handOver} marks a transfer, in which a real vote also overrides the
-     * {@code VotePromise}.
+     * {@code VotePromise}. A leader that this server {@linkplain EarlyPreVote doubts} does not count as alive.
      */
     void onRequestVote(int from, long term, long lastLogIndex, long lastLogTerm, boolean preVote, boolean admitted,
                        boolean handOver, long nowNs) {
         if (preVote) {
             final boolean granted = rights.mayVoteFor(lastLogIndex, lastLogTerm, admitted)
                 && !promise.holds()
-                && wouldVote(term, lastLogIndex, lastLogTerm, nowNs);
+                && (wouldVote(term, lastLogIndex, lastLogTerm, nowNs)
+                    || early.wouldVote(from, term, lastLogIndex, lastLogTerm, nowNs));
             effects.sendVote(from, granted ? term : state.currentTerm, granted, true);
-        } else if (!preVoteIsOn || term <= state.currentTerm || handOver || !election.leaderIsAlive(nowNs)) {
+            early.onRival(from, lastLogIndex, lastLogTerm, nowNs);
+        } else if (!preVoteIsOn || term <= state.currentTerm || handOver || !election.leaderIsAlive(nowNs)
+            || early.doubts(nowNs)) {
             final boolean newer = roles.enterTermIfNewer(term, nowNs);
             final int votedBefore = state.votedFor;
             final boolean granted = rights.mayVoteFor(lastLogIndex, lastLogTerm, admitted)
@@ -83,6 +88,9 @@ final class Voting {
         if (preVote && granted) {
             // A granted pre-vote names the term asked about, which nobody is in yet.
             if (state.is(Role.PRE_CANDIDATE) && term == state.currentTerm + 1 && election.countPreVote(from)) {
+                roles.becomeCandidate(false, nowNs);
+            } else if (early.countPreVote(from, term, nowNs)) {
+                effects.campaignsEarly(state.leaderId, term);
                 roles.becomeCandidate(false, nowNs);
             }
         } else if (!roles.adoptTermIfNewer(term, nowNs) && (state.is(Role.CANDIDATE) || state.is(Role.PRE_CANDIDATE))

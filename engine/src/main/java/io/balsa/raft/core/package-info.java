@@ -18,6 +18,7 @@
  *   after a loss, until it votes    Readmission                ... where too many lost it   UnsafeRecovery
  *   reads without a round, §6.4.1   Lease, VotePromise         who should lead              Priorities, Readiness
  *   what always holds               Invariants                 both quorums are reachable   QuorumProbe
+ *   an election on a crash hint     EarlyPreVote
  * </pre>
  *
  * <p>Three decisions keep it small. It sees indexes and terms, never commands: {@code LogTerms} describes millions of

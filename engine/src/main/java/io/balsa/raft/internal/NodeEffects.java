@@ -289,6 +289,11 @@ final class NodeEffects implements Effects, Rows.Table {
         }
     }
 
+    @Override
+    public void campaignsEarly(int leaderId, long term) {
+        meters.campaignsEarly(leaderId, term);
+    }
+
     /** Returns how often this node was elected since it started. */
     long elections() {
         return elections;

@@ -8,6 +8,7 @@ import io.balsa.raft.internal.apply.ApplyCall;
 import io.balsa.raft.internal.host.Mismatch;
 import io.balsa.raft.internal.peer.Attendance;
 import io.balsa.raft.internal.session.Submissions;
+import io.balsa.raft.internal.status.ElectionMeters;
 import io.balsa.raft.internal.thread.NodeLog;
 import io.balsa.raft.internal.thread.NodeThread;
 import io.balsa.raft.internal.thread.Stop;
@@ -92,10 +93,23 @@ final class Warnings {
         if (parts.sessions != null) {
             logRefusal(parts.sessions.submissions.warningToLog());
         }
+        logEarlyElection();
         logThrown(parts.calls.callers.thrown());
         if (!otherClusterIsLogged && parts.inbox.otherCluster() != null) {
             otherClusterIsLogged = true;
             warn(parts.inbox.otherCluster());
+        }
+    }
+
+    private void logEarlyElection() {
+        final Optional<ElectionMeters.EarlyElection> election = parts.effects.meters().takeEarlyElection();
+        if (election.isEmpty()) {
+            return;
+        }
+        if (isClosing || parts.transport.isShared()) { // the crash of a host would give a line for each group
+            log.debug(election.get().describe());
+        } else {
+            log.info(election.get().describe());
         }
     }
 

@@ -37,6 +37,7 @@ final class Server implements Effects {
     private int founders;
     private boolean joining;
     private long storeId;
+    private long clusterId;
     /** Shared by a group: what entries of its log say. */
     private Map<Roster.Place, Roster> said = new HashMap<>();
     private boolean preVote;
@@ -127,6 +128,11 @@ final class Server implements Effects {
     Server withSnapshot(int index, long term) {
         snapshotIndex = index;
         snapshotTerm = term;
+        return this;
+    }
+
+    Server inCluster(long cluster) {
+        clusterId = cluster;
         return this;
     }
 
@@ -262,6 +268,13 @@ final class Server implements Effects {
         }
         endCycle();
         return this;
+    }
+
+    /** One cycle, from which on exactly these peers seem down. */
+    Server findsDown(int... peers) {
+        core().onPeersDown(IntStream.of(peers).mapToLong(peer -> 1L << (peer < id ? peer - 1 : peer - 2)).sum(),
+            clusterId, nowNs);
+        return hears();
     }
 
     /** How long it would rest now if nothing arrived. */

@@ -88,6 +88,11 @@ public final class GroupTransport implements Transport, MemoryShares.Source {
         wakeMember.run();
     }
 
+    /** Wakes the member, which may follow a leader on a host that now seems down. Only the loop calls it. */
+    void onHostDown() {
+        wakeMember.run();
+    }
+
     /** Returns whether a RequestVote, Vote or TimeoutNow has arrived since the last call. Only the loop calls it. */
     public boolean takeElectionNews() {
         final boolean had = hasElectionNews;
@@ -172,6 +177,19 @@ public final class GroupTransport implements Transport, MemoryShares.Source {
     public long undeliveredBytes(int peer, int stream) {
         final Route route = routes.get(peer);
         return route == null ? 0 : route.queues[stream].undeliveredBytes();
+    }
+
+    /** Asks the loop to watch the other hosts. All groups share that watch, which lasts until the host closes. */
+    @Override
+    public void watchPeers() {
+        shared.hosts.isWatchWanted = true;
+    }
+
+    /** Returns what the host's loop last read, or false if this group has no route to {@code peer}. */
+    @Override
+    public boolean isDown(int peer) {
+        final Route route = routes.get(peer);
+        return route != null && route.host.isDown;
     }
 
     /** Asks the loop to resolve the peer's host name again. It does nothing without a route to {@code peer}. */

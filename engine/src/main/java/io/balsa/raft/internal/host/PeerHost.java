@@ -19,6 +19,8 @@ final class PeerHost {
     final Lane.Queue ownFrames;
     volatile String address;
     volatile long roundTripNs;
+    /** Is what {@link Transport#isDown} last returned. */
+    volatile boolean isDown;
     /** Records whether a member has asked to resolve the name again. */
     volatile boolean isMissed;
     /** Is true if the peer last reported that it hears nothing from here: its address may lead to another process. */
@@ -74,6 +76,16 @@ final class PeerHost {
 
     boolean isSuspended() {
         return isSuspended;
+    }
+
+    /** Refreshes {@code isDown}, and returns whether it has become true. Only the loop calls it. */
+    boolean pollDown() {
+        final boolean seemsDown = transport.isDown(id);
+        if (seemsDown == isDown) {
+            return false;
+        }
+        isDown = seemsDown;
+        return seemsDown;
     }
 
     boolean isBackPressured() {

@@ -35,6 +35,9 @@ public final class PeerHosts {
     /** A retired host counts as closed after this many {@linkplain HostLoop ticks} of silence. */
     private static final int RETIREMENT_TICKS = 4;
 
+    /** Records whether a member has asked for crash hints. */
+    volatile boolean isWatchWanted;
+
     private final Transport transport;
     private final UnaryOperator<String> addressCheck;
     private final Runnable wakeLoop;

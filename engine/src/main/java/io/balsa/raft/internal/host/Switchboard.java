@@ -35,6 +35,7 @@ final class Switchboard {
     private final EnvelopeDecoder envelope = new EnvelopeDecoder();
     /** Is copied for each change, so the loop needs no lock. */
     private volatile Long2ObjectHashMap<GroupTransport> groups = new Long2ObjectHashMap<>();
+    private boolean isWatching;
 
     Switchboard(int selfId, Transport transport, PeerHosts hosts, LeaderCounts counts, HostMemory memory) {
         this.transport = transport;
@@ -82,7 +83,24 @@ final class Switchboard {
         for (int i = 0; i < hosts.size(); i++) {
             work += hosts.get(i).flush(nowNs);
         }
-        return work + transport.doWork() + transport.poll(dispatch, FRAMES_PER_TURN);
+        work += transport.doWork() + transport.poll(dispatch, FRAMES_PER_TURN);
+        if (shared.hosts().isWatchWanted) {
+            shareHints(hosts);
+        }
+        return work;
+    }
+
+    /** Publishes the transport's crash hints. A new one wakes all groups, since a crashed leader sends no frame. */
+    private void shareHints(List<PeerHost> hosts) {
+        if (!isWatching) {
+            isWatching = true;
+            transport.watchPeers();
+        }
+        for (int i = 0; i < hosts.size(); i++) {
+            if (hosts.get(i).pollDown()) {
+                groups.forEachLong((clusterId, group) -> group.onHostDown());
+            }
+        }
     }
 
     /** Returns whether frames wait for room in the transport. */

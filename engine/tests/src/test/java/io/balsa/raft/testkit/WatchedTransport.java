@@ -45,6 +45,16 @@ abstract class WatchedTransport implements Transport {
     }
 
     @Override
+    public void watchPeers() {
+        watched.watchPeers();
+    }
+
+    @Override
+    public boolean isDown(int peer) {
+        return watched.isDown(peer);
+    }
+
+    @Override
     public void lookAgain(int peer) {
         watched.lookAgain(peer);
     }
