@@ -6,6 +6,10 @@ package io.balsa.raft.core;
  * an election timeout at most, until the successor has the whole log and this server has committed and applied all of
  * it. The successor is then told to campaign. If it fails to win within another timeout, this leader takes commands
  * again. A hand-over ends with the leadership.
+ *
+ * <p>The wait for this server's state machine only lets its callers have their replies. So the successor is also called
+ * at the end of that timeout, if this machine has been half a timeout behind the successor's. Where both are slow,
+ * the transfer is abandoned: it would cost those callers their replies, and help nobody.
  */
 final class HandOver {
     /**
@@ -34,8 +38,13 @@ final class HandOver {
     private long begunNs;
     /** What was committed when the hand-over began. */
     private long neededIndex;
-    /** When the present step times out, which abandons the transfer. */
+    /** When the present step times out. */
     private long deadlineNs;
+    /** The successor's applied index at {@code sampledNs}. The next sample is taken once it is applied here too. */
+    private long sampledIndex;
+    private long sampledNs;
+    /** Whether a sample of this transfer has waited for half a timeout. */
+    private boolean hasLagged;
     /** When TimeoutNow is next sent. */
     private long repeatNs;
 
@@ -127,6 +136,9 @@ final class HandOver {
         if (step == Step.NONE) {
             return;
         }
+        if (step == Step.DRAINING && nowNs - deadlineNs >= 0 && isDrained() && hasLagged) {
+            beginCalling(nowNs);
+        }
         if (nowNs - deadlineNs >= 0 || !mayLead(target)) {
             step = Step.NONE;
             return;
@@ -139,17 +151,37 @@ final class HandOver {
         if (step == Step.WAITING && canServe(target) && catchUp.isClose(target, nowNs)) {
             step = Step.DRAINING;
             deadlineNs = nowNs + timeoutNs;
+            sampledIndex = 0;
+            hasLagged = false;
         }
-        if (step == Step.DRAINING && peers.matchIndex[target] == log.lastIndex()
-            && state.commitIndex == log.lastIndex() && effects.hasApplied(log.lastIndex())) {
-            step = Step.SENT;
-            deadlineNs = nowNs + timeoutNs;
-            repeatNs = nowNs;
+        if (step == Step.DRAINING) {
+            compareMachines(nowNs);
+        }
+        if (step == Step.DRAINING && isDrained() && effects.hasApplied(log.lastIndex())) {
+            beginCalling(nowNs);
         }
         if (step == Step.SENT && nowNs - repeatNs >= 0) { // it may be lost on the way
             repeatNs = nowNs + heartbeatNs + peers.roundTripNs[target];
             lease.onTimeoutNow();
             effects.sendTimeoutNow(rows.id(target), state.currentTerm, log.lastIndex(), log.lastTerm());
         }
+    }
+
+    private boolean isDrained() {
+        return peers.matchIndex[target] == log.lastIndex() && state.commitIndex == log.lastIndex();
+    }
+
+    private void compareMachines(long nowNs) {
+        if (effects.hasApplied(sampledIndex)) {
+            sampledIndex = peers.appliedIndex[target];
+            sampledNs = nowNs;
+        }
+        hasLagged |= nowNs - sampledNs >= timeoutNs / 2;
+    }
+
+    private void beginCalling(long nowNs) {
+        step = Step.SENT;
+        deadlineNs = nowNs + timeoutNs;
+        repeatNs = nowNs;
     }
 }

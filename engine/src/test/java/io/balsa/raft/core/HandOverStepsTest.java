@@ -234,6 +234,58 @@ class HandOverStepsTest {
         assertCalls(1, 1);
     }
 
+    /** Drains a log of six committed entries. Both machines have applied two, and the successor's goes on. */
+    private void drainBesideAMachineAt(long successorIndex) {
+        shell.appliedIndex = 2;
+        peers.appliedIndex[row(2)] = 2;
+        drain(2);
+        peers.matchIndex[row(2)] = 6;
+        state.commitTo(6);
+        peers.appliedIndex[row(2)] = successorIndex;
+        after(0);
+    }
+
+    @Test
+    @DisplayName("a leader waits one election timeout for a machine that hangs")
+    void theWaitForAHungMachineIsBounded() {
+        drainBesideAMachineAt(6);
+        assertCalls(0, TIMEOUT_NS - 1);
+        assertCalls(1, 1);
+        assertTrue(after(TIMEOUT_NS - 1).isDraining());
+    }
+
+    @Test
+    @DisplayName("a machine that moves, half a timeout behind the successor's, is left too")
+    void theWaitForALaggingMachineIsBounded() {
+        drainBesideAMachineAt(3);
+        after(TIMEOUT_NS / 2);
+        shell.appliedIndex = 3;
+        assertCalls(0, TIMEOUT_NS / 2 - 1);
+        assertCalls(1, 1);
+    }
+
+    @Test
+    @DisplayName("a command that is slow everywhere ends the hand-over, although the successor finishes it first")
+    void equallySlowMachinesMoveNothing() {
+        drainBesideAMachineAt(2);
+        after(TIMEOUT_NS / 2);
+        peers.appliedIndex[row(2)] = 6;
+        after(1);
+        after(TIMEOUT_NS / 2 - 2);
+        assertCalls(0, 1);
+        assertEquals(NOBODY, handOver.target());
+    }
+
+    @Test
+    @DisplayName("a hung machine is no reason to call a successor that lacks entries")
+    void aHungMachineStillNeedsTheWholeLog() {
+        drainBesideAMachineAt(5);
+        peers.matchIndex[row(2)] = 5;
+        after(TIMEOUT_NS - 1);
+        assertCalls(0, 1);
+        assertEquals(NOBODY, handOver.target());
+    }
+
     @Test
     @DisplayName("the call is repeated after a heartbeat interval and a round trip")
     void theCallIsRepeatedAfterARoundTrip() {
