@@ -225,6 +225,11 @@ public final class RaftCore {
         peers.appliedIndex[row] = appliedIndex;
     }
 
+    /** Returns the applied index that the peer in {@code row} has reported to this leader, or 0 without a report. */
+    public long peerAppliedIndex(int row) {
+        return peers.appliedIndex[row] == Long.MAX_VALUE ? 0 : peers.appliedIndex[row];
+    }
+
     /** Records whether the peer in {@code row} reports {@link #isReadyToLead}. */
     public void onPeerReady(int row, boolean ready) {
         peers.ready[row] = ready;

@@ -9,6 +9,7 @@ import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
@@ -173,6 +174,62 @@ class OverloadTest {
     void copiesJoinTheOriginalThatWaitsInTheLog() {
         start(Levels.newest());
         assertEquals(1, entriesOfACommandAndItsCopies());
+    }
+
+    /** Plays {@code scene} from within a call of the machine of node 1, and passes its failure on. */
+    private void whileTheLeadersMachineHangs(Runnable scene) {
+        final CompletableFuture<Void> hangs = new CompletableFuture<>();
+        final CompletableFuture<Void> played = hangs.thenRun(scene);
+        await(group.agent(1).look(() -> {
+            group.callIsAway(1, 1, () -> {});
+            return hangs.complete(null);
+        }, Reading.STALE, PATIENT));
+        await(played);
+    }
+
+    @Test
+    void followersAnswerRepetitionsBesideALeaderWhoseMachineHangs() {
+        start(Levels.newest());
+        final CommandId id = new CommandId(await(group.agent(1).openSession(PATIENT)).orElseThrow(), 1);
+        whileTheLeadersMachineHangs(() -> {
+            final long reply = await(group.agent(2).submit(id, COMMAND, HASTY)).orElseThrow();
+            for (int member : List.of(2, 3, 2)) {
+                group.runsFor(ELECTION_MS); // both followers have then applied all
+                assertEquals(reply, await(group.agent(member).submit(id, COMMAND, HASTY)).orElseThrow());
+            }
+            assertEquals(4, unapplied(), "each repetition takes one entry");
+        });
+        group.runsFor(ELECTION_MS);
+        ledgers.values().forEach(ledger -> assertEquals(1, ledger.applied.size()));
+    }
+
+    @Test
+    void aLeaderWhoseMachineHangsHandsOverAndItsCallersLearnWhatIsKnown() {
+        start(Levels.newest());
+        final List<CompletableFuture<SubmitOutcome<Long>>> submitted = new ArrayList<>();
+        whileTheLeadersMachineHangs(() -> {
+            final AgentGroup.Answers proposed = AgentGroup.offer(group.agent(1), 3, 1);
+            submitted.addAll(burst(1, 2, PATIENT));
+            group.runsFor(1);
+            final CompletableFuture<Optional<String>> handOver = group.agent(1).handOver(2);
+            group.runsFor(2 * ELECTION_MS);
+            assertEquals(Optional.empty(), handOver.getNow(null));
+            assertEquals(2, group.agent(3).status().leaderId());
+            assertEquals(3, proposed.indeterminate);
+        });
+        assertEquals(2, count(submitted, Applied.class));
+        group.runsFor(ELECTION_MS);
+        ledgers.values().forEach(ledger -> assertEquals(5, ledger.applied.size()));
+    }
+
+    @Test
+    void aBacklogAtAllMembersEndsAHandOverAndCostsNoReply() {
+        start(Levels.newest());
+        final CompletableFuture<Optional<String>> handOver = group.agent(1).handOver(2);
+        final AgentGroup.Answers proposed = AgentGroup.offer(group.agent(1), 2_000, 1);
+        assertTrue(await(handOver).isPresent());
+        group.runsUntil(() -> unapplied() == 0, "all are applied");
+        assertEquals(0, proposed.indeterminate);
     }
 
     @Test

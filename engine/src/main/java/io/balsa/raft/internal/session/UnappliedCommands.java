@@ -11,10 +11,15 @@ import org.agrona.collections.LongArrayQueue;
  * Remembers the ids of the commands that this leader has appended in its term and not applied yet, so that it appends
  * no copy of them. It keeps hashes: a command that is taken for a copy by mistake is sent again, like a lost one.
  *
+ * <p>A member that is ahead of this leader's state machine may have applied the original already, so only a new entry
+ * can answer its copy. That entry then counts as the original.
+ *
  * <p>A command whose sequence exceeds all that wait in its session is an original. Such commands are noted as runs, and
  * enter the hash table when a possible copy has to be looked up.
  */
 final class UnappliedCommands {
+    /** Only this many of the log's last entries are remembered, since the log grows on beside a hung machine. */
+    static final int MAX_ENTRIES = 1 << 17;
     private static final long ABSENT = 0;
     /**
      * The number of slots over which sessions are spread by id. Sessions that share a slot only cause more look-ups.
@@ -22,8 +27,9 @@ final class UnappliedCommands {
     private static final int SLOTS = 64;
 
     private final Long2LongHashMap indexByKey = new Long2LongHashMap(ABSENT);
-    /** The keys of {@link #indexByKey}, by rising index. */
+    /** The keys of {@link #indexByKey}, once for each of their entries, whose rising indexes are beside them. */
     private final LongArrayQueue keys = new LongArrayQueue();
+    private final LongArrayQueue indexes = new LongArrayQueue();
     /** Holds the commands that are newer than {@link #keys} and not in the hash table yet. */
     private final ArrayDeque<Run> unhashed = new ArrayDeque<>();
     /** These two arrays bound the sequences and indexes of the unapplied commands of each slot's sessions. */
@@ -61,19 +67,21 @@ final class UnappliedCommands {
 
     /**
      * Records a command that is about to be appended at {@code index}, and returns true. Returns false instead if a
-     * command with the same key is still unapplied. Commands up to {@code appliedIndex} count as applied, and all
-     * are forgotten if {@code itsTerm} differs from the term of the last call.
+     * command with the same key lies beyond both applied indexes, this leader's and the sender's. All commands are
+     * forgotten if {@code itsTerm} differs from the term of the last call.
      */
-    boolean add(long session, long sequence, long index, long itsTerm, long appliedIndex) {
+    boolean add(long session, long sequence, long index, long itsTerm, long leaderApplied, long senderApplied) {
+        final long forgottenIndex = Math.max(leaderApplied, index - 1 - MAX_ENTRIES);
         if (itsTerm != term) { // another leader may have replaced the entries
             term = itsTerm;
             indexByKey.clear();
             keys.clear();
+            indexes.clear();
             unhashed.clear();
             Arrays.fill(highestIndexes, 0);
         }
         final int slot = (int) (session >>> 1) & (SLOTS - 1); // nearly all ids are odd
-        final boolean isHighest = highestIndexes[slot] <= appliedIndex || sequence > highestSequences[slot];
+        final boolean isHighest = highestIndexes[slot] <= forgottenIndex || sequence > highestSequences[slot];
         highestIndexes[slot] = index;
         if (isHighest) {
             highestSequences[slot] = sequence;
@@ -81,31 +89,38 @@ final class UnappliedCommands {
             if (newest != null && newest.goesOnWith(session, sequence, index)) {
                 newest.lastIndex = index;
             } else {
-                forgetUpTo(appliedIndex);
+                forgetUpTo(forgottenIndex);
                 unhashed.add(new Run(session, sequence, index));
             }
             return true;
         }
-        forgetUpTo(appliedIndex);
+        forgetUpTo(forgottenIndex);
         for (Run run = unhashed.poll(); run != null; run = unhashed.poll()) {
-            for (long at = Math.max(run.firstIndex, appliedIndex + 1); at <= run.lastIndex; at++) {
-                putIfAbsent(keyOf(run.session, run.sequenceAt(at)), at);
+            for (long at = Math.max(run.firstIndex, forgottenIndex + 1); at <= run.lastIndex; at++) {
+                put(keyOf(run.session, run.sequenceAt(at)), at);
             }
         }
-        return putIfAbsent(keyOf(session, sequence), index);
+        final long key = keyOf(session, sequence);
+        final long originalIndex = indexByKey.get(key);
+        if (originalIndex != ABSENT && originalIndex > senderApplied) {
+            return false;
+        }
+        put(key, index);
+        return true;
     }
 
-    private void forgetUpTo(long appliedIndex) {
-        while (!keys.isEmpty() && indexByKey.get(keys.peekLong()) <= appliedIndex) {
-            indexByKey.remove(keys.removeLong());
+    private void forgetUpTo(long index) {
+        while (!indexes.isEmpty() && indexes.peekLong() <= index) {
+            indexByKey.remove(keys.removeLong(), indexes.removeLong()); // a key with a later entry stays
         }
-        while (!unhashed.isEmpty() && unhashed.element().lastIndex <= appliedIndex) {
+        while (!unhashed.isEmpty() && unhashed.element().lastIndex <= index) {
             unhashed.remove();
         }
     }
 
-    /** Returns false if {@code key} is there already. */
-    private boolean putIfAbsent(long key, long index) {
-        return indexByKey.putIfAbsent(key, index) == ABSENT && keys.offerLong(key);
+    private void put(long key, long index) {
+        indexByKey.put(key, index);
+        keys.addLong(key);
+        indexes.addLong(index);
     }
 }

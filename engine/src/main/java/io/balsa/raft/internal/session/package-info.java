@@ -8,8 +8,8 @@
  * entries had no effect.
  *
  * <p>An applied entry answers every submission with its session and sequence, at each member. So the leader drops a
- * copy while {@code UnappliedCommands} has its original, unless the copy's member is too old for that. A member that
- * had applied the original before its copy came sends the copy again, as after a loss.
+ * copy while {@code UnappliedCommands} has its original, unless the copy's member is too old for that, or has
+ * reported that it applied the original. A member whose report came too late sends the copy again, as after a loss.
  *
  * <p>A follower sends the entries of a cycle in one frame, an {@code EntryRun}, where its leader knows level 6. Nothing
  * of that frame is stored, so the group's level may be lower. {@code SessionEntry} has the stored headers. The

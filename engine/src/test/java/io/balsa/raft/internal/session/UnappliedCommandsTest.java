@@ -1,6 +1,8 @@
 package io.balsa.raft.internal.session;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import java.util.HashMap;
 import java.util.Map;
@@ -34,11 +36,21 @@ class UnappliedCommandsTest {
             client = random.nextInt(4) == 0 ? random.nextInt(sessions.length) : client;
             final long sequence = random.nextInt(8) == 0 ? highest[client] - random.nextInt(10) : ++highest[client];
             final CommandId id = new CommandId(sessions[client], sequence);
-            final boolean isOriginal = model.getOrDefault(id, 0L) <= applied;
-            assertEquals(isOriginal, unapplied.add(id.session(), sequence, last + 1, term, applied), id::toString);
+            final long atSender = Math.max(0, last - random.nextInt(40));
+            final boolean isOriginal = model.getOrDefault(id, 0L) <= Math.max(applied, atSender);
+            assertEquals(isOriginal, unapplied.add(id.session(), sequence, last + 1, term, applied, atSender),
+                id::toString);
             if (isOriginal) {
                 model.put(id, ++last);
             }
         }
+    }
+
+    @Test
+    void aLeaderThatAppliesNothingForgetsTheOldestCommands() {
+        final UnappliedCommands unapplied = new UnappliedCommands();
+        assertTrue(unapplied.add(1, 1, 1, 1, 0, 0));
+        assertFalse(unapplied.add(1, 1, 1 + UnappliedCommands.MAX_ENTRIES, 1, 0, 0));
+        assertTrue(unapplied.add(1, 1, 2 + UnappliedCommands.MAX_ENTRIES, 1, 0, 0));
     }
 }
