@@ -251,7 +251,8 @@
  * <p>With memory durability Balsa and Ratis force after replying, and the others force nothing. As processes, Balsa,
  * jgroups-raft, SOFAJRaft and Ratis stand behind the same TCP {@code Gate}.
  *
- * <p>For failover, timeouts are 150 to 300 ms or the nearest that works: jgroups-raft has 300 for FD_ALL3 and 150 for
+ * <p>For failover, {@code --kill-timeouts default} leaves each system the timeouts of its other measurements.
+ * Otherwise timeouts are 150 to 300 ms or the nearest that works: jgroups-raft has 300 for FD_ALL3 and 150 for
  * votes, Aeron Cluster 300, and etcd heartbeats of 30. All other runs use the default timeouts, except that Ratis
  * gets 1 to 2 s.
  *

@@ -68,6 +68,7 @@ final class RigCommandsTest {
         "--baseline=,--baseline needs", "groups --baseline=,--baseline needs", "queries 0,ROUNDS",
         "--disk-us 0,--disk-us", "--stalls leader,needs --disk-us", "--disk-us 9 --stall-ms 5,needs --stalls",
         "--apply-ms NaN,--apply-ms", "--apply-ms 1 --layout sockets,--layout", "--disk-us 9 --systems etcd,etcd",
+        "--kill-timeouts long,--kill-timeouts",
         "--disk-us 9 --kills 1,--kills", "--disk-us 9 --durability memory,forced", "--apply-ms 2 --rates 500,keep up",
         "--disk-us 9 --stalls all --rates 50,between two calls"})
     void aMistakeIsRefusedInOneLineThatNamesIt(String line, String named) {

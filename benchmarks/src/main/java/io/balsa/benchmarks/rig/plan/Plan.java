@@ -22,6 +22,7 @@ import io.balsa.benchmarks.rig.peers.Layout;
  * @param writesOnly  whether reads, PING and idle time are left out, also at the sockets
  * @param kills       how often the leader is killed; 0: never
  * @param killed      the systems whose leaders are killed, of those that are measured
+ * @param shortTimeouts whether the groups of those kills have short election timeouts, or their defaults
  * @param repeats     how often each system is started anew; between hosts, how often each figure is taken
  * @param rounds      how many turns each load has in one start
  * @param warmNs      the shortest warm-up; three times that where the nodes are processes, which warm up apart
@@ -44,8 +45,8 @@ import io.balsa.benchmarks.rig.peers.Layout;
  */
 public record Plan(List<Contender> systems, List<Integer> outstanding, List<Integer> sizes, List<Layout> layouts,
                    List<Boolean> durable, List<Integer> rates, boolean reads, boolean writesOnly, int kills,
-                   List<Contender> killed, int repeats, int rounds, long warmNs, long warmCapNs, long measureNs,
-                   long rateNs, long snapshotNs, long trimNs, List<Path> from, Path dir, Path out,
+                   List<Contender> killed, boolean shortTimeouts, int repeats, int rounds, long warmNs, long warmCapNs,
+                   long measureNs, long rateNs, long snapshotNs, long trimNs, List<Path> from, Path dir, Path out,
                    List<String> jvmOptions, HostsPlan hosts, int mtu, int retries, long batchNs,
                    List<Path> baselines, boolean syscalls, List<Emulation> emulations) {
     /** A sample is distrusted when other processes and the hypervisor together took more. */

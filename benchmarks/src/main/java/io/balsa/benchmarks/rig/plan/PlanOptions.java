@@ -75,6 +75,9 @@ public final class PlanOptions {
     int kills;
     @Option(names = "--killed", paramLabel = "NAME", description = "the systems that --kills applies to (default: all)")
     List<Contender> killed = List.of(Contender.values());
+    @Option(names = "--kill-timeouts", paramLabel = "short|default",
+        description = "election timeouts under --kills: 150 to 300 ms, or each system's own" + DEFAULT)
+    String killTimeouts = "short";
     @Option(names = "--repeats", paramLabel = "N", description = {"fresh starts of each system" + DEFAULT,
         "hosts: how often each figure is taken, in one group (default: 3)"})
     int repeats = 3;
@@ -196,7 +199,8 @@ public final class PlanOptions {
                 + Timeline.MAX_OPERATIONS + " operations: change --rates " + rate + " or --rate-seconds");
         }
         final Plan plan = new Plan(systems, outstanding, sizes, layouts, durable, rates,
-            OptionParser.is("--reads", reads, "yes", "no"), writesOnly, kills, killed, repeats, rounds, nanos(warm),
+            OptionParser.is("--reads", reads, "yes", "no"), writesOnly, kills, killed,
+            OptionParser.is("--kill-timeouts", killTimeouts, "short", "default"), repeats, rounds, nanos(warm),
             nanos(warmCap), nanos(seconds), nanos(rateSeconds), nanos(snapshotSeconds), nanos(trimSeconds), from,
             dir.toAbsolutePath(), out.toAbsolutePath(),
             jvmOptions.isBlank() ? List.of() : List.of(jvmOptions.trim().split(" +")), hostsPlan(given), mtu, retries,

@@ -52,8 +52,8 @@ final class Measure {
         final Plan plan = Plan.parse(Arrays.asList(args).subList(2, args.length));
         final boolean kill = plan.kills() > 0;
         final Contender system = plan.systems().getFirst();
-        final Setting setting = new Setting(Path.of(args[0]), Path.of(args[1]), plan.forced(), kill, false,
-            plan.trimNs(), system == Contender.BATCHED ? plan.batchNs() : 0);
+        final Setting setting = new Setting(Path.of(args[0]), Path.of(args[1]), plan.forced(),
+            kill && plan.shortTimeouts(), false, plan.trimNs(), system == Contender.BATCHED ? plan.batchNs() : 0);
         final Measure measure = new Measure(system, plan, setting);
         int status = 0;
         try {
