@@ -7,6 +7,7 @@ import java.time.Duration;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeoutException;
+import java.util.function.Consumer;
 
 import io.balsa.aeron.internal.TransportThreads;
 import io.balsa.aeron.internal.address.AddressLookup;
@@ -226,6 +227,17 @@ public final class RequestLink implements AutoCloseable {
      */
     public Optional<String> obstacle(Endpoint whom) {
         return loop.obstacle(whom);
+    }
+
+    /**
+     * Sets the action that learns when a connected port seems to have closed, as after a crash. This is only a hint,
+     * which rests on ICMP: the port's questions stay open, may have run, and may still be answered.
+     *
+     * @param action takes the address as it was given to {@link #ask}, once for each outage. It runs on the link's
+     *               thread, and must neither block nor throw
+     */
+    public void whenPortCloses(Consumer<Endpoint> action) {
+        loop.whenPortCloses(action);
     }
 
     /**

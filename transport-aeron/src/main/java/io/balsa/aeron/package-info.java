@@ -63,6 +63,9 @@
  * for a session ignores it permanently. Datagrams are long for a peer on this host, and within
  * {@link io.balsa.aeron.AeronConfig#mtu} for any other.
  *
+ * <p><b>Crashes.</b> Sending sockets are connected, so the system tells them of ICMP's "port unreachable".
+ * {@code PortWatch} confirms that by a probe, and so gives members and clients their crash hints.
+ *
  * <p><b>Memory.</b> The driver's buffers are files in shared memory, allocated in full before they are used, so a full
  * file system gives an error instead of a bus error. A driver or a later log that finds no room goes to a private
  * folder on disk. The {@link io.balsa.aeron.Profile} counts the buffers for snapshots to and from every peer, though
@@ -91,6 +94,7 @@
  * seal</b>
  * <tr><td>{@code SendingSocket}, {@code DriverParts} <td>{@code ControlTransportPoller}, its package-private getter
  * <td>an endpoint can open its channel again between two turns
+ * <tr><td>{@code SendingSocket} <td>{@code RttMeasurementFlyweight} <td>a receiver answers it for a known session
  * <tr><td>{@code SendFlow}, {@code ReceiveFlow} <td>{@code UnicastFlowControl}, {@code CongestionControl},
  * {@code NetworkPublication} <td>the driver calls them on the loop
  * <tr><td>{@code Backlogs} <td>the package-private {@code NetworkPublication.send}, if it is there <td>it may be called

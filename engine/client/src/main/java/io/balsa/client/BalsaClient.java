@@ -88,6 +88,7 @@ public final class BalsaClient implements AutoCloseable {
         private String group = Storage.DEFAULT_GROUP_NAME;
         private Optional<ClientKey> key = Optional.empty();
         private Path bufferDirectory = AeronConfig.defaultDirectoryBase();
+        private boolean crashHints = true;
 
         private Builder(List<String> addresses) {
             this.addresses = addresses.stream().map(Endpoint::parse).toList();
@@ -121,6 +122,15 @@ public final class BalsaClient implements AutoCloseable {
         }
 
         /**
+         * Sets whether the client leaves a port as soon as ICMP reports it closed; true by default. Otherwise a crashed
+         * member holds its calls up for an election timeout. A hint never counts as proof that a command had no effect.
+         */
+        public Builder crashHints(boolean isOn) {
+            crashHints = isOn;
+            return this;
+        }
+
+        /**
          * Opens the client's socket. The members are first contacted when the client makes a request.
          *
          * @throws TransportException when this host has no room for the buffers
@@ -128,7 +138,11 @@ public final class BalsaClient implements AutoCloseable {
         public BalsaClient open() {
             final RequestLink link = RequestLink.openAsClient(ownHost(), bufferDirectory, key);
             try {
-                return new BalsaClient(new ClientLink(link, addresses, group), true, new ConcurrentHashMap<>(), group);
+                final ClientLink shared = new ClientLink(link, addresses, group);
+                if (crashHints) {
+                    shared.followCrashHints();
+                }
+                return new BalsaClient(shared, true, new ConcurrentHashMap<>(), group);
             } catch (RuntimeException | Error e) {
                 link.close();
                 throw e;

@@ -86,6 +86,16 @@ final class FilteredTransport implements Transport {
     }
 
     @Override
+    public void watchPeers() {
+        transport.watchPeers();
+    }
+
+    @Override
+    public boolean isDown(int peer) {
+        return transport.isDown(peer);
+    }
+
+    @Override
     public void close() {
         transport.close();
     }

@@ -57,7 +57,7 @@ final class RunWriter {
      *
      * @param fullLength the length of the longest datagram, with its seal
      * @param onRefusal takes the kernel's refusal each time the offload is suspended
-     * @param onError takes the other failures, except an unreachable port
+     * @param onError takes the other failures
      */
     RunWriter(SegmentingSocket socket, int fullLength, NanoClock clock, OffloadTrial trial,
               Consumer<IOException> onRefusal, Consumer<IOException> onError) {
@@ -219,15 +219,12 @@ final class RunWriter {
     }
 
     /**
-     * Ignores an unreachable port. While the option is set, any other failure is a suspected refusal, and clears the
+     * While the option is set, takes any failure but an unreachable port as a suspected refusal, and clears the
      * option. The rest go to {@code onError}.
      */
     private void onFailure(IOException failure) {
         suspectedRefusal = null;
-        if (failure instanceof PortUnreachableException) {
-            return; // the peer is down, which Raft notices
-        }
-        if (isSegmenting) {
+        if (isSegmenting && !(failure instanceof PortUnreachableException)) {
             suspectedRefusal = failure;
             clearOption();
         } else {

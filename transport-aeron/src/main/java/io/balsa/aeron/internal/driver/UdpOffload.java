@@ -12,8 +12,6 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 import java.util.function.UnaryOperator;
 
-import io.aeron.driver.media.UdpChannelTransport;
-import org.agrona.ErrorHandler;
 import org.agrona.concurrent.NanoClock;
 
 /**
@@ -59,7 +57,7 @@ public final class UdpOffload {
     }
 
     /** Creates and registers a writer for {@code channel}, which is connected to {@code to}. */
-    RunWriter add(DatagramChannel channel, InetSocketAddress to, NanoClock clock, ErrorHandler errors) {
+    RunWriter add(DatagramChannel channel, InetSocketAddress to, NanoClock clock, Consumer<IOException> onError) {
         final OffloadTrial trial = trials.getOrDefault(to, new OffloadTrial(symptom -> onBlame(to, symptom)));
         trials.putLast(to, trial);
         if (trials.size() > MAX_TRIALS) {
@@ -67,7 +65,7 @@ public final class UdpOffload {
         }
         trial.onNewSocket(clock.nanoTime());
         final RunWriter writer = new RunWriter(faults.apply(new LinuxSocket(channel)), fullLength, clock, trial,
-            refusal -> onRefusal(to, refusal), error -> UdpChannelTransport.onSendError(error, to, errors));
+            refusal -> onRefusal(to, refusal), onError);
         writers.add(writer);
         return writer;
     }

@@ -15,6 +15,7 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
+import java.util.function.Consumer;
 import java.util.stream.Collectors;
 
 import io.aeron.exceptions.AeronException;
@@ -92,6 +93,7 @@ public final class LinkLoop {
     private final Map<Endpoint, Long> transferredWithNs = new ConcurrentHashMap<>();
     /** The known reasons for which peers cannot answer. */
     private volatile Map<Endpoint, String> obstacles = Map.of();
+    private volatile Consumer<Endpoint> onPortClosed = port -> {};
     private volatile boolean running = true;
     private volatile boolean ended;
     private volatile int peerCount;
@@ -180,6 +182,11 @@ public final class LinkLoop {
             answer.completeExceptionally(closed());
         }
         return answer;
+    }
+
+    public void whenPortCloses(Consumer<Endpoint> action) {
+        onPortClosed = action;
+        aeron.sockets().watchPorts();
     }
 
     public Optional<String> obstacle(Endpoint whom) {
@@ -362,6 +369,9 @@ public final class LinkLoop {
         for (final Map.Entry<Route, LinkPeer> peer : peers.entrySet()) {
             try {
                 work += peer.getValue().flush(nowNs);
+                if (peer.getValue().takePortClosed()) {
+                    onPortClosed.accept(peer.getKey().whom);
+                }
                 if (peer.getValue().takeProgress(nowNs)) {
                     transferredNs = nowNs;
                     transferredWithNs.put(peer.getKey().whom, nowNs);

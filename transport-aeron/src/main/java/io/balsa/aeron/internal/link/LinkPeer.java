@@ -31,6 +31,7 @@ public final class LinkPeer {
     /** When Aeron last accepted a part, or {@code queue} last ceased to be empty. */
     private long waitingSinceNs;
     private long undelivered;
+    private boolean wasPortClosed;
 
     /** Holds a long question that Aeron has taken, and how many bytes had been sent at its end. */
     private record Sent(PendingAnswer pending, long endBytes) {
@@ -137,6 +138,13 @@ public final class LinkPeer {
         undelivered = outbound.undeliveredBytes();
         followDelivery(nowNs);
         return undelivered > LinkQueue.PART && undelivered < before;
+    }
+
+    /** Returns whether the peer's port seems to have closed since the last call. */
+    boolean takePortClosed() {
+        final boolean before = wasPortClosed;
+        wasPortClosed = outbound.isPortClosed();
+        return wasPortClosed && !before;
     }
 
     /** Returns why this peer, {@code whom}, cannot answer the link at {@code own} and what to do, if that is known. */

@@ -116,6 +116,11 @@ public final class Outbound {
         return isAnswered() && sockets.missesConnectionOf(channel.address());
     }
 
+    /** Returns whether the peer's port seems to have closed, if the sockets watch for that. */
+    public boolean isPortClosed() {
+        return channel != null && sockets.isClosed(channel.address());
+    }
+
     /** Returns the system's reason while it refuses to connect to the peer, as it does without a route. */
     public Optional<String> refusal() {
         return publication == null || publication.isConnected() ? Optional.empty()

@@ -127,7 +127,7 @@ class RunWriterTest {
         assertWritten(FULL, 64, FULL + 64);
         assertEquals(List.of(FULL), kernel.options);
         assertEquals(List.of(), refusals);
-        assertEquals(1, errors.size());
+        assertEquals(2, errors.size());
     }
 
     @Test

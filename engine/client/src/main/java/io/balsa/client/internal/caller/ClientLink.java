@@ -48,6 +48,11 @@ public final class ClientLink {
         timer = Thread.ofPlatform().daemon().name(name + "-client-timer").start(this::keepTime);
     }
 
+    /** Makes the clients of all groups leave a port as soon as it seems to have closed. */
+    public void followCrashHints() {
+        link.whenPortCloses(port -> runners.forEach(runner -> runner.onCrashHint(port)));
+    }
+
     /** Starts the client of a group. Throws {@link ClientException} once {@link #closeAll} has begun. */
     public synchronized ClientRunner open(String group) {
         if (closing) {

@@ -156,6 +156,10 @@ public final class ClientRunner {
         return call(own -> CompletableFuture.completedFuture(own.closeStreams(why)));
     }
 
+    void onCrashHint(Endpoint port) {
+        execute(() -> agent.requester().onCrashHint(port));
+    }
+
     void end(String why) {
         execute(() -> agent.end(why));
     }

@@ -41,8 +41,7 @@ public final class Requester {
         final KeepAliveSender keepAlives = new KeepAliveSender(ports, timers, wire::isTransferring,
             (port, body, then) -> sendOnce(port, KeepAlive.OPERATION, body, then));
         final CloseWatch closeWatch = new CloseWatch(timers,
-            (port, then) -> sendOnce(port, PortOperation.CLOSE_WATCH, new byte[0], then)::giveUp,
-            port -> calls.onClosing(port, ports.onClosing(port, timers.nowNs())));
+            (port, then) -> sendOnce(port, PortOperation.CLOSE_WATCH, new byte[0], then)::giveUp, this::leave);
         final Envelopes envelopes = new Envelopes(group, random.nextLong() | 1, ports);
         context = new CallContext(wire, timers, random, ports, envelopes, keepAlives, closeWatch,
             new QueryWindows(timers, ports::electionTimeoutNs),
@@ -75,6 +74,17 @@ public final class Requester {
     public CompletableFuture<Response> identify(Endpoint member, PortOperation operation, byte[] body, long timeoutNs,
                                                 LongConsumer onClusterId) {
         return begin(request(operation, body, Optional.of(member), timeoutNs), null, onClusterId);
+    }
+
+    /** Leaves a port that seems to have closed. The copies there may have had an effect, and may still be answered. */
+    public void onCrashHint(Endpoint port) {
+        if (context.ports().all().contains(port)) {
+            leave(port);
+        }
+    }
+
+    private void leave(Endpoint port) {
+        calls.onClosing(port, context.ports().onClosing(port, context.timers().nowNs()));
     }
 
     String group() {

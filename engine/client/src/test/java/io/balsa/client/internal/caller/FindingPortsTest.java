@@ -228,6 +228,25 @@ class FindingPortsTest {
     }
 
     @Test
+    void aCrashHintSendsRequestsOnAtOnce() {
+        advertise();
+        assertServed(ask(), 0);
+        ports.remove("a");
+        final CompletableFuture<?> answer = ask();
+        agent.requester().onCrashHint(new Endpoint("a", 1));
+        assertServed(answer, 0);
+        assertServed(ask(), 0);
+    }
+
+    @Test
+    void aFalseHintAboutTheOnlyPortDelaysNothing() {
+        final CompletableFuture<?> answer = ask();
+        agent.requester().onCrashHint(new Endpoint("a", 1));
+        assertServed(answer, 0);
+        assertServed(ask(), 0);
+    }
+
+    @Test
     void aListOnlyAddsBytesBehindTheFormerMessage() {
         final Result done = Result.done(1, new byte[] {2});
         final PortList list = new PortList(7, at("a", "::1"));

@@ -11,6 +11,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.stream.Stream;
 
 import io.balsa.aeron.ClientGrant;
+import io.balsa.aeron.Endpoint;
 import io.balsa.client.ClientException.Kind;
 import io.balsa.client.internal.message.PortOperation;
 import io.balsa.client.internal.message.PortRequest;
@@ -94,6 +95,16 @@ class RemoteSessionsTest {
         membersAnswer(new SubmitOutcome.Rejected<>(Reason.OVERLOADED));
         first.outcomes = (id, command) -> new SubmitOutcome.Unknown<>(Cause.STOPPED);
         assertUnknown(Cause.TIMEOUT, submit());
+    }
+
+    @Test
+    void aCrashHintLeavesTheCommandUnknown() {
+        membersAnswer(new SubmitOutcome.Rejected<>(Reason.TOO_LARGE));
+        first.commandsHang = true;
+        ports.schedule.after(ScriptedMember.TIMEOUT_NS / 10,
+            () -> ports.agent.requester().onCrashHint(new Endpoint("h", 1)));
+        assertUnknown(Cause.STOPPED, submit());
+        assertEquals(List.of(ID), first.submitted);
     }
 
     @Test
