@@ -14,7 +14,8 @@ import org.junit.jupiter.api.Test;
 /** Which servers and directories the configurations of a log name, and which configuration is committed. */
 class ConfigurationsNamingTest {
     /** Server 1 votes, 2 voted before, 3 is to vote and 4 learns. */
-    private static final Roster ONE_OF_EACH = new Roster(new int[] {1}, new int[] {2}, new int[] {3}, new int[] {4}, 0);
+    private static final Roster ONE_OF_EACH =
+        new Roster(new int[] {1}, new int[] {2}, new int[] {3}, new int[] {4}, 0, 0);
 
     private final Configurations configurations = new Configurations(0, knowing(Map.of()));
 

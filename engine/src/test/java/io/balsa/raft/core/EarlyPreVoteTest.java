@@ -153,6 +153,17 @@ class EarlyPreVoteTest {
     }
 
     @Test
+    void aPriorityDecidesBetweenEqualLogs() {
+        for (long cluster = 0; cluster < 8; cluster++) {
+            for (final int favourite : List.of(2, 3)) {
+                final Server s2 = doubting(memberOf(Roster.of(1, 2, 3).preferring(favourite)).inCluster(cluster));
+                assertEquals(favourite == 3, yieldsTo(s2, 3));
+                s2.forgets().hears(requestPreVote(3, 2, 2, 1)).says(GRANTS);
+            }
+        }
+    }
+
+    @Test
     void aServerWithAFullDiskYieldsToEveryLogThatCoversItsOwn() {
         for (long cluster = 0; cluster < 8; cluster++) {
             following(server(2).inCluster(cluster)).diskIsFull(true).findsDown(1).waits(SILENCE_MS)

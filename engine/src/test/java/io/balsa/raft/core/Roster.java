@@ -8,7 +8,8 @@ import java.util.stream.IntStream;
 
 /** Who belongs to a group, for tests. A server's directory bears its id, until somebody wipes it. */
 @SuppressWarnings("ArrayRecordComponent") // configurations are read, never compared
-record Roster(int[] voters, int[] outgoing, int[] next, int[] learners, long leaseNs) implements Configuration {
+record Roster(int[] voters, int[] outgoing, int[] next, int[] learners, long leaseNs, int favourite)
+    implements Configuration {
     private static final int[] NOBODY = {};
 
     /** The entries that say so, by what no two entries of one group have in common. */
@@ -16,22 +17,32 @@ record Roster(int[] voters, int[] outgoing, int[] next, int[] learners, long lea
     }
 
     static Roster of(int... voters) {
-        return new Roster(voters, NOBODY, NOBODY, NOBODY, 0);
+        return new Roster(voters, NOBODY, NOBODY, NOBODY, 0, 0);
     }
 
     /** The same group on its way to these voters. */
     Roster to(int... voters1) {
-        return new Roster(voters, NOBODY, voters1, learners, leaseNs);
+        return new Roster(voters, NOBODY, voters1, learners, leaseNs, favourite);
     }
 
     /** The same group with these learners. */
     Roster with(int... learners1) {
-        return new Roster(voters, outgoing, next, learners1, leaseNs);
+        return new Roster(voters, outgoing, next, learners1, leaseNs, favourite);
     }
 
     /** The same group with this lease. */
     Roster leasing(long millis) {
-        return new Roster(voters, outgoing, next, learners, millis * 1_000_000);
+        return new Roster(voters, outgoing, next, learners, millis * 1_000_000, favourite);
+    }
+
+    /** The same group, in which only this server has a priority. */
+    Roster preferring(int server) {
+        return new Roster(voters, outgoing, next, learners, leaseNs, server);
+    }
+
+    @Override
+    public int priorityOf(int server) {
+        return server == favourite ? 1 : 0;
     }
 
     @Override
@@ -46,12 +57,12 @@ record Roster(int[] voters, int[] outgoing, int[] next, int[] learners, long lea
 
     @Override
     public Roster joint() {
-        return new Roster(next, voters, NOBODY, without(learners, next), leaseNs);
+        return new Roster(next, voters, NOBODY, without(learners, next), leaseNs, favourite);
     }
 
     @Override
     public Roster settled() {
-        return new Roster(voters, NOBODY, NOBODY, learners, leaseNs);
+        return new Roster(voters, NOBODY, NOBODY, learners, leaseNs, favourite);
     }
 
     /** Whether this server is one of those that decide. */

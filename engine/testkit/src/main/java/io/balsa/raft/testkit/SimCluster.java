@@ -149,6 +149,7 @@ public final class SimCluster<R> implements SimWorld.Story<R> {
             final WallClocks<R> clocks = new WallClocks<>(world, plan);
             clocks.turnOne();
             plan.link().ifPresent(world.network()::setLink);
+            SimHints.start(plan.seed(), world.network(), schedule, plan.timeoutNs(), plan.chaosNs());
             start();
             clocks.planSteps();
             world.runUntil(plan.chaosNs());

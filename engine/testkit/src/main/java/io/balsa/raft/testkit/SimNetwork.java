@@ -8,6 +8,7 @@ import java.util.List;
 import java.util.Queue;
 import java.util.Set;
 import java.util.TreeSet;
+import java.util.function.IntConsumer;
 import java.util.function.IntFunction;
 import java.util.function.IntPredicate;
 import java.util.random.RandomGenerator;
@@ -124,6 +125,7 @@ public final class SimNetwork {
     private final int[][] inFlight;
     private Faults.Network faults;
     private Rule rule;
+    private IntConsumer onPortChanged = node -> {};
     /** Each node's outgoing link; empty until {@link #setLink}. */
     private final List<SimUplink> uplinks = new ArrayList<>();
     private long sent;
@@ -160,6 +162,7 @@ public final class SimNetwork {
     Endpoint connect(int node, KillSwitch killSwitch, Runnable wake) {
         disconnect(node);
         endpoints[node] = new Endpoint(node, killSwitch, wake);
+        onPortChanged.accept(node);
         return endpoints[node];
     }
 
@@ -187,7 +190,33 @@ public final class SimNetwork {
         if (endpoints[node] != null) {
             endpoints[node].clear();
             endpoints[node] = null;
+            onPortChanged.accept(node);
         }
+    }
+
+    int size() {
+        return nodes;
+    }
+
+    boolean isConnected(int node) {
+        return endpoints[node] != null;
+    }
+
+    /** Sets what is called with a node's id after its process has connected or disconnected. */
+    void whenPortChanges(IntConsumer action) {
+        onPortChanged = action;
+    }
+
+    /** Gives the process of {@code node}, if there is one, a crash hint about {@code peer}, or withdraws that. */
+    void hint(int node, int peer, boolean isDown) {
+        if (isConnected(node) && node != peer && hasHint(node, peer) != isDown) {
+            endpoints[node].hints.set(peer, isDown);
+            endpoints[node].wake.run();
+        }
+    }
+
+    boolean hasHint(int node, int peer) {
+        return isConnected(node) && peer >= 0 && endpoints[node].hints.get(peer);
     }
 
     /** Lets later processes know only these peers at first. As over UDP, an offer to one never located throws. */
@@ -435,9 +464,11 @@ public final class SimNetwork {
         /** Where each peer is, as far as this process knows; null for one that is forgotten. */
         private final Address[] known = new Address[nodes];
         private final BitSet wasKnown = new BitSet();
+        private final BitSet hints = new BitSet();
         private final List<Queue<Arrived>> inbox = List.of(new ArrayDeque<>(), new ArrayDeque<>(), new ArrayDeque<>());
         private final UnsafeBuffer scratch = new UnsafeBuffer(new byte[4096]);
         private long heldUntil;
+        private boolean isWatching;
 
         private Endpoint(int node, KillSwitch killSwitch, Runnable wake) {
             this.node = node;
@@ -483,6 +514,16 @@ public final class SimNetwork {
             killSwitch.onCall();
             return (endpoints[node] == this || isBeside()) && known[to] != null
                 ? send(this, known[to], stream, buffer, offset, length) : NOT_CONNECTED;
+        }
+
+        @Override
+        public void watchPeers() {
+            isWatching = true;
+        }
+
+        @Override
+        public boolean isDown(int peer) {
+            return isWatching && peer >= 0 && hints.get(peer);
         }
 
         @Override

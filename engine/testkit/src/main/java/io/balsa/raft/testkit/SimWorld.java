@@ -171,6 +171,7 @@ final class SimWorld<R> {
     private final Map<Milestone, Long> milestones = new EnumMap<>(Milestone.class);
     private long fingerprint;
     private long snapshots;
+    private long hintedCampaigns;
     /** Whether the state hash has a version. Snapshots then lack the plain hash, and are checked only on restore. */
     private boolean hasHashVersion;
     private Violation violation;
@@ -457,6 +458,10 @@ final class SimWorld<R> {
             if (transcript.isOn()) {
                 note(node, "persists term " + newTerm + ", vote for " + newVotedFor);
             }
+            if (newVotedFor == node && newTerm > term && isHinted(nodes.get(node))) {
+                note(node, "campaigns with a crash hint about its leader");
+                hintedCampaigns++;
+            }
             guarded(() -> voteSafety.onPersist(node, term, votedFor, newTerm, newVotedFor));
         }
 
@@ -523,6 +528,17 @@ final class SimWorld<R> {
 
     long counted(Milestone what) {
         return milestones.getOrDefault(what, 0L);
+    }
+
+    /** Returns whether this node has a hint about its leader. A pre-vote after a timeout has forgotten that leader. */
+    private boolean isHinted(SimNode<R> node) {
+        return node.config().preVote()
+            && node.process().filter(process -> network.hasHint(node.id(), process.status().leaderId())).isPresent();
+    }
+
+    /** Returns how often a follower with a crash hint has become a candidate before its timeout. */
+    long hintedCampaigns() {
+        return hintedCampaigns;
     }
 
     /** Returns how many snapshots the nodes have taken. */

@@ -28,6 +28,8 @@
  * <p>One seed of four sends over a {@link io.balsa.raft.testkit.SimLink} with a rate, a queue and a long round trip.
  * {@link io.balsa.raft.testkit.LinkTrial} loads such links, and checks the time, the bytes sent and the term.
  *
+ * <p>In the million seeds from 40,000,000 on, the nodes also get true, late and false crash hints.
+ *
  * <p>The simulator takes a machine that lives in memory. With {@code Simulation.Feature.STATE_ON_DISK} it keeps that
  * state on a simulated disk, which loses unforced checkpoints, fails and may be wiped alone.
  * {@code Simulation.Feature.SLOW_VIEWS} has followers write snapshots for so long that a restore finds a view open.

@@ -118,6 +118,7 @@ final class HostRun {
 
     private void start() {
         plan.link().ifPresent(network::setLink);
+        SimHints.start(seed, network, schedule, plan.timeoutNs(), plan.chaosNs());
         while (hosts.size() < plan.hosts()) {
             hosts.add(new SimHost(this, hosts.size()));
         }

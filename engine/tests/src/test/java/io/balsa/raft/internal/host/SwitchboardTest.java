@@ -51,6 +51,18 @@ class SwitchboardTest {
         final List<byte[]> arrived = new ArrayList<>();
         int answer = ACCEPTED;
         long undelivered;
+        int watches;
+        boolean isPeerDown;
+
+        @Override
+        public void watchPeers() {
+            watches++;
+        }
+
+        @Override
+        public boolean isDown(int peer) {
+            return isPeerDown;
+        }
 
         @Override
         public int maxFrameLength(int stream) {
@@ -104,6 +116,21 @@ class SwitchboardTest {
         public void close() {
             throw new AssertionError("a group closes the host's transport");
         }
+    }
+
+    @Test
+    void groupsShareOneWatchAndANewHintWakesThem() {
+        List.of(first, second).forEach(group -> assertTrue(group.hasPeer(PEER)));
+        switchboard.doWork(0);
+        assertEquals(0, wire.watches);
+        List.of(first, second).forEach(GroupTransport::watchPeers);
+        for (final boolean isDown : List.of(false, true, true, false)) {
+            wire.isPeerDown = isDown;
+            switchboard.doWork(0);
+            assertEquals(List.of(isDown, isDown), List.of(first.isDown(PEER), second.isDown(PEER)));
+        }
+        assertEquals(1, wire.watches);
+        assertEquals(List.of("first", "second"), woken.stream().sorted().toList());
     }
 
     @Test
