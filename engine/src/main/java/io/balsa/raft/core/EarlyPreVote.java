@@ -33,6 +33,7 @@ final class EarlyPreVote implements Rows.Table {
     private final long heartbeatNs;
 
     private long clusterId;
+    private boolean isReady;
     /** The {@linkplain Rows mask} of the peers that seem down. */
     private long downRows;
     /** The last term whose leader has seemed up. A hint that is older than the leadership says nothing about it. */
@@ -72,6 +73,7 @@ final class EarlyPreVote implements Rows.Table {
     void onPeersDown(long peerRows, long ofCluster, long nowNs) {
         downRows = peerRows;
         clusterId = ofCluster;
+        isReady = readiness.pollReady(nowNs);
         if (!follows()) {
             hintedNs = NEVER;
         } else if (downRows == 0 || (downRows & election.bitOf(state.leaderId)) == 0) {
@@ -120,7 +122,7 @@ final class EarlyPreVote implements Rows.Table {
             agreedRows = Electorate.SELF;
         }
         repeatNs = nowNs + (nowNs - askedNs) + FIRST_PAUSE_NS;
-        if (isFit(nowNs)) {
+        if (isFit()) {
             ask(missingRows());
         }
     }
@@ -142,21 +144,20 @@ final class EarlyPreVote implements Rows.Table {
     }
 
     /** Returns whether this server may lead, and is ready to. Any other leaves the early election to its peers. */
-    private boolean isFit(long nowNs) {
-        return state.voter && group.mayLead() && rights.mayCampaign()
-            && readiness.pollReady(nowNs);
+    private boolean isFit() {
+        return state.voter && group.mayLead() && rights.mayCampaign() && isReady;
     }
 
     /** Returns whether this server grants a pre-vote although it has heard its leader within the timeout. */
     boolean wouldVote(int from, long term, long lastLogIndex, long lastLogTerm, long nowNs) {
         return doubts(nowNs) && term > state.currentTerm
             && log.isCoveredBy(lastLogIndex, lastLogTerm)
-            && !(isFit(nowNs) && outranks(from, lastLogIndex, lastLogTerm));
+            && !(isFit() && outranks(from, lastLogIndex, lastLogTerm));
     }
 
     /** Asks a lesser rival again at once: its request shows that it now misses the leader too. */
     void onRival(int from, long lastLogIndex, long lastLogTerm, long nowNs) {
-        if (doubts(nowNs) && hasAsked() && isFit(nowNs) && outranks(from, lastLogIndex, lastLogTerm)) {
+        if (doubts(nowNs) && hasAsked() && isFit() && outranks(from, lastLogIndex, lastLogTerm)) {
             ask(missingRows() & election.bitOf(from));
         }
     }
@@ -186,6 +187,6 @@ final class EarlyPreVote implements Rows.Table {
             return false;
         }
         agreedRows |= election.bitOf(from);
-        return missingRows() == 0 && electorate.isMajority(agreedRows) && isFit(nowNs);
+        return missingRows() == 0 && electorate.isMajority(agreedRows) && isFit();
     }
 }

@@ -97,8 +97,8 @@ public final class RaftCore {
         roles =
             new Roles(state, effects, election, rights, group, follower, leadership, promise, settings.preVote());
         readiness = new Readiness(state, ownDisk, effects, settings.electionTimeoutNs());
-        early = new EarlyPreVote(state, log, rows, electorate, group, election, rights, promise, readiness, effects,
-            settings);
+        early = new EarlyPreVote(state, log, rows, electorate, group, election, rights, promise,
+            new Readiness(state, ownDisk, effects, settings.electionTimeoutNs()), effects, settings);
         voting = new Voting(state, log, effects, election, rights, roles, promise, early, settings.preVote());
         invariants = new Invariants(state, log, peers);
         administration = new Administration(state, leadership, invariants);

@@ -19,7 +19,7 @@ final class Readiness {
 
     /**
      * Samples the state machine's progress, and returns whether this server could lead now. Call this method in every
-     * cycle while this server has a priority.
+     * cycle while the answer may be needed.
      */
     boolean pollReady(long nowNs) {
         if (effects.hasApplied(sampledIndex)) {

@@ -172,6 +172,12 @@ class EarlyPreVoteTest {
     }
 
     @Test
+    void aServerWhoseMachineHangsYields() {
+        following(server(2).withSnapshot(1, 1).withHungMachine()).waits(TIMEOUT_MS - 1).hears(HEARTBEAT).forgets()
+            .waits(SILENCE_MS).findsDown(1).hears(requestPreVote(3, 2, 1, 1)).says(GRANTS);
+    }
+
+    @Test
     void aServerThatMayNotCampaignDoesNotAsk() {
         doubting(server(2).beingRebuilt(false)).hears(preGrant(3, 2), requestPreVote(3, 2, 9, 1)).says(DENIES);
         doubting(server(2).onAnotherDirectory()).saysNothing();

@@ -38,6 +38,7 @@ final class Server implements Effects {
     private boolean joining;
     private long storeId;
     private long clusterId;
+    private boolean machineHangs;
     /** Shared by a group: what entries of its log say. */
     private Map<Roster.Place, Roster> said = new HashMap<>();
     private boolean preVote;
@@ -439,6 +440,17 @@ final class Server implements Effects {
         } else {
             lines.add("refuse the snapshot, term " + core.currentTerm());
         }
+    }
+
+    /** Its state machine applies no entry. */
+    Server withHungMachine() {
+        machineHangs = true;
+        return this;
+    }
+
+    @Override
+    public boolean hasApplied(long index) {
+        return index == 0 || !machineHangs;
     }
 
     /** Its log takes no more entries, or does again. */
