@@ -23,6 +23,7 @@ import io.balsa.cli.Admission;
 import io.balsa.cli.ClusterKeyOptions;
 import io.balsa.cli.ClusterWait;
 import io.balsa.cli.DataDirectory;
+import io.balsa.cli.FailoverOptions;
 import io.balsa.cli.LogWriterOption;
 import io.balsa.cli.MemberEnd;
 import io.balsa.cli.MemberLog;
@@ -94,6 +95,9 @@ final class CoordinatorCommand implements Callable<Integer> {
 
     @Mixin
     private LogWriterOption logWriter;
+
+    @Mixin
+    private final FailoverOptions failover = new FailoverOptions();
 
     @Mixin
     private ClusterKeyOptions key;
@@ -197,7 +201,8 @@ final class CoordinatorCommand implements Callable<Integer> {
         }
         return new CoordinatorNode.Options(id, places, listen, data, bootstrap, lab, lease, clusterKey,
             new CoordinatorNode.Start(member.raft(), joins, member.rebuild(), clusterId, member.bind(),
-                member.mtu(), member.udpOffload(), logWriter.given()));
+                member.mtu(), member.udpOffload(), logWriter.given(), failover.handOverWhenStalled(),
+                failover.crashHints()));
     }
 
     private static GroupMembers ask(List<String> asked, Optional<ClusterKey> clusterKey,

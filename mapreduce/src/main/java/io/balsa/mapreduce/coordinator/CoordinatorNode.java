@@ -98,10 +98,17 @@ public final class CoordinatorNode implements AutoCloseable {
      * @param clusterId of its group; by default as its directory says, or else derived from the members
      */
     public record Start(Optional<String> raft, boolean joining, boolean rebuild, OptionalLong clusterId,
-                        Optional<String> bind, int mtu, boolean udpOffload, Optional<Writer> logWriter) {
+                        Optional<String> bind, int mtu, boolean udpOffload, Optional<Writer> logWriter,
+                        boolean handOverWhenStalled, boolean crashHints) {
         /** Changes nothing. */
         public static final Start PLAIN = new Start(Optional.empty(), false, false, OptionalLong.empty(),
             Optional.empty(), AeronConfig.DEFAULT_MTU, true, Optional.empty());
+
+        /** Describes a start with {@code handOverWhenStalled} and {@code crashHints} on. */
+        public Start(Optional<String> raft, boolean joining, boolean rebuild, OptionalLong clusterId,
+                     Optional<String> bind, int mtu, boolean udpOffload, Optional<Writer> logWriter) {
+            this(raft, joining, rebuild, clusterId, bind, mtu, udpOffload, logWriter, true, true);
+        }
     }
 
     private final RaftNode<?> raft;

@@ -52,6 +52,7 @@ final class CoordinatorParts {
             .rebuild(start.rebuild())
             .log(log)
             .raft(raft -> raft.electionTimeout(electionTimeout).heartbeatInterval(HEARTBEAT)
+                .handOverWhenStalled(start.handOverWhenStalled()).crashHints(start.crashHints())
                 .snapshotEveryBytes(SNAPSHOT_EVERY).keepLogBytes(KEEP_LOG))
             .network(network -> {
                 start.bind().ifPresent(bind -> Addresses.bind(bind, network));
