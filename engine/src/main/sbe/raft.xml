@@ -153,7 +153,7 @@
     <field name="round" id="3" type="int64" description="of the newest message from this leader"/>
     <field name="matchIndex" id="4" type="int64" description="success: equal to the leader's log and durable up to here"/>
     <field name="verifiedIndex" id="5" type="int64" description="success: equal to the leader's log up to here"/>
-    <field name="prevLogIndex" id="6" type="int64" description="rejection: the index that did not match"/>
+    <field name="prevLogIndex" id="6" type="int64" description="rejection: the index that did not match; success: see Outbox.DECLINES_OFFERS"/>
     <field name="lastLogIndex" id="7" type="int64" description="rejection: where this log ends"/>
     <field name="checkIndex" id="8" type="int64" description="0, or where the sender last digested its state"/>
     <field name="stateHash" id="9" type="int64" description="what it found there"/>

@@ -51,7 +51,7 @@ import org.jspecify.annotations.NullMarked;
  *                          64 MiB by default
  * @param snapshotBytesPerSecond the pace at which a follower is sent a snapshot; 1 MiB to 1 TiB, 128 MiB by default,
  *                          which fills 1 Gbit/s and leaves the rest of a faster network to the log
- * @param diskStallTimeout  a leader whose own disk has made nothing durable for this long steps down; until then
+ * @param diskStallTimeout  a leader whose own disk or state machine has stalled for this long hands over; until then
  *                          commits go on through the followers; 10 ms to under a day, 5 s by default
  * @param advertise         a short text shown to peers in their {@link RaftStatus}, such as this node's client address
  * @param unsafeRecovery    whether the group may go on with the longest log that is left, though acknowledged entries
@@ -463,8 +463,8 @@ public record RaftConfig(int nodeId, SortedSet<Integer> members, Duration electi
         }
 
         /**
-         * Sets how long a leader's disk may stall before the leader steps down; 5 s by default. It must be at least 10
-         * ms and less than a day.
+         * Sets how long a leader's disk or state machine may stall before the leader hands over; 5 s by default. It
+         * must be at least 10 ms and less than a day.
          */
         public Builder diskStallTimeout(Duration diskStallTimeout) {
             this.diskStallTimeout = diskStallTimeout;

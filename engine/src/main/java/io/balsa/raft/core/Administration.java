@@ -59,6 +59,11 @@ public final class Administration {
         return state.is(Role.LEADER) && leadership.handOver(server, nowNs);
     }
 
+    /** Works as {@link #handOver}, but {@code server} may {@linkplain Stalls#declinesOffers decline}. */
+    public boolean offerLeadership(int server, long nowNs) {
+        return state.is(Role.LEADER) && leadership.offer(server, nowNs);
+    }
+
     /** Has a leader send its heartbeats in the next cycle, though they are not due yet. */
     public void hastenHeartbeats() {
         if (state.is(Role.LEADER)) {

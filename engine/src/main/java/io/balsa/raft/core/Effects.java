@@ -159,6 +159,13 @@ public interface Effects {
     }
 
     /**
+     * Reports that this leader hands over to {@code successor} because of {@code stall}, or steps down if that is -1.
+     * It then {@linkplain Stalls waits} for {@code waitNs}.
+     */
+    default void resigns(Stall stall, int successor, long waitNs) {
+    }
+
+    /**
      * Reports a change of the role, the term or the leader. {@code leaderId} is -1 if no leader is known. A call may
      * repeat the values of the last one.
      */

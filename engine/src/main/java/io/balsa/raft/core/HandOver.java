@@ -35,6 +35,8 @@ final class HandOver {
     private int target;
     /** Whether this leader chooses {@code target}, and may choose again while it waits. */
     private boolean choosesTarget;
+    /** Whether the transfer ends if {@code target} declines it. */
+    private boolean isOffer;
     private long begunNs;
     /** What was committed when the hand-over began. */
     private long neededIndex;
@@ -77,6 +79,7 @@ final class HandOver {
     boolean begin(int server, long nowNs) {
         if (step == Step.NONE) {
             choosesTarget = server == RaftState.NOBODY;
+            isOffer = false;
             begunNs = nowNs;
             neededIndex = state.commitIndex;
             target = choosesTarget ? bestSuccessorRow(nowNs) : rows.rowOf(server);
@@ -87,6 +90,14 @@ final class HandOver {
             deadlineNs = nowNs + timeoutNs;
         }
         return server == RaftState.NOBODY || server == rows.id(target);
+    }
+
+    /** Works as {@link #begin}, but the transfer ends if {@code server} {@linkplain Stalls#declinesOffers declines}. */
+    boolean offer(int server, long nowNs) {
+        final boolean isNew = step == Step.NONE;
+        final boolean isUnderWay = begin(server, nowNs);
+        isOffer |= isNew;
+        return isUnderWay;
     }
 
     /**
@@ -140,6 +151,10 @@ final class HandOver {
             beginCalling(nowNs);
         }
         if (nowNs - deadlineNs >= 0 || !mayLead(target)) {
+            step = Step.NONE;
+            return;
+        }
+        if (step == Step.WAITING && isOffer && peers.declinesOffers[target]) {
             step = Step.NONE;
             return;
         }

@@ -16,6 +16,8 @@ final class Leadership {
     private final HandOver handOver;
     private final Lease lease;
     private final Priorities priorities;
+    private final Stalls stalls;
+    private final Resignation resignation;
     private final Settings settings;
 
     private long firstIndexOfTerm;
@@ -40,12 +42,15 @@ final class Leadership {
         lease = new Lease(state, log, rows, peers, electorate, group, rounds, effects);
         handOver = new HandOver(state, log, rows, peers, electorate, catchUp, lease, effects, settings);
         priorities = new Priorities(state, rows, peers, group, catchUp, settings.electionTimeoutNs());
+        stalls = new Stalls(state, log, peers, electorate, ownDisk, settings);
+        resignation = new Resignation(stalls, handOver, replication, effects, settings);
     }
 
     void begin(long nowNs) {
         peers.resetForNewTerm(log.lastIndex(), nowNs, nowNs - settings.electionTimeoutNs());
         rounds.resetForNewTerm(nowNs);
         ownDisk.lead(nowNs);
+        resignation.lead();
         firstIndexOfTerm = log.lastIndex() + 1;
         reconfiguration.begin(firstIndexOfTerm);
         lease.begin(firstIndexOfTerm);
@@ -62,16 +67,16 @@ final class Leadership {
     }
 
     /**
-     * Returns whether this leader must step down: it has lost its majority (CheckQuorum, thesis §6.2), its disk is
-     * stuck or full while others work, or it was removed and has failed to hand over. Reports a lost majority to
-     * {@link Effects#quorumLost}.
+     * Returns whether this leader must step down: it has lost its majority (CheckQuorum, thesis §6.2), or has failed
+     * to hand over after its removal or with a stuck or full disk. Begins a {@link Resignation} that is due, and
+     * reports a lost majority to {@link Effects#quorumLost}.
      */
     boolean checkStepDown(long nowNs) {
         if (settings.checkQuorum() && rounds.quorumIsLost(nowNs)) {
             effects.quorumLost(nowNs);
             return true;
         }
-        return ownDisk.asksForAnotherLeader(nowNs) || isRemovalOverdue(nowNs);
+        return resignation.checkStepDown(nowNs) || isRemovalOverdue(nowNs);
     }
 
     private boolean isRemovalOverdue(long nowNs) {
@@ -88,6 +93,7 @@ final class Leadership {
             removedNs = 0; // it was added again before another server took over
         }
         handOver.onTime(nowNs);
+        resignation.follow(nowNs);
         final int preferred = priorities.due(nowNs);
         if (handOver.target() == RaftState.NOBODY && removedNs == 0) {
             lease.recover();
@@ -169,6 +175,15 @@ final class Leadership {
     /** Records a message of another leader, which in time resets the back-off for handing over to it. */
     void onLeaderHeard(long nowNs) {
         priorities.onLeaderHeard(nowNs);
+    }
+
+    /** Starts a transfer that {@code server} may decline; see {@link HandOver#offer}. */
+    boolean offer(int server, long nowNs) {
+        return handOver.offer(server, nowNs);
+    }
+
+    Stalls stalls() {
+        return stalls;
     }
 
     Lease lease() {

@@ -2,7 +2,7 @@ package io.balsa.raft.core;
 
 /**
  * Decides when this server's disk makes it unfit to lead. A leader commits through its followers while its own disk is
- * slow (thesis §10.2.1). It should step down if its disk stays stuck, since the group then tolerates one failure fewer,
+ * slow (thesis §10.2.1). It should leave if its disk stays stuck, since the group then tolerates one failure fewer,
  * or is full while others have room, since it then accepts no commands.
  */
 final class OwnDisk {
@@ -53,6 +53,20 @@ final class OwnDisk {
         leadsSinceNs = nowNs;
     }
 
+    /** Takes a pause of the whole process, in which no force could end, out of the stall timer. */
+    void onPause(long pauseNs, long nowNs) {
+        movedNs = Math.min(movedNs + pauseNs, nowNs);
+    }
+
+    /** Restarts the stall timer of a disk that is behind but has ended a force. {@link SlowDisk} judges that one. */
+    void onForced(long nowNs) {
+        movedNs = isBehind ? nowNs : movedNs;
+    }
+
+    boolean isFull() {
+        return full;
+    }
+
     /** Restarts the stall timer if the disk keeps up. Call it in every cycle. */
     void poll(long nowNs) {
         if (!isBehind && (log.persistedIndex() != persistedIndex || log.persistedIndex() == log.lastIndex())) {
@@ -70,7 +84,7 @@ final class OwnDisk {
     }
 
     /**
-     * Returns whether this leader should step down, because its disk is stuck or full and those of a majority are not.
+     * Returns whether this leader should leave, because its disk is stuck or full and those of a majority are not.
      * If all disks hang, as with shared storage, leaders would only step down in turn.
      */
     boolean asksForAnotherLeader(long nowNs) {

@@ -32,6 +32,12 @@ final class Peers implements Rows.Table {
     final boolean[] full = new boolean[Rows.MAX];
     /** True for a server that said it could lead now, see {@link Readiness}. */
     final boolean[] ready = new boolean[Rows.MAX];
+    /** True for a server that said it wants no leadership, see {@link Stalls#declinesOffers}. */
+    final boolean[] declinesOffers = new boolean[Rows.MAX];
+    /** How long the peer said that an entry waits for its force, or 0 if it reports nothing. */
+    final long[] diskLagNs = new long[Rows.MAX];
+    /** True for a server that counted, answered and had room at the last tick of {@link Stalls}. */
+    final boolean[] sound = new boolean[Rows.MAX];
     /** The applied index in the peer's newest answer, or {@link Long#MAX_VALUE} if the peer reports none. */
     final long[] appliedIndex = new long[Rows.MAX];
     /** While probing, an answer whose {@code verifiedIndex} reaches this index shows that the probe was accepted. */
@@ -70,6 +76,9 @@ final class Peers implements Rows.Table {
         lossIndex[row] = NOT_SAID;
         full[row] = false;
         ready[row] = false;
+        declinesOffers[row] = false;
+        diskLagNs[row] = 0;
+        sound[row] = false;
         appliedIndex[row] = Long.MAX_VALUE;
         probedIndex[row] = 0;
         probeIsOut[row] = false;

@@ -236,11 +236,11 @@ public final class RaftCore {
     }
 
     /**
-     * Returns whether this server has a priority above 0, a working disk and a state machine that keeps up. Call it in
-     * every cycle, since it also samples the state machine's progress.
+     * Returns whether this server has a priority above 0, a working disk and a state machine that keeps up, and takes
+     * offers. Call it in every cycle, since it also samples the state machine's progress.
      */
     public boolean isReadyToLead(long nowNs) {
-        return group.hasPriority() && readiness.pollReady(nowNs);
+        return group.hasPriority() && readiness.pollReady(nowNs) && !stalls().declinesOffers(nowNs);
     }
 
     /**
@@ -598,6 +598,11 @@ public final class RaftCore {
     /** Returns the part that takes membership changes and hand-overs. */
     public Administration administration() {
         return administration;
+    }
+
+    /** Returns the part that finds out whether this server's disk or state machine holds callers up. */
+    public Stalls stalls() {
+        return leadership.stalls();
     }
 
     /** Returns the part that tells whether this server belongs to the group, and takes the peers' handshakes. */

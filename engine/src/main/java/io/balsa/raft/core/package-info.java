@@ -17,6 +17,7 @@
  *   whether this server may vote    VotingRights               a full disk, a stuck disk    OwnDisk
  *   after a loss, until it votes    Readmission                ... where too many lost it   UnsafeRecovery
  *   reads without a round, §6.4.1   Lease, VotePromise         who should lead              Priorities, Readiness
+ *   a leader that holds callers up  Stalls, Resignation        ... by disk or machine       SlowDisk, SlowMachine
  *   what always holds               Invariants                 both quorums are reachable   QuorumProbe
  *   an election on a crash hint     EarlyPreVote
  * </pre>

@@ -526,6 +526,8 @@ public final class Inbox implements Transport.FrameHandler {
             checks.reported(row, appendResult.checkIndex(), appendResult.stateHash());
         }
         if (appendResult.success() == BooleanType.YES) {
+            final long report = appendResult.prevLogIndex();
+            core.stalls().onPeerReport(row, (report & Outbox.DECLINES_OFFERS) != 0, report & ~Outbox.DECLINES_OFFERS);
             core.onAppendSuccess(envelope.from(), appendResult.term(), appendResult.round(), appendResult.matchIndex(),
                 appendResult.verifiedIndex(), voter, nowNs);
             return;

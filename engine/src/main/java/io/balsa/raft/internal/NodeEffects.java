@@ -5,6 +5,7 @@ import io.balsa.raft.core.Effects;
 import io.balsa.raft.core.EntryBatch;
 import io.balsa.raft.core.Role;
 import io.balsa.raft.core.Rows;
+import io.balsa.raft.core.Stall;
 import io.balsa.raft.core.TermRuns;
 import io.balsa.raft.internal.apply.Applier;
 import io.balsa.raft.internal.call.AppendCheck;
@@ -22,6 +23,7 @@ import io.balsa.raft.internal.snapshot.SnapshotSender;
 import io.balsa.raft.internal.status.ElectionMeters;
 import io.balsa.raft.internal.status.Members;
 import io.balsa.raft.internal.status.NodeEvents;
+import io.balsa.raft.internal.status.ResignationNotice;
 import io.balsa.raft.internal.status.Stages;
 import io.balsa.raft.internal.status.StateChecks;
 import io.balsa.raft.internal.thread.NodeThread;
@@ -265,6 +267,11 @@ final class NodeEffects implements Effects, Rows.Table {
     @Override
     public void quorumLost(long nowNs) {
         attendance.onQuorumLost(newest, nowNs);
+    }
+
+    @Override
+    public void resigns(Stall stall, int successor, long waitNs) {
+        events.keepResignation(new ResignationNotice(stall, successor, waitNs));
     }
 
     /**

@@ -248,9 +248,14 @@ final class PooledNodeRunner<R extends @Nullable Object> extends NodeRunner<R> i
         if (parts.handOvers.areWaitedFor()) { // a member that stands still takes none
             return CompletableFuture.completedFuture(HandOvers.PENDING);
         }
-        final HandOvers.Request request = parts.handOvers.ask(to);
+        final HandOvers.Request request = parts.handOvers.offer(to);
         wake();
         return request.outcome();
+    }
+
+    @Override
+    public boolean hasStalledDisk() {
+        return parts.hasStalledDisk;
     }
 
     @Override

@@ -9,6 +9,7 @@ import io.balsa.raft.internal.host.Mismatch;
 import io.balsa.raft.internal.peer.Attendance;
 import io.balsa.raft.internal.session.Submissions;
 import io.balsa.raft.internal.status.ElectionMeters;
+import io.balsa.raft.internal.status.ResignationNotice;
 import io.balsa.raft.internal.thread.NodeLog;
 import io.balsa.raft.internal.thread.NodeThread;
 import io.balsa.raft.internal.thread.Stop;
@@ -86,6 +87,7 @@ final class Warnings {
         logSnapshotTrouble(parts.snapshots.warningToLog());
         logQuorumTrouble(parts.peers.trouble.warningToLog());
         logStateTrouble(parts.peers.checks.warningToLog());
+        logResignation(parts.events.takeResignation());
         logNotices(isClosing ? Long.MAX_VALUE : clock.getAsLong() - NOTICES_HELD_NS);
         if (parts.time.isPresent()) {
             logClockTrouble(parts.time.get().watch().warningToLog());
@@ -110,6 +112,12 @@ final class Warnings {
             log.debug(election.get().describe());
         } else {
             log.info(election.get().describe());
+        }
+    }
+
+    private void logResignation(Optional<ResignationNotice> notice) {
+        if (notice.isPresent()) {
+            warn(notice.get().describe(parts.config.diskStallTimeout()));
         }
     }
 

@@ -78,9 +78,11 @@ public final class Wiring<R> {
     final SessionParts<R> sessions;
     final SnapshotReceiver receiver;
     public final LoopOwner loopOwner = new LoopOwner();
-    final NodeEvents events = new NodeEvents();
+    public final NodeEvents events = new NodeEvents();
     /** When the present cycle began; {@code DutyCycle} sets it. */
     long nowNs;
+    /** Publishes {@link io.balsa.raft.core.Stalls#isDiskStillSlow} to the loop of a host. */
+    public volatile boolean hasStalledDisk;
 
     /**
      * Recovers the member from {@code storage}, and builds its parts in the order in which they need each other.

@@ -6,6 +6,7 @@ import static io.balsa.raft.core.Message.requestVote;
 import static io.balsa.raft.core.Server.DISK_STALL_MS;
 import static io.balsa.raft.core.Server.TIMEOUT_MS;
 import static io.balsa.raft.core.Server.server;
+import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import org.junit.jupiter.api.DisplayName;
 import org.junit.jupiter.api.Test;
@@ -42,14 +43,17 @@ class OwnDiskTest {
         s1.waits(1).hears(ack(2, 1, 3), ack(3, 2, 3)); // what their disks did before they hung is still on its way
         s1.waits(DISK_STALL_MS).hasRole(Role.LEADER).waits(10 * DISK_STALL_MS).hasRole(Role.LEADER);
         s1.hears(ack(2, 2, 3)).hasRole(Role.LEADER); // one of three that moves again can commit nothing
-        s1.hears(ack(3, 3, 3)).hasRole(Role.FOLLOWER);
+        assertEquals(RaftState.NOBODY, s1.core().administration().successor());
+        assertEquals(3, s1.hears(ack(3, 3, 3)).core().administration().successor());
     }
 
     @Test
     @DisplayName("with the others' disks slow, and moving, or with some of them hanging: it hands over to a majority")
     void itHandsOverToAMajorityThatGetsOn() {
         final Server s1 = server(1).of(5).leadingTerm(1).proposes(9).hears(ack(2, 9), ack(3, 9), ack(4, 1, 9));
-        s1.waits(DISK_STALL_MS - 1).hears(ack(4, 2, 9)).waits(1).hasRole(Role.FOLLOWER);
+        s1.waits(DISK_STALL_MS - 1).hears(ack(4, 2, 9)).waits(1);
+        assertEquals(4, s1.core().administration().successor());
+        s1.waits(TIMEOUT_MS).hasRole(Role.LEADER).waits(1).hasRole(Role.FOLLOWER); // the hand-over has failed
         final Server twoOfFour = server(1).of(5).leadingTerm(1).proposes(9).hears(ack(2, 9), ack(3, 9), ack(4, 1, 9));
         twoOfFour.waits(2 * DISK_STALL_MS).hasRole(Role.LEADER);
         final Server withoutAVote = server(1).leadingTerm(1).proposes(1).hears(ack(2, 1), ack(3, 1).ofNonVoter());
@@ -145,6 +149,7 @@ class OwnDiskTest {
     void aNewLeaderHearsTheOthersFirst() {
         final Server s1 = server(1).diskIsFull(true).waits(HANDICAP_MS + TIMEOUT_MS).hears(grant(2, 1));
         s1.hasRole(Role.LEADER).waits(TIMEOUT_MS - 1).hasRole(Role.LEADER);
+        assertEquals(RaftState.NOBODY, s1.core().administration().successor());
         s1.hearsThatDiskIsFull(2, true).hearsThatDiskIsFull(3, true).waits(10 * TIMEOUT_MS).hasRole(Role.LEADER);
         final Server roomElsewhere = server(1).diskIsFull(true).waits(HANDICAP_MS + TIMEOUT_MS).hears(grant(2, 1));
         roomElsewhere.waits(TIMEOUT_MS).hasRole(Role.FOLLOWER);

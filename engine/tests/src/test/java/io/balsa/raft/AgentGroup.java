@@ -25,6 +25,7 @@ import io.balsa.raft.internal.peer.Outbox;
 import io.balsa.raft.internal.status.NodeEvents;
 import io.balsa.raft.internal.status.StateChecks;
 import io.balsa.raft.internal.thread.LoopOwner;
+import io.balsa.raft.internal.thread.VirtualLoop;
 import io.balsa.raft.spi.RaftException;
 import io.balsa.raft.spi.StateMachine;
 import io.balsa.raft.testkit.SimSnapshots;
@@ -41,7 +42,6 @@ final class AgentGroup {
         config -> config.snapshotEveryBytes(0).keepLogBytes(0);
 
     static final int MAX_FRAME = 8 << 10;
-    private static final long CYCLE_NS = 100_000;
 
     final Loopback network;
     final List<RingLog> logs = new ArrayList<>();
@@ -58,6 +58,9 @@ final class AgentGroup {
     private final int windowBytes;
     private final long[] nowNs;
     private final boolean[] stopped;
+    /** When each call of {@link #callLasts} ends, by node. */
+    private final Map<Integer, Long> callEndNs = new HashMap<>();
+    private long cycleNs = 100_000;
     private boolean nodesMayStop;
     private long elapsedNs;
 
@@ -123,8 +126,8 @@ final class AgentGroup {
     void callIsAway(int id, long millis, Runnable afterEachCycle) {
         final LoopOwner loopOwner = parts(id).loopOwner;
         assertTrue(loopOwner.take(loopOwner.call()));
-        for (long cycles = millis * 1_000_000 / CYCLE_NS; cycles > 0; cycles--) {
-            applyNs[id - 1] += CYCLE_NS;
+        for (long cycles = millis * 1_000_000 / cycleNs; cycles > 0; cycles--) {
+            applyNs[id - 1] += cycleNs;
             cycle();
             afterEachCycle.run();
         }
@@ -135,6 +138,30 @@ final class AgentGroup {
         applyNs[id - 1] += millis * 1_000_000;
         elapsedNs += millis * 1_000_000;
         Arrays.setAll(nowNs, node -> nowNs[node] + millis * 1_000_000);
+    }
+
+    /** Works as {@link #callIsAway} but returns at once, so that the calls of several nodes can overlap. */
+    void callLasts(int id, long millis) {
+        if (millis > 0) {
+            assertTrue(new VirtualLoop(parts(id).loopOwner).take());
+            callEndNs.put(id, elapsedNs + millis * 1_000_000);
+        }
+    }
+
+    private void advanceCall(int id) {
+        final VirtualLoop loop = new VirtualLoop(parts(id).loopOwner);
+        if (parts(id).loopOwner.isBack()) {
+            loop.holdResult();
+        }
+        if (elapsedNs >= callEndNs.getOrDefault(id, 0L)) {
+            callEndNs.remove(id);
+            loop.releaseResult();
+        }
+    }
+
+    /** Makes the turns longer, for a test that spans minutes. */
+    void cyclesTake(long millis) {
+        cycleNs = millis * 1_000_000;
     }
 
     /** The process of this node is paused in its next cycle, just after the cycle has read the clock. */
@@ -195,9 +222,9 @@ final class AgentGroup {
     }
 
     void cycle() {
-        elapsedNs += CYCLE_NS;
+        elapsedNs += cycleNs;
         for (int id = 1; id <= agents.size(); id++) {
-            nowNs[id - 1] += CYCLE_NS;
+            nowNs[id - 1] += cycleNs;
             work(id);
         }
     }
@@ -205,6 +232,9 @@ final class AgentGroup {
     private void work(int id) {
         if (stopped[id - 1]) {
             return;
+        }
+        if (callEndNs.containsKey(id)) {
+            advanceCall(id);
         }
         try {
             agent(id).doWork(nowNs[id - 1]);
@@ -231,7 +261,7 @@ final class AgentGroup {
     }
 
     void runsFor(long millis) {
-        for (long cycles = millis * 1_000_000 / CYCLE_NS; cycles > 0; cycles--) {
+        for (long cycles = millis * 1_000_000 / cycleNs; cycles > 0; cycles--) {
             cycle();
         }
     }
@@ -267,9 +297,9 @@ final class AgentGroup {
         network.heal();
         for (int cycles = 0; agent(id).status().role() != Role.LEADER; cycles++) {
             assertTrue(cycles < 200_000, "node " + id + " is not elected");
-            elapsedNs += CYCLE_NS;
+            elapsedNs += cycleNs;
             for (int other = 1; other <= agents.size(); other++) {
-                nowNs[other - 1] += other == id ? CYCLE_NS : 0;
+                nowNs[other - 1] += other == id ? cycleNs : 0;
                 work(other);
             }
         }

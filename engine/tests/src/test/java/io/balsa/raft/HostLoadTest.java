@@ -22,6 +22,7 @@ import io.balsa.raft.internal.host.HostLoop;
 import io.balsa.raft.internal.host.HostedMember;
 import io.balsa.raft.internal.host.Visits;
 import io.balsa.raft.spi.Membership;
+import io.balsa.raft.spi.RaftLog;
 import org.agrona.concurrent.UnsafeBuffer;
 import org.junit.jupiter.api.Test;
 
@@ -35,6 +36,7 @@ class HostLoadTest {
     private final Loopback network = new Loopback(3, 2 << 10);
     private final List<Host> hosts = new ArrayList<>();
     private Duration batchInterval = Duration.ZERO;
+    private boolean spreadsLeaders;
     private long endNs;
 
     private final class Host {
@@ -44,6 +46,7 @@ class HostLoadTest {
         int wakeUps;
         long nowNs;
         long entryNs;
+        long forceMs;
         long visitCount;
         long lookCount;
         boolean rests;
@@ -53,7 +56,9 @@ class HostLoadTest {
             final List<Integer> peers = IDS.stream().filter(peer -> peer != id).toList();
             // The clocks differ, so that the beats do.
             loop = new HostLoop<>(id, peers, network.port(id), UnaryOperator.identity(), this::clockNs, () -> {});
-            loop.refuseLeaderships();
+            if (!spreadsLeaders) {
+                loop.refuseLeaderships();
+            }
         }
 
         long clockNs() {
@@ -99,6 +104,7 @@ class HostLoadTest {
                 host.rests = false;
             }
             final long lastIndex = log.lastIndex();
+            log.forcesEvery(host.forceMs, host.clockNs() / MILLISECOND);
             cycle.run(host.clockNs(), host.nowNs);
             host.nowNs += VISIT_NS + (log.lastIndex() > lastIndex ? host.entryNs : 0);
             host.visitCount++;
@@ -150,7 +156,15 @@ class HostLoadTest {
 
         @Override
         public CompletableFuture<Optional<String>> handOver(int to) {
-            throw new AssertionError("these hosts spread no leaders");
+            assertTrue(spreadsLeaders);
+            final CompletableFuture<Optional<String>> refusal = parts.handOvers.offer(to).outcome();
+            visits.wake();
+            return refusal;
+        }
+
+        @Override
+        public boolean hasStalledDisk() {
+            return parts.hasStalledDisk;
         }
     }
 
@@ -219,6 +233,75 @@ class HostLoadTest {
         run(1);
         assertTrue(leaders().anyMatch(leader -> leader.log.hangs));
         assertEquals(20, leaders().filter(leader -> leader.commits >= 10).count());
+    }
+
+    private List<Member> leadersAtFirstHost() {
+        return leaders().filter(leader -> leader.host.id == 1).toList();
+    }
+
+    private List<Long> terms() {
+        return hosts.getLast().loop.members().stream().map(member -> member.leadership().term()).toList();
+    }
+
+    private void startSpread(int groups) {
+        spreadsLeaders = true;
+        start(groups, 1);
+        run(20);
+        assertEquals(groups / 3, leadersAtFirstHost().size());
+    }
+
+    @Test
+    void aHostWithASlowDiskLosesItsBusyLeadersAndGetsNoOthersUntilItIsQuick() {
+        startSpread(9);
+        final List<Member> busy = leadersAtFirstHost();
+        hosts.getFirst().forceMs = 2_000;
+        busy.forEach(leader -> leader.log.tailEntries = 8);
+        busy.forEach(Member::offer);
+        run(4);
+        assertEquals(busy, leadersAtFirstHost());
+        run(4);
+        for (int second = 0; second < 30; second++) {
+            assertEquals(List.of(), leadersAtFirstHost());
+            leaders().filter(leader -> leader.log.lastIndex() > 8)
+                .forEach(leader -> leader.parts.proposals.offer(COMMAND, 0, 1, new AgentGroup.Answers()));
+            run(1);
+        }
+        hosts.getFirst().forceMs = 0;
+        run(30);
+        assertEquals(3, leadersAtFirstHost().size());
+    }
+
+    @Test
+    void hostsWhoseDisksAreAllSlowKeepTheirLeaders() {
+        startSpread(3);
+        final List<Long> before = terms();
+        hosts.forEach(host -> host.forceMs = 2_000);
+        leaders().forEach(leader -> leader.log.tailEntries = 2);
+        for (int caller = 0; caller < 8; caller++) {
+            leaders().forEach(Member::offer);
+        }
+        run(20);
+        assertEquals(before, terms());
+    }
+
+    @Test
+    void theSpreadGivesNothingToMembersThatWait() {
+        startSpread(9);
+        final List<Member> waiting = hosts.getFirst().loop.members();
+        leaders().filter(leader -> leader.host.id != 1).forEach(leader -> leader.parts.handOvers.ask(1));
+        while (leadersAtFirstHost().size() < 9 && hosts.getFirst().nowNs < endNs + 1_000 * MILLISECOND) {
+            hosts.forEach(Host::turn);
+        }
+        waiting.forEach(member -> member.log.room = RaftLog.Room.DISK_FULL);
+        run(3);
+        waiting.forEach(member -> member.log.room = RaftLog.Room.YES);
+        final List<Member> left =
+            waiting.stream().filter(member -> member.parts.events.takeResignation().isPresent()).toList();
+        assertTrue(left.size() >= 5, left.size() + " have handed over");
+        run(8);
+        assertTrue(left.stream().noneMatch(member -> member.leadership().leads()));
+        run(40);
+        assertEquals(3, leadersAtFirstHost().size());
     }
 
     @Test

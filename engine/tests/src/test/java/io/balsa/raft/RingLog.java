@@ -51,6 +51,14 @@ final class RingLog implements RaftLog {
     /** How many batches have ended with new entries; a real log forces once for each. */
     int batches;
     private long batchedIndex;
+    /** The log is busy while it holds this many unforced entries. */
+    int tailEntries = Integer.MAX_VALUE;
+    /** Whether entries are reported before a slow force has covered them. */
+    boolean countsInMemory;
+    /** The ends of the last slow force and of the one under way. */
+    private long slowlyForcedIndex = Long.MAX_VALUE;
+    private long slowlyForcingIndex;
+    private long slowForce;
 
     RingLog(int entries, int maxCommandLength) {
         final int capacity = BitUtil.findNextPositivePowerOfTwo(entries);
@@ -65,6 +73,17 @@ final class RingLog implements RaftLog {
     /** An empty one of the same size. */
     RingLog(RingLog size) {
         this(size.term.length, size.entryBytes);
+    }
+
+    /** Lets forces of {@code forceMs} follow each other, or take no time for 0. Call it as {@code nowMs} advances. */
+    void forcesEvery(long forceMs, long nowMs) {
+        if (forceMs == 0) {
+            slowlyForcedIndex = Long.MAX_VALUE;
+        } else if (slowlyForcedIndex == Long.MAX_VALUE || nowMs / forceMs != slowForce) {
+            slowForce = nowMs / forceMs;
+            slowlyForcedIndex = slowlyForcedIndex == Long.MAX_VALUE ? reportedIndex : slowlyForcingIndex;
+            slowlyForcingIndex = lastIndex;
+        }
     }
 
     @Override
@@ -102,6 +121,9 @@ final class RingLog implements RaftLog {
         }
         if (commandBytes > memoryBytes) {
             throw new OutOfMemoryError("Cannot reserve direct buffer memory");
+        }
+        if (lastIndex - forcedIndex() >= tailEntries) {
+            return Room.BUSY;
         }
         return commandBytes > roomBytes ? Room.DISK_FULL : room;
     }
@@ -189,17 +211,18 @@ final class RingLog implements RaftLog {
 
     @Override
     public int pollPersisted(PersistedConsumer consumer) {
-        if (stalled || hangs || reportedIndex == lastIndex) {
+        final long index = countsInMemory ? lastIndex : Math.min(lastIndex, slowlyForcedIndex);
+        if (stalled || hangs || reportedIndex == index) {
             return 0;
         }
-        reportedIndex = lastIndex;
-        consumer.onPersisted(lastIndex, term[(int) lastIndex & mask]);
+        reportedIndex = index;
+        consumer.onPersisted(index, term[(int) index & mask]);
         return 1;
     }
 
     @Override
     public long forcedIndex() {
-        return reportedIndex;
+        return Math.min(reportedIndex, slowlyForcedIndex);
     }
 
     @Override

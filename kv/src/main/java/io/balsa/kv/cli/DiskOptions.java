@@ -31,7 +31,7 @@ final class DiskOptions {
     private Long logSegment;
 
     @Option(names = "--disk-stall-timeout", paramLabel = "TIME",
-        description = "a leader whose own disk made nothing durable for this long steps down (default: 5s)")
+        description = "a leader whose own disk or state machine stalls for this long hands over (default: 5s)")
     private Duration diskStallTimeout;
 
     @Option(names = "--force-pause", paramLabel = "TIME",

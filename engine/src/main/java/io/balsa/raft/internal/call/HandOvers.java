@@ -23,12 +23,14 @@ public final class HandOvers {
     /** Represents one request for a leadership transfer. */
     public static final class Request {
         private final int to;
+        private final boolean isOffer;
         private final CompletableFuture<Optional<String>> outcome = new CompletableFuture<>();
         private boolean begun;
         private volatile boolean worthRepeating = true;
 
-        private Request(int to) {
+        private Request(int to, boolean isOffer) {
             this.to = to;
+            this.isOffer = isOffer;
         }
 
         /**
@@ -58,7 +60,15 @@ public final class HandOvers {
      * node is closed.
      */
     public Request ask(int to) {
-        final Request one = new Request(to);
+        return post(new Request(to, false));
+    }
+
+    /** Works as {@link #ask}, but fails if node {@code to} has lately given up a leadership because it stalled. */
+    public Request offer(int to) {
+        return post(new Request(to, true));
+    }
+
+    private Request post(Request one) {
         asked.post(one);
         return one;
     }
@@ -88,7 +98,8 @@ public final class HandOvers {
                 + (core.leaderId() < 0 ? ", and knows no leader" : "; ask node " + core.leaderId())));
         }
         if (!one.begun) {
-            one.begun = core.administration().handOver(one.to, nowNs);
+            one.begun = one.isOffer ? core.administration().offerLeadership(one.to, nowNs)
+                : core.administration().handOver(one.to, nowNs);
             return !one.begun && one.outcome.complete(Optional.of(whyNot(one)));
         }
         return core.administration().successor() < 0 && one.outcome.complete(Optional.of(

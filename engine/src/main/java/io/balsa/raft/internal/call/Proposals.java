@@ -72,6 +72,7 @@ public class Proposals<R> {
     /** The pending commands lie from {@code head} up to {@code tail}, both masked with {@code mask}. */
     private long head;
     private long tail;
+    private boolean wasLogBusy;
 
     private volatile boolean stopped;
     private volatile boolean isRefusing;
@@ -390,10 +391,18 @@ public class Proposals<R> {
     public RaftLog.@Nullable Room roomFor(int commandLength) {
         try {
             final RaftLog.Room room = log.roomFor(commandLength);
+            wasLogBusy |= room == RaftLog.Room.BUSY;
             return admission == null || room != RaftLog.Room.YES || admission.getAsBoolean() ? room : RaftLog.Room.BUSY;
         } catch (OutOfMemoryError e) { // nothing is appended yet, so a leader can refuse what a follower must take
             return null;
         }
+    }
+
+    /** Returns whether the log has kept a command waiting since the last call. */
+    public boolean takeLogBusyFlag() {
+        final boolean wasBusy = wasLogBusy;
+        wasLogBusy = false;
+        return wasBusy;
     }
 
     /**

@@ -21,6 +21,11 @@ public interface HostedMember {
     /** Returns the newest membership in the member's log. */
     Membership membership();
 
-    /** Requests a leadership transfer to {@code to}. The future holds the reason of a failure, or is empty. */
+    /** Offers the leadership to {@code to}, which may decline. The future holds the reason of any failure. */
     CompletableFuture<Optional<String>> handOver(int to);
+
+    /** Returns whether the member has given up a leadership for a disk that is still slow or hung. */
+    default boolean hasStalledDisk() {
+        return false;
+    }
 }

@@ -82,7 +82,9 @@ final class LeaderSpread {
         final int own = leaders.size();
         final int counted = surplusOver(others);
         final int surplus = tick < wakesAllUntilTick ? Math.max(counted, WAKING_SURPLUS) : counted;
-        counts.tell(isClosing ? LeaderCounts.CLOSING : own, surplus);
+        // The members share the disk, so other groups must not fill the place of those that have left it.
+        final boolean takesNone = isClosing || members.stream().anyMatch(HostedMember::hasStalledDisk);
+        counts.tell(takesNone ? LeaderCounts.CLOSING : own, surplus);
         if (++tick % TICKS_PER_ROUND == 0) {
             final boolean isAwake = updateAwake(members, others.keySet(), Math.max(surplus, counts.largestSurplus()));
             if (!isClosing && (isAwake || owesAny())) {

@@ -86,6 +86,12 @@ public final class Outbox implements Rows.Table, Shrinkable {
     /** This flag in the reserved field of an AppendResult says that the sender has a priority and could lead now. */
     public static final long READY_TO_LEAD = 1L << 31;
 
+    /**
+     * This flag in the {@code prevLogIndex} of a successful AppendResult says that the sender declines offers of the
+     * leadership. The other bits hold the lag of its disk in nanoseconds. Older versions send 0, and ignore the field.
+     */
+    public static final long DECLINES_OFFERS = 1;
+
     private static final int ENTRY_OVERHEAD = AppendEntriesEncoder.EntriesEncoder.sbeBlockLength()
         + AppendEntriesEncoder.EntriesEncoder.commandHeaderLength();
 
@@ -147,6 +153,8 @@ public final class Outbox implements Rows.Table, Shrinkable {
     /** Has a bit for each row whose entries wait for the next tick, because their read found no free descriptor. */
     private long unreadRows;
     private boolean readyToLead;
+    private boolean declinesOffers;
+    private long diskLagNs;
     private long appliedIndex;
     private long helloFlags;
     private long refused;
@@ -311,7 +319,8 @@ public final class Outbox implements Rows.Table, Shrinkable {
      */
     public void appendSuccess(int row, long term, long round, long matchIndex, long verifiedIndex) {
         address(appendResult.wrapAndApplyHeader(frame, 0, header).envelope(), row).reserved(backlog(matchIndex));
-        appendResult.term(term).round(round).matchIndex(matchIndex).verifiedIndex(verifiedIndex).prevLogIndex(0)
+        appendResult.term(term).round(round).matchIndex(matchIndex).verifiedIndex(verifiedIndex)
+            .prevLogIndex((diskLagNs & ~DECLINES_OFFERS) | (declinesOffers ? DECLINES_OFFERS : 0))
             .lastLogIndex(0).checkIndex(checks.checkIndex()).stateHash(checks.stateHash()).success(BooleanType.YES)
             .voter(bool(voter)).diskFull(bool(diskFull)).runsCount(0);
         send(row, Transport.CONTROL, appendResult.limit());
@@ -452,6 +461,16 @@ public final class Outbox implements Rows.Table, Shrinkable {
     /** Sets whether later answers to AppendEntries carry {@link #READY_TO_LEAD}. */
     public void setReadyToLead(boolean ready) {
         readyToLead = ready;
+    }
+
+    /** Sets whether later answers to AppendEntries carry {@link #DECLINES_OFFERS}. */
+    public void setDeclinesOffers(boolean declines) {
+        declinesOffers = declines;
+    }
+
+    /** Sets the lag of this member's disk that later answers to AppendEntries report. */
+    public void setDiskLag(long lagNs) {
+        diskLagNs = lagNs;
     }
 
     /**

@@ -1,6 +1,8 @@
 package io.balsa.raft.internal.status;
 
 import java.time.Duration;
+import java.util.Optional;
+import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Consumer;
 import java.util.function.LongConsumer;
 
@@ -15,6 +17,7 @@ import io.balsa.raft.spi.SnapshotStore.Snapshot;
 public final class NodeEvents {
     private static final int NO_LEADER = Outcome.Rejected.NO_LEADER;
 
+    private final AtomicReference<ResignationNotice> resignation = new AtomicReference<>();
     private Consumer<RaftEvent> sink = event -> {};
     private LongConsumer readiness = readyTerm -> {};
     private boolean isReady;
@@ -80,6 +83,16 @@ public final class NodeEvents {
     /** Reports a stopping member as a follower. It runs before the files are closed, which a disk can delay. */
     public void resign() {
         role(Role.FOLLOWER, term, NO_LEADER);
+    }
+
+    /** Keeps the notice of a stalled leader for the thread that logs. */
+    public void keepResignation(ResignationNotice notice) {
+        resignation.set(notice);
+    }
+
+    /** Removes and returns the notice that {@link #keepResignation} has kept. Any thread may call it. */
+    public Optional<ResignationNotice> takeResignation() {
+        return Optional.ofNullable(resignation.getAndSet(null));
     }
 
     public void members(Configurations configurations, long commitIndex) {

@@ -1,0 +1,153 @@
+package io.balsa.raft.core;
+
+/**
+ * Finds a leader's {@link Stall}, by comparing its disk and state machine with those of a majority without it.
+ *
+ * <p>A load may follow the leadership, as long reads do, and stall each leader in turn. So a server <i>waits</i> after
+ * each hand-over for a stall: twice the stall timeout at first, and twice as long each time, up to five minutes.
+ * Meanwhile only a hung or full disk counts as a stall, and the server declines leaderships that are merely offered.
+ */
+public final class Stalls {
+    private static final long MAX_WAIT_NS = 300_000_000_000L;
+    /** The doubling starts anew this long after the end of the last wait. */
+    private static final long RESET_NS = 300_000_000_000L;
+    /** A gap of more heartbeat intervals between two ticks is a pause of the process. */
+    private static final int PAUSE_HEARTBEATS = 3;
+
+    private final RaftState state;
+    private final Peers peers;
+    private final Electorate electorate;
+    private final OwnDisk ownDisk;
+    private final Settings settings;
+    private final SlowDisk disk;
+    private final SlowMachine machine;
+    private long tickNs;
+    private long lastForcedIndex;
+    /** Whether a majority without this leader could take entries at the last tick. */
+    private boolean hasSoundMajority;
+    private long waitNs;
+    private long waitEndNs;
+    /** Whether this server has left for a slow or hung disk, and that disk has stayed slow. */
+    private boolean isDiskStillSlow;
+
+    Stalls(RaftState state, LogTerms log, Peers peers, Electorate electorate, OwnDisk ownDisk, Settings settings) {
+        this.state = state;
+        this.peers = peers;
+        this.electorate = electorate;
+        this.ownDisk = ownDisk;
+        this.settings = settings;
+        disk = new SlowDisk(log, settings.diskStallNs(), settings.electionTimeoutNs());
+        machine = new SlowMachine(settings.diskStallNs());
+    }
+
+    /**
+     * Samples this server's progress. Call it once in a heartbeat interval, in every role.
+     *
+     * @param hasRefused whether the log has kept a command waiting since the last call
+     * @param isInSnapshot whether a snapshot is being taken or restored
+     */
+    public void onTick(long forcedIndex, long appliedIndex, boolean hasRefused, boolean isInSnapshot, long nowNs) {
+        final long gapNs = nowNs - tickNs;
+        final long elapsedNs = gapNs > PAUSE_HEARTBEATS * settings.heartbeatNs() ? settings.heartbeatNs() : gapNs;
+        tickNs = nowNs;
+        // In other roles the gap may be the force of a vote, which must not make the disk look quick.
+        disk.measureOwn(forcedIndex, state.is(Role.LEADER) ? elapsedNs : gapNs);
+        isDiskStillSlow &= disk.isSlow();
+        final boolean hasForced = forcedIndex != lastForcedIndex;
+        lastForcedIndex = forcedIndex;
+        if (!state.is(Role.LEADER) || !settings.handOverWhenStalled()) {
+            return;
+        }
+        ownDisk.onPause(gapNs - elapsedNs, nowNs);
+        if (hasForced) {
+            ownDisk.onForced(nowNs);
+        }
+        final long sound = soundRows(nowNs);
+        hasSoundMajority = electorate.isMajority(sound);
+        if (!hasSoundMajority) {
+            return;
+        }
+        disk.measureOthers(reachedByOthers(peers.matchIndex), reportedLagNs(sound), elapsedNs);
+        disk.judge(hasRefused, isInSnapshot, elapsedNs);
+        final long othersIndex = Math.min(reachedByOthers(peers.appliedIndex), state.commitIndex);
+        machine.advance(appliedIndex, othersIndex, state.commitIndex, isInSnapshot, elapsedNs);
+    }
+
+    private long soundRows(long nowNs) {
+        long sound = 0;
+        for (int row = 0; row < peers.count(); row++) {
+            peers.sound[row] = peers.counts[row] && !peers.full[row]
+                && nowNs - peers.heardNs[row] < settings.electionTimeoutNs();
+            sound |= peers.sound[row] ? 1L << row : 0;
+        }
+        return sound;
+    }
+
+    private long reachedByOthers(long[] indexes) {
+        return electorate.reached(indexes, peers.sound, 0);
+    }
+
+    /** Returns the least lag that the disks of a majority among the rows in {@code sound} say they stay within. */
+    private long reportedLagNs(long sound) {
+        long lagNs = 0;
+        long rest = sound;
+        while (electorate.isMajority(rest)) {
+            int slowest = Long.numberOfTrailingZeros(rest);
+            for (int row = slowest + 1; row < peers.count(); row++) {
+                slowest = (rest >>> row & 1) != 0 && peers.diskLagNs[row] > peers.diskLagNs[slowest] ? row : slowest;
+            }
+            lagNs = peers.diskLagNs[slowest];
+            rest &= ~(1L << slowest);
+        }
+        return lagNs;
+    }
+
+    /** Records what the peer in {@code row} reports of {@link #declinesOffers} and {@link #diskLagNs}. */
+    public void onPeerReport(int row, boolean declinesOffers, long diskLagNs) {
+        peers.declinesOffers[row] = declinesOffers;
+        peers.diskLagNs[row] = diskLagNs;
+    }
+
+    /** Returns whether this server wants no leadership from priorities or a host. It can still be elected. */
+    public boolean declinesOffers(long nowNs) {
+        return nowNs < waitEndNs || isDiskStillSlow;
+    }
+
+    /** Returns whether this server has given up a leadership for a disk that is still slow or hung. */
+    public boolean isDiskStillSlow() {
+        return isDiskStillSlow;
+    }
+
+    /** Returns how long an entry waits for its force here, or 0 for a quick disk. */
+    public long diskLagNs() {
+        return disk.notableLagNs();
+    }
+
+    void lead() {
+        disk.lead();
+        machine.lead();
+    }
+
+    /** Returns why this leader should leave now. */
+    Stall find(long nowNs) {
+        if (ownDisk.asksForAnotherLeader(nowNs) && (ownDisk.isFull() || !disk.isSlowForAll())) {
+            return ownDisk.isFull() ? Stall.FULL_DISK : Stall.HUNG_DISK;
+        }
+        if (!hasSoundMajority || nowNs < waitEndNs) {
+            return Stall.NONE;
+        }
+        if (disk.holdsCallersUp()) {
+            return Stall.SLOW_DISK;
+        }
+        return machine.holdsCallersUp() ? Stall.STATE_MACHINE : Stall.NONE;
+    }
+
+    /** Begins the wait after a hand-over for {@code stall}, and returns its length. */
+    long beginWait(Stall stall, long nowNs) {
+        final boolean isFirst = waitNs == 0 || nowNs - waitEndNs >= RESET_NS;
+        waitNs = Math.min(2 * (isFirst ? settings.diskStallNs() : waitNs), MAX_WAIT_NS);
+        waitEndNs = nowNs + waitNs;
+        isDiskStillSlow = stall == Stall.SLOW_DISK || stall == Stall.HUNG_DISK;
+        return waitNs;
+    }
+}
