@@ -61,6 +61,12 @@ groups:
         labels: {severity: critical}
         annotations:
           summary: "{{ with $labels.group }}Group {{ . }}: {{ end }}The log of {{ $labels.instance }} takes no entries. Free or add space."
+      - alert: BalsaDiskStalled
+        expr: raft_disk_stalled == 1
+        for: 1m
+        labels: {severity: critical}
+        annotations:
+          summary: "{{ with $labels.group }}Group {{ . }}: {{ end }}The disk of {{ $labels.instance }} has stalled. Check it, and stop no other member meanwhile."
       - alert: BalsaLagGrowing
         expr: raft_peer_lag_entries > 10000 and deriv(raft_peer_lag_entries[5m]) > 0 and raft_peer_connected == 1
         for: 10m

@@ -86,6 +86,14 @@ tests:
         exp_samples: [{labels: '{alertname="BalsaDiskFull"}', value: 1}]
   - interval: 1m
     input_series:
+      - {series: 'raft_disk_stalled', values: 0x9 1x40}
+    promql_expr_test:
+      - {expr: ALERTS, eval_time: 9m}
+      - expr: count by (alertname) (ALERTS{alertstate="firing"})
+        eval_time: 40m
+        exp_samples: [{labels: '{alertname="BalsaDiskStalled"}', value: 1}]
+  - interval: 1m
+    input_series:
       - {series: 'raft_peer_lag_entries{peer="2"}', values: 20000x9 20000+1000x40}
       - {series: 'raft_peer_connected{peer="2"}', values: 1x50}
     promql_expr_test:

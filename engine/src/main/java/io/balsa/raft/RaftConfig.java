@@ -52,7 +52,8 @@ import org.jspecify.annotations.NullMarked;
  * @param snapshotBytesPerSecond the pace at which a follower is sent a snapshot; 1 MiB to 1 TiB, 128 MiB by default,
  *                          which fills 1 Gbit/s and leaves the rest of a faster network to the log
  * @param diskStallTimeout  a leader whose own disk or state machine has stalled for this long hands over; until then
- *                          commits go on through the followers; 10 ms to under a day, 5 s by default
+ *                          commits go on through the followers. Any member reports a force this long as a stalled
+ *                          disk; 10 ms to under a day, 5 s by default
  * @param advertise         a short text shown to peers in their {@link RaftStatus}, such as this node's client address
  * @param unsafeRecovery    whether the group may go on with the longest log that is left, though acknowledged entries
  *                          may be lost. Set it on all members, and only under

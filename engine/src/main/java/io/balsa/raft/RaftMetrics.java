@@ -18,11 +18,21 @@ import org.jspecify.annotations.NullMarked;
  * @param clockOffsets      how the wall clocks differ, while this node leads a group that is told the time
  * @param leases            how well the lease has served while this node led
  * @param replies           what this node keeps for repeated commands
+ * @param pendingForce      the force for which this node waits; unlike the rest, it is current while the loop hangs
  */
 @NullMarked
 public record RaftMetrics(RaftStatus status, long clockNs, long leaderContactNs, OptionalLong leaderCommitIndex,
                           Elections elections, Calls calls, Map<String, Durations> stages, Disk disk,
-                          List<Follower> followers, ClockOffsets clockOffsets, Leases leases, Replies replies) {
+                          List<Follower> followers, ClockOffsets clockOffsets, Leases leases, Replies replies,
+                          PendingForce pendingForce) {
+    /** Makes metrics without a pending force. */
+    public RaftMetrics(RaftStatus status, long clockNs, long leaderContactNs, OptionalLong leaderCommitIndex,
+                       Elections elections, Calls calls, Map<String, Durations> stages, Disk disk,
+                       List<Follower> followers, ClockOffsets clockOffsets, Leases leases, Replies replies) {
+        this(status, clockNs, leaderContactNs, leaderCommitIndex, elections, calls, stages, disk, followers,
+            clockOffsets, leases, replies, PendingForce.NONE);
+    }
+
     /** Makes metrics without counts of replies. */
     public RaftMetrics(RaftStatus status, long clockNs, long leaderContactNs, OptionalLong leaderCommitIndex,
                        Elections elections, Calls calls, Map<String, Durations> stages, Disk disk,
@@ -110,6 +120,17 @@ public record RaftMetrics(RaftStatus status, long clockNs, long leaderContactNs,
      * @param snapshotsRestored how long snapshots took from the file into the state machine
      */
     public record Disk(boolean full, Durations forces, Durations snapshotsWritten, Durations snapshotsRestored) {
+    }
+
+    /**
+     * Describes the oldest force of the log or of a vote that is under way. The node looks about four times a second.
+     *
+     * @param ageNs   how long the node has seen that force last; 0 without one
+     * @param stalled whether it has lasted for {@link RaftConfig#diskStallTimeout}, or directly follows one that has
+     */
+    public record PendingForce(long ageNs, boolean stalled) {
+        /** The disk is idle or quick. */
+        public static final PendingForce NONE = new PendingForce(0, false);
     }
 
     /**

@@ -356,6 +356,11 @@ public final class MmapStorage implements Storage {
         return group;
     }
 
+    @Override
+    public Optional<Path> location() {
+        return Optional.of(dir);
+    }
+
     /**
      * Reads the generation that the host has noted in the directory, or returns 0 if there is no such note.
      *

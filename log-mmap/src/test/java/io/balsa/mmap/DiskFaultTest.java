@@ -1,6 +1,7 @@
 package io.balsa.mmap;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertNotEquals;
 import static org.junit.jupiter.api.Assertions.assertNull;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
@@ -262,6 +263,7 @@ class DiskFaultTest {
         try (MmapStorage storage = Seams.open(dir, small(), disk, isPooled)) {
             final RaftLog log = storage.log();
             Directories.appendDurably(log, 1, 1, 100);
+            Poll.await("the log is idle", () -> log.pendingForce() == 0);
             final int taken = fillMemoryWhileStalled(log);
             Directories.awaitPersisted(log, taken + 1);
             assertEquals(Room.YES, settledRoom(log));
@@ -279,12 +281,15 @@ class DiskFaultTest {
             }
             assertEquals(Room.BUSY, log.roomFor(1_000));
             assertTrue(taken > 100, "memory took only " + taken);
+            final long force = log.pendingForce();
+            assertNotEquals(0, force);
             assertEquals(taken + 1, Directories.terms(log).size());
             log.append(2, RaftLog.NO_OP, new UnsafeBuffer(new byte[0]), 0, 0);
             log.truncateFrom(log.lastIndex());
             assertEquals(0, log.pollPersisted((index, term) -> {
                 throw new AssertionError("reported while its force stalls: " + index);
             }));
+            assertEquals(force, log.pendingForce());
             return taken;
         } finally {
             disk.goOn();

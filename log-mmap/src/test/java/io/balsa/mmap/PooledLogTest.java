@@ -140,6 +140,7 @@ class PooledLogTest {
                 Directories.append(log, 1, 100);
                 Poll.await("the pause", () -> log.forcedIndex() == log.lastIndex() || Thread.getAllStackTraces()
                     .keySet().stream().anyMatch(thread -> LockSupport.getBlocker(thread) instanceof ForcePause));
+                Poll.await("the pause counts as no force", () -> log.pendingForce() == 0);
                 log.forceSoon();
                 Poll.await("the force", () -> log.forcedIndex() == log.lastIndex());
             }

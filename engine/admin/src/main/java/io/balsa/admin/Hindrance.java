@@ -13,10 +13,13 @@ import org.jspecify.annotations.NullMarked;
  */
 @NullMarked
 public record Hindrance(int node, String why) {
-    /** Returns the full disks that a node knows of: its own, and those of its followers. */
+    /** Returns the unfit disks that a node knows of: its own if stalled or full, and its followers' full ones. */
     public static List<Hindrance> ofDisks(RaftMetrics metrics) {
-        return Stream.concat(metrics.disk().full() ? Stream.of(metrics.status().nodeId()) : Stream.empty(),
-            metrics.followers().stream().filter(RaftMetrics.Follower::diskFull).map(full -> full.peer().nodeId()))
-            .map(node -> new Hindrance(node, "has a full disk")).toList();
+        final int self = metrics.status().nodeId();
+        final Stream<Integer> full = Stream.concat(metrics.disk().full() ? Stream.of(self) : Stream.empty(),
+            metrics.followers().stream().filter(RaftMetrics.Follower::diskFull).map(one -> one.peer().nodeId()));
+        return Stream.concat(
+            metrics.pendingForce().stalled() ? Stream.of(new Hindrance(self, "has a stalled disk")) : Stream.empty(),
+            full.map(node -> new Hindrance(node, "has a full disk"))).toList();
     }
 }

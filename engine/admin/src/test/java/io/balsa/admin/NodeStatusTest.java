@@ -8,13 +8,16 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalInt;
+import java.util.OptionalLong;
 import java.util.TreeMap;
 
 import io.balsa.aeron.SealStatus;
 import io.balsa.node.GroupMembers;
+import io.balsa.raft.RaftMetrics;
 import io.balsa.raft.RaftStatus;
 import io.balsa.raft.core.Role;
 import io.balsa.raft.spi.Durability;
+import io.balsa.raft.spi.Durations;
 import io.balsa.raft.spi.Membership;
 import io.balsa.raft.spi.Storage;
 import org.junit.jupiter.api.Test;
@@ -59,6 +62,15 @@ final class NodeStatusTest {
             """.formatted(MEMBERS);
         assertEquals(json, Json.write(status));
         assertEquals(status, NodeStatus.parse(json));
+    }
+
+    @Test
+    void aStalledDiskIsAHindranceAsAFullOneIs() {
+        final RaftMetrics metrics = new RaftMetrics(STATUS, 0, 0, OptionalLong.empty(), null, null, Map.of(),
+            new RaftMetrics.Disk(true, Durations.NONE, Durations.NONE, Durations.NONE), List.of(),
+            RaftMetrics.ClockOffsets.NONE, null, RaftMetrics.Replies.NONE, new RaftMetrics.PendingForce(1, true));
+        assertEquals(List.of(new Hindrance(0, "has a stalled disk"), new Hindrance(0, "has a full disk")),
+            Hindrance.ofDisks(metrics));
     }
 
     @Test

@@ -20,7 +20,7 @@ import io.balsa.raft.spi.Storage;
  *
  * @param leader  the id of the one that leads; empty where none is known
  * @param members all of them, learners included; empty without a leader
- * @param faults  one for each member that is not well; without a leader, for each that is missing
+ * @param faults  one for each member that is not well; without a leader, for each that is missing or hindered
  */
 record ClusterHealth(Optional<Integer> leader, List<GroupMembers.Member> members, List<Fault> faults) {
     /** Says why a member is not well. */
@@ -60,7 +60,7 @@ record ClusterHealth(Optional<Integer> leader, List<GroupMembers.Member> members
         return new ClusterHealth(Optional.of(leader.id()), members, faults);
     }
 
-    /** Without a leader, returns the members that have stopped or sent no status, by the newest list of members. */
+    /** Without a leader, returns the members of the newest list that have stopped, are hindered or sent no status. */
     private static List<Fault> missing(List<NodeStatus> answers) {
         final List<Fault> faults = new ArrayList<>();
         answers.stream().max(Comparator.comparingLong(NodeStatus::membersIndex)).ifPresent(newest -> {
@@ -70,6 +70,9 @@ record ClusterHealth(Optional<Integer> leader, List<GroupMembers.Member> members
                     faults.add(new Fault(member.id(), "gave no status", Kind.ABSENT));
                 } else if (own.get().failure() != null) {
                     faults.add(new Fault(member.id(), "has stopped: " + own.get().failure(), Kind.ABSENT));
+                } else {
+                    hindrance(member.id(), List.of(own.get()))
+                        .ifPresent(known -> faults.add(new Fault(known.node, known.why, Kind.ABSENT)));
                 }
             }
         });
@@ -94,7 +97,9 @@ record ClusterHealth(Optional<Integer> leader, List<GroupMembers.Member> members
             return Optional.of(new Fault(id, "has stopped: " + own.get().failure(), Kind.ABSENT));
         }
         if (id != leader.id() && leader.peers().stream().noneMatch(peer -> peer.id() == id && peer.connected())) {
-            return Optional.of(new Fault(id, "is not heard by the leader", Kind.ABSENT));
+            // A member that waits for the force of a vote is silent, and only it knows why.
+            final String cause = hindrance(id, own.stream().toList()).map(known -> ", and " + known.why).orElse("");
+            return Optional.of(new Fault(id, "is not heard by the leader" + cause, Kind.ABSENT));
         }
         return missingVote(member, own, leader).map(why -> new Fault(id, why, Kind.ABSENT));
     }

@@ -89,6 +89,17 @@ final class ClusterHealthTest {
     }
 
     @Test
+    void aStalledDiskIsNamedAlsoWhereItsMemberIsSilentOrNobodyLeads() {
+        final String stalled =
+            "{\"hindrances\":[{\"node\":1,\"why\":\"has a stalled disk\"}]," + SOUND_FOLLOWER.substring(1);
+        final String start = "ok: node 0 leads, 2 of 3 members are well; node 1 ";
+        assertEquals(start + "has a stalled disk", health(leader(true, true), stalled).line(false));
+        assertEquals("not " + start + "is not heard by the leader, and has a stalled disk",
+            health(leader(false, true), stalled).line(true));
+        assertTrue(health(stalled).line(false).startsWith("not ok; no leader is known; node 1 has a stalled disk"));
+    }
+
+    @Test
     void underLoadAllTrailAndAreWell() throws InterruptedException {
         final List<NodeStatus> first = reading(leaderAt(100, 90, 90, 80, 70));
         assertFalse(ClusterHealth.of(first, first).isGood(false));

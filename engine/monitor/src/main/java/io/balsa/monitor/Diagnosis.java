@@ -29,7 +29,9 @@ final class Diagnosis {
         }
         status.snapshots().failure().ifPresent(why -> troubles.add("snapshot failed: " + why));
         final Durations forces = sample.now().disk().forces().since(sample.before().disk().forces());
-        if (meanMs(forces) >= SLOW_MS) {
+        if (sample.now().pendingForce().stalled()) {
+            troubles.add("disk has stalled");
+        } else if (meanMs(forces) >= SLOW_MS) {
             troubles.add("slow disk: a force takes " + meanMs(forces) + " ms");
         } else if (forces.count() == 0 && status.durableIndex() < Math.min(before.lastIndex(), status.lastIndex())) {
             troubles.add("slow disk: a force has not returned");

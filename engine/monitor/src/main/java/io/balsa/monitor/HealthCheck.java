@@ -12,7 +12,7 @@ import io.balsa.raft.spi.Membership;
 /**
  * Judges a node by successive readings. A node is ready when it has applied all that the group had at some moment of
  * the last five seconds. So a node under load is ready although it always trails a little, and an election does not
- * take all members out of a load balancer.
+ * take all members out of a load balancer. A node whose disk has stalled is unready, although it goes on applying.
  */
 final class HealthCheck {
     private static final long RECENT_NS = TimeUnit.SECONDS.toNanos(5);
@@ -37,6 +37,12 @@ final class HealthCheck {
                 .ifPresent(commit -> targets.add(new Target(Math.max(commit, status.lastIndex()), nowNs)));
         }
         targets.removeIf(target -> nowNs - target.atNs > RECENT_NS);
+        if (metrics.pendingForce().ageNs() > 0) {
+            answeredNs = nowNs; // The loop may be waiting for the disk, which a restart would not cure.
+        }
+        if (metrics.pendingForce().stalled()) {
+            return Health.notReady("the disk has stalled");
+        }
         if (!answered && targets.isEmpty()) {
             return new Health(nowNs - answeredNs < HUNG_NS, false, "the Raft loop does not answer");
         }

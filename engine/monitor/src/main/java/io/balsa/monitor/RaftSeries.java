@@ -70,6 +70,8 @@ record RaftSeries(RaftMetrics metrics, MetricSink sink) {
         sink.gauge("raft_append_queue_depth", "Entries appended and not yet forced.",
             Math.max(0, status.lastIndex() - status.durableIndex()));
         sink.flag("raft_disk_full", "Whether the log refuses entries for lack of space.", metrics.disk().full());
+        sink.flag("raft_disk_stalled", "Whether a force of the log or a vote has outlasted diskStallTimeout.",
+            metrics.pendingForce().stalled());
         sink.histogram("raft_fsync_duration_seconds", "Time to write and force a batch of entries.",
             metrics.disk().forces());
         sink.counter("raft_slow_apply_total", "Calls of the state machine longer than half a heartbeat interval.",

@@ -27,6 +27,7 @@ class JudgementsTest {
     private static final long NO_LEADER = -1;
 
     private final HealthCheck check = new HealthCheck();
+    private RaftMetrics.PendingForce force = RaftMetrics.PendingForce.NONE;
     private boolean votes = true;
     private boolean namedVoter = true;
     private List<RaftMetrics.Follower> followers = List.of();
@@ -60,6 +61,28 @@ class JudgementsTest {
         assertEquals(Health.READY, check.judge(last, SECOND));
         assertEquals(Health.notReady("the Raft loop does not answer"), check.judge(last, 10 * SECOND));
         assertFalse(check.judge(last, 31 * SECOND).live());
+    }
+
+    @Test
+    void aStalledDiskEndsReadinessAlthoughTheNodeApplies() {
+        force = new RaftMetrics.PendingForce(4 * SECOND, false);
+        assertEquals("ready", judge(1, 10, 10));
+        force = new RaftMetrics.PendingForce(5 * SECOND, true);
+        assertEquals("the disk has stalled", judge(2, 20, 20));
+        force = RaftMetrics.PendingForce.NONE;
+        assertEquals("ready", judge(3, 30, 30));
+    }
+
+    @Test
+    void aLoopThatWaitsForAVoteStaysLiveWhateverTheTimeout() {
+        assertEquals("ready", judge(1, 10, 10));
+        force = new RaftMetrics.PendingForce(40 * SECOND, false);
+        assertTrue(check.judge(reading(1, 10, 10), 41 * SECOND).live());
+        force = new RaftMetrics.PendingForce(90 * SECOND, true);
+        assertEquals(Health.notReady("the disk has stalled"), check.judge(reading(1, 10, 10), 91 * SECOND));
+        force = RaftMetrics.PendingForce.NONE;
+        assertTrue(check.judge(reading(1, 10, 10), 92 * SECOND).live());
+        assertFalse(check.judge(reading(1, 10, 10), 122 * SECOND).live());
     }
 
     @Test
@@ -105,6 +128,7 @@ class JudgementsTest {
             new Membership.Entry(1, group), false);
         return new RaftMetrics(status, second * SECOND, 0,
             leaderCommit == NO_LEADER ? OptionalLong.empty() : OptionalLong.of(leaderCommit), null, null, Map.of(),
-            null, followers);
+            null, followers, RaftMetrics.ClockOffsets.NONE, new RaftMetrics.Leases(0, 0, 0), RaftMetrics.Replies.NONE,
+            force);
     }
 }

@@ -20,6 +20,7 @@ import io.balsa.raft.internal.host.PeerHosts;
 import io.balsa.raft.internal.host.Visits;
 import io.balsa.raft.internal.peer.SilentHosts;
 import io.balsa.raft.internal.snapshot.WriteSlots;
+import io.balsa.raft.internal.status.StalledDisks;
 import io.balsa.raft.internal.thread.HostPools;
 import io.balsa.raft.internal.thread.LoopIdle;
 import io.balsa.raft.internal.thread.NodeLog;
@@ -100,7 +101,7 @@ public final class HostRunner {
         idle = new LoopIdle(wake -> true, transport.bell(), false);
         loop = new HostLoop<>(id, peers, transport, addressCheck, this::nowNs, idle::wake, memory);
         pools.stayReadyWhile(() -> !loop.members().isEmpty());
-        shared = new PooledNodeRunner.Host(loop, pools, this::nowNs, logger, this::countMembers);
+        shared = new PooledNodeRunner.Host(loop, pools, this::nowNs, logger, new StalledDisks(log), this::countMembers);
         silentHosts = new SilentHosts(loop.hosts()::isHeard, this::nowNs, log);
         watcher = Thread.ofPlatform().name(name + "-watch").unstarted(this::watch);
     }

@@ -92,15 +92,13 @@ final class NodeEffects implements Effects, Rows.Table {
 
     @Override
     public void persistVote(long currentTerm, int votedFor) {
-        NodeThread.leaveSharedLoop();
-        votes.persist(currentTerm, votedFor);
+        NodeThread.awaitForce(() -> votes.persist(currentTerm, votedFor));
         leadership.onTerm(currentTerm);
     }
 
     @Override
     public void promote(long currentTerm, int votedFor) {
-        NodeThread.leaveSharedLoop();
-        votes.promote(currentTerm, votedFor);
+        NodeThread.awaitForce(() -> votes.promote(currentTerm, votedFor));
         outbox.setVoting(true);
         links.repeatHandshake(); // withdraws the request to join or to be named
     }

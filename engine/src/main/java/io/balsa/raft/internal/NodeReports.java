@@ -79,6 +79,13 @@ public final class NodeReports {
             parts.sessions == null ? RaftMetrics.Replies.NONE : parts.sessions.machine.replies());
     }
 
+    /** Adds {@code force} to the loop's metrics. A loop that waits for a force cannot report it. */
+    static RaftMetrics with(RaftMetrics ofLoop, RaftMetrics.PendingForce force) {
+        return new RaftMetrics(ofLoop.status(), ofLoop.clockNs(), ofLoop.leaderContactNs(), ofLoop.leaderCommitIndex(),
+            ofLoop.elections(), ofLoop.calls(), ofLoop.stages(), ofLoop.disk(), ofLoop.followers(),
+            ofLoop.clockOffsets(), ofLoop.leases(), ofLoop.replies(), force);
+    }
+
     /** Returns what keeps the group from working, in words for an operator, or empty. */
     private static Optional<String> trouble(Wiring<?> parts) {
         final Optional<Mismatch> mismatch =

@@ -1,5 +1,6 @@
 package io.balsa.raft.internal;
 
+import java.nio.file.Path;
 import java.time.Duration;
 import java.time.InstantSource;
 import java.util.ArrayList;
@@ -25,8 +26,10 @@ import io.balsa.raft.RaftStatus;
 import io.balsa.raft.internal.apply.ApplyCall;
 import io.balsa.raft.internal.call.HandOvers;
 import io.balsa.raft.internal.call.Promise;
+import io.balsa.raft.internal.status.DiskStall;
 import io.balsa.raft.internal.status.LeaderListeners;
 import io.balsa.raft.internal.status.Listeners;
+import io.balsa.raft.internal.status.StalledDisks;
 import io.balsa.raft.internal.thread.NodeLog;
 import io.balsa.raft.internal.thread.NodeThread;
 import io.balsa.raft.internal.thread.Stop;
@@ -69,6 +72,7 @@ public abstract class NodeRunner<R extends @Nullable Object> {
     volatile boolean ended;
 
     private final NodeLog log;
+    private final DiskStall diskStall;
     private final Listeners listeners;
     private final LeaderListeners leaderListeners;
     private final CompletableFuture<Optional<String>> end = new CompletableFuture<>();
@@ -82,9 +86,13 @@ public abstract class NodeRunner<R extends @Nullable Object> {
     private volatile RaftMetrics metrics;
     private volatile @Nullable String loggedReason;
 
-    /** Builds the parts. Without a {@code listenerPool}, each listener gets a thread of its own. */
+    /**
+     * Builds the parts. Without a {@code listenerPool}, each listener gets a thread of its own. Without
+     * {@code hostDisks}, the member logs the stalls of its disk itself.
+     */
     NodeRunner(RaftConfig config, Storage storage, VoteStore votes, Transport transport, StateMachine<R> stateMachine,
-               Resources resources, Optional<Executor> listenerPool, System.Logger logger, LongSupplier clock) {
+               Resources resources, Optional<Executor> listenerPool, Optional<StalledDisks> hostDisks,
+               System.Logger logger, LongSupplier clock) {
         this.clock = clock;
         startedNs = clock.getAsLong();
         name = nameOf(config, storage);
@@ -97,6 +105,8 @@ public abstract class NodeRunner<R extends @Nullable Object> {
         metrics = NodeReports.metrics(parts, status);
         log = new NodeLog(logger, name);
         warnings = new Warnings(log, parts, this::nowNs);
+        diskStall = new DiskStall(config, hostDisks.orElse(new StalledDisks(log)),
+            diskOf(storage, hostDisks.isPresent()));
         listeners = new Listeners(name, log, InstantSource.system(), listenerPool);
         parts.publishTo(listeners::publish);
         leaderListeners = new LeaderListeners(name, log, listenerPool);
@@ -106,6 +116,21 @@ public abstract class NodeRunner<R extends @Nullable Object> {
     /** Returns the member's name for threads and log lines. */
     static String nameOf(RaftConfig config, Storage storage) {
         return storage.groupName() + "-" + config.nodeId();
+    }
+
+    /** Names the member's disk. Hosted members whose directories lie side by side get the same name. */
+    private static String diskOf(Storage storage, boolean isHosted) {
+        return storage.location().map(Path::toAbsolutePath).map(dir -> isHosted ? dir.getParent() : dir)
+            .map(dir -> "the disk of " + dir).orElse("the disk");
+    }
+
+    /** Looks for a stall of the disk. {@code inCycle} is the thread that runs the duty cycle now, if any does. */
+    final void pollDisk(@Nullable NodeThread inCycle) {
+        try {
+            diskStall.poll(parts.log.pendingForce(), inCycle == null ? 0 : inCycle.pendingForce(), nowNs());
+        } catch (OutOfMemoryError e) {
+            // The next poll logs the line.
+        }
     }
 
     /** Logs that the member starts, and from now on its events. */
@@ -212,6 +237,7 @@ public abstract class NodeRunner<R extends @Nullable Object> {
         attempt(cycle::closeState);
         attempt(parts.storage::close);
         awaitAnswers.run();
+        attempt(diskStall::close);
         attempt(() -> status = cycle.status());
         attempt(() -> listeners.publish(new RaftEvent.Stopped(status.appliedIndex(), status.failure())));
         attempt(listeners::end);
@@ -373,7 +399,7 @@ public abstract class NodeRunner<R extends @Nullable Object> {
     public RaftMetrics metrics() {
         metricsAsked = true;
         status();
-        return metrics;
+        return NodeReports.with(metrics, diskStall.read());
     }
 
     /** Notes that the member is about to be closed, so that silent peers are no reason for a warning. */

@@ -16,6 +16,7 @@ import io.balsa.raft.internal.host.HostLoop;
 import io.balsa.raft.internal.host.HostedMember;
 import io.balsa.raft.internal.host.Visits;
 import io.balsa.raft.internal.status.Members;
+import io.balsa.raft.internal.status.StalledDisks;
 import io.balsa.raft.internal.thread.HostPools;
 import io.balsa.raft.internal.thread.LoopOwner;
 import io.balsa.raft.internal.thread.NodeThread;
@@ -65,14 +66,14 @@ final class PooledNodeRunner<R extends @Nullable Object> extends NodeRunner<R> i
 
     /** Holds the parts that all members of a host share. */
     record Host(HostLoop<PooledNodeRunner<?>> loop, HostPools pools, LongSupplier clock, System.Logger logger,
-                Runnable onMemberEnd) {
+                StalledDisks disks, Runnable onMemberEnd) {
     }
 
     PooledNodeRunner(Host host, RaftConfig config, Storage storage, Visits visits, GroupTransport transport,
                      StateMachine<R> stateMachine) {
         super(config, storage, storage.votes(), transport, stateMachine,
             Resources.onHost(Runtime.getRuntime().maxMemory(), host.pools.alarm), Optional.of(host.pools.futures),
-            host.logger, System::nanoTime);
+            Optional.of(host.disks), host.logger, System::nanoTime);
         this.host = host;
         id = new GroupId(storage.groupName(), storage.generation(), storage.identity().clusterId());
         this.visits = visits;
@@ -203,6 +204,7 @@ final class PooledNodeRunner<R extends @Nullable Object> extends NodeRunner<R> i
         warnings.logPending();
         warnings.logMismatch(transport.mismatch());
         final NodeThread thread = visitor;
+        pollDisk(thread);
         warnings.pollCompletions(thread != null && watchedCall == LoopOwner.FREE && thread.isInUserCode(), thread);
     }
 

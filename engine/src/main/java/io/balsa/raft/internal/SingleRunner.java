@@ -61,7 +61,7 @@ public final class SingleRunner<R extends @Nullable Object> extends NodeRunner<R
                          StateMachine<R> stateMachine, Optional<IdleStrategy> strategy, System.Logger logger,
                          LongSupplier clock) {
         super(config, storage, votes, transport, stateMachine, Resources.ofOwn(Runtime.getRuntime().maxMemory()),
-            Optional.empty(), logger, clock);
+            Optional.empty(), Optional.empty(), logger, clock);
         this.votes = votes;
         offLoop = new ThreadPoolExecutor(OFF_LOOP_THREADS, OFF_LOOP_THREADS, 10, TimeUnit.SECONDS,
             new LinkedBlockingQueue<>(), Thread.ofPlatform().name(name + "-snapshot-", 1).daemon().factory());
@@ -110,7 +110,7 @@ public final class SingleRunner<R extends @Nullable Object> extends NodeRunner<R
 
     /** Starts the threads. {@code factory} makes only the watcher and the loop. */
     private void startThreads(Optional<ThreadFactory> factory) {
-        votes.start();
+        votes.start(this::standInForWatcher);
         try {
             logStartAndEvents();
             parts.loopOwner.watch();
@@ -161,6 +161,7 @@ public final class SingleRunner<R extends @Nullable Object> extends NodeRunner<R
             }
             LockSupport.parkNanos(this, takeOverNs / 2);
             warnings.logPending();
+            pollDisk(loop);
             final long inCall = parts.loopOwner.call();
             warnings.pollCompletions(inCall == LoopOwner.FREE && loop.isInUserCode(), loop);
             final long seen = inCall == LoopOwner.FREE ? -cycle.forces().underWay() : inCall;
@@ -220,9 +221,7 @@ public final class SingleRunner<R extends @Nullable Object> extends NodeRunner<R
                     return true;
                 }
                 answerStatus();
-                if (parts.state.applier.heldUpAt() != 0) {
-                    warnings.logPending(); // the watcher is in that call
-                }
+                standInForWatcher();
                 if (cycle.isForceDue()) {
                     final DutyCycle.Forced forced = cycle.forceAndApply();
                     if (forced != DutyCycle.Forced.KEPT_LOOP) {
@@ -243,6 +242,14 @@ public final class SingleRunner<R extends @Nullable Object> extends NodeRunner<R
         reserve = null;
         end(failure);
         return false;
+    }
+
+    /** Reports on the loop what the watcher would, while that thread is in a slow call of the state machine. */
+    private void standInForWatcher() {
+        if (parts.state.applier.heldUpAt() != 0) {
+            warnings.logPending();
+            pollDisk(loop);
+        }
     }
 
     @Override

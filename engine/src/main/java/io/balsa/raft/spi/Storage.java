@@ -1,5 +1,6 @@
 package io.balsa.raft.spi;
 
+import java.nio.file.Path;
 import java.util.Optional;
 import java.util.Set;
 
@@ -91,6 +92,11 @@ public interface Storage extends AutoCloseable {
     /** Returns the name with which the member's threads and log lines begin, before its id. It is not stored. */
     default String groupName() {
         return DEFAULT_GROUP_NAME;
+    }
+
+    /** Returns where the files lie, so that a warning can name their disk. The default is empty. */
+    default Optional<Path> location() {
+        return Optional.empty();
     }
 
     /**

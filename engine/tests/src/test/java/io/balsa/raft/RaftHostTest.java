@@ -21,6 +21,7 @@ import java.util.function.Function;
 import java.util.function.UnaryOperator;
 import java.util.stream.IntStream;
 
+import io.balsa.harness.Poll;
 import io.balsa.raft.internal.thread.NodeThread;
 import io.balsa.raft.spi.RaftException;
 import io.balsa.raft.spi.StateMachine;
@@ -100,6 +101,25 @@ class RaftHostTest {
         assertFalse(stalled.leadership().leads());
         released.complete(null);
         assertCommits(stalled);
+    }
+
+    @Test
+    void aMemberReportsTheStallsOfItsVoteAndOfItsLog() {
+        final MemoryStorage storage = new MemoryStorage(1, new RingLog(1 << 10, 64));
+        storage.votes.heldBack = new CountDownLatch(1);
+        final RaftNode<Long> node = host.start(
+            RaftConfig.builder(1, List.of(1)).maxCommandBytes(64).diskStallTimeout(Duration.ofMillis(10)).build(),
+            storage, Map.of(), INDEXES);
+        try {
+            Poll.await("the vote stalls", () -> node.metrics().pendingForce().stalled());
+        } finally {
+            storage.votes.heldBack.countDown();
+        }
+        Poll.await("the stall ends", () -> !node.metrics().pendingForce().stalled());
+        storage.log.hangs = true;
+        Poll.await("the log stalls", () -> node.metrics().pendingForce().stalled());
+        node.close();
+        assertEquals(RaftMetrics.PendingForce.NONE, node.metrics().pendingForce());
     }
 
     @Test

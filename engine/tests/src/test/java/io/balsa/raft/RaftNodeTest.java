@@ -24,6 +24,8 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.DisplayName;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** One node, alone in its group, with its real threads on in-memory ports. */
 @OwnThread
@@ -210,6 +212,30 @@ class RaftNodeTest {
             heldBack.countDown();
         }
         assertInstanceOf(Outcome.Committed.class, command.join());
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    @Tag("system")
+    void aHungVoteIsReportedAlsoBesideAHungMachine(boolean machineHangs) throws InterruptedException {
+        try (NodeGroup group = new NodeGroup(3, Duration.ofMillis(500), Duration.ofMillis(20))) {
+            final int leader = group.leader();
+            final int sick = leader % 3 + 1;
+            group.machine(sick).dwellOn(0);
+            if (machineHangs) {
+                group.propose(leader, 0);
+                group.machine(sick).awaitEntered();
+            }
+            final CountDownLatch heldBack = new CountDownLatch(1);
+            group.storage(sick).votes.heldBack = heldBack;
+            try {
+                group.node(leader).close();
+                Poll.await("the force ages", () -> group.node(sick).metrics().pendingForce().ageNs() > 0);
+            } finally {
+                heldBack.countDown();
+            }
+            Poll.await("the force ends", () -> group.node(sick).metrics().pendingForce().ageNs() == 0);
+        }
     }
 
     @Test

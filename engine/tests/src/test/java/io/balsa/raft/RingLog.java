@@ -226,6 +226,11 @@ final class RingLog implements RaftLog {
     }
 
     @Override
+    public long pendingForce() {
+        return hangs ? 1 : 0;
+    }
+
+    @Override
     public void close() {
         closedBy = Thread.currentThread();
         closes.incrementAndGet();

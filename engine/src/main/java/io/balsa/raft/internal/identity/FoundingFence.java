@@ -190,9 +190,8 @@ public final class FoundingFence implements Rows.Table {
 
     /** Returns false if no descriptor is free to store {@code ids}. The frame then counts as lost, and comes again. */
     private boolean adopt(Set<Integer> ids) {
-        NodeThread.leaveSharedLoop();
         try {
-            storage.keepFounders(ids);
+            NodeThread.awaitForce(() -> storage.keepFounders(ids));
         } catch (StorageException e) {
             FileFailures.rethrowUnlessShortage(e);
             return false;

@@ -250,8 +250,7 @@ public final class HandshakeReceiver {
      */
     private void onEarlierFounding(int witness, boolean isTaken) {
         if (isTaken && core.lastIndex() == 0) {
-            NodeThread.leaveSharedLoop();
-            storage.votes().demote(links.ownBoot() >>> 32);
+            NodeThread.awaitForce(() -> storage.votes().demote(links.ownBoot() >>> 32));
             throw new RaftException("this empty directory was to found a group, but node " + witness
                 + " knows that group with another directory for node " + selfId + ". This node stops; it may be "
                 + "started again, and is then rebuilt by its peers before it votes");
@@ -346,8 +345,7 @@ public final class HandshakeReceiver {
             && Links.isNoLaterRun(links.ownBoot(), hello.knownBoot());
         final boolean kept = hello.olderCopy() == BooleanType.NO || envelope.toBoot() != links.ownBoot();
         if (hello.knownStore() == storage.identity().storeId() && (knowsLaterBoot || !kept)) {
-            NodeThread.leaveSharedLoop();
-            storage.votes().demote(hello.knownBoot() >>> 32);
+            NodeThread.awaitForce(() -> storage.votes().demote(hello.knownBoot() >>> 32));
             throw new RaftException("node " + envelope.from() + " knows a later state of this directory than it is in: "
                 + "it is an older copy, or there are two, and it has forgotten votes and entries. This node stops; it "
                 + "may be started again, and is then rebuilt by its peers before it votes");

@@ -77,8 +77,7 @@ public final class Reinstatement {
         }
         judge(core);
         if (rebuilds && stranding == Stranding.CURABLE && isConfirmed()) {
-            NodeThread.leaveSharedLoop();
-            cure();
+            NodeThread.awaitForce(this::cure);
             core.belonging().onVoteLost();
             links.repeatHandshake();
         }

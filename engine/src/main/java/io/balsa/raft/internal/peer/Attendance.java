@@ -51,7 +51,7 @@ public final class Attendance implements Rows.Table {
             final long ms = silentNs / NS_PER_MS;
             return switch (kind) {
                 case LOST -> names + " has not answered for " + ms + " ms. The group goes on without this follower."
-                    + " Check its process and the network to it";
+                    + " Check its process, its disk and the network to it";
                 case BACK -> names + " answers again after " + ms + " ms";
                 case NO_MAJORITY -> "no majority has answered within " + ms + " ms"
                     + (peers.isEmpty() ? "" : " (silent: " + names + ")")

@@ -3,6 +3,7 @@ package io.balsa.raft.internal.thread;
 import java.util.List;
 import java.util.concurrent.ThreadFactory;
 import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.locks.LockSupport;
 import java.util.stream.Stream;
 
@@ -18,6 +19,8 @@ public final class NodeThread {
     private static final long POLL_NS = 20_000_000;
     /** Is set on the threads of a factory; the others are found faster, by their class. */
     private static final ThreadLocal<NodeThread> OF_FACTORY = new ThreadLocal<>();
+    /** Numbers the forces of all threads, since a hosted member changes its thread. */
+    private static final AtomicLong FORCES = new AtomicLong();
 
     private final Object node;
     private final String name;
@@ -27,6 +30,7 @@ public final class NodeThread {
     /** True while a call of {@code interrupt} holds {@code interruptLock}. */
     private volatile boolean interrupting;
     private volatile Thread thread;
+    private volatile long pendingForce;
     // These four belong to the thread itself.
     private boolean isInRun;
     private boolean isGathering;
@@ -113,6 +117,30 @@ public final class NodeThread {
             step.run();
         }
         return step != null;
+    }
+
+    /**
+     * Runs a write for which the duty cycle must wait, such as a vote's. The calling thread first leaves a host's loop,
+     * and shows the wait in {@link #pendingForce}.
+     */
+    public static void awaitForce(Runnable force) {
+        leaveSharedLoop();
+        final NodeThread own = current();
+        if (own == null) {
+            force.run();
+            return;
+        }
+        own.pendingForce = FORCES.incrementAndGet();
+        try {
+            force.run();
+        } finally {
+            own.pendingForce = 0;
+        }
+    }
+
+    /** Returns the number of this thread's call of {@link #awaitForce}, or 0 outside one. Any thread may call it. */
+    public long pendingForce() {
+        return pendingForce;
     }
 
     /**

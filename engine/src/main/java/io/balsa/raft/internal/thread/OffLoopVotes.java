@@ -21,6 +21,7 @@ public final class OffLoopVotes implements VoteStore, AutoCloseable {
     private final Transport transport;
     private final Optional<Transport.Bell> bell;
     private final Thread writer;
+    private Runnable whileWaiting = () -> {};
 
     /** This field and the next two hold the request for the writer thread. Setting {@code asked} publishes them. */
     private long term;
@@ -40,8 +41,12 @@ public final class OffLoopVotes implements VoteStore, AutoCloseable {
         writer = Thread.ofPlatform().name(name).daemon().unstarted(this::runWriter);
     }
 
-    /** Starts the writer thread. Until then the caller forces its votes itself. */
-    public void start() {
+    /**
+     * Starts the writer thread. Until then the caller forces its votes itself. The loop runs {@code whileWaiting} again
+     * and again during each force.
+     */
+    public void start(Runnable whileWaiting) {
+        this.whileWaiting = whileWaiting;
         writer.start();
     }
 
@@ -93,6 +98,7 @@ public final class OffLoopVotes implements VoteStore, AutoCloseable {
         while (asked) {
             Thread.interrupted(); // A factory's thread may have its interrupt flag set, which ends each sleep.
             transport.doWork();
+            whileWaiting.run();
             if (bell.isPresent()) {
                 bell.get().await(MAX_SLEEP_NS);
             } else {

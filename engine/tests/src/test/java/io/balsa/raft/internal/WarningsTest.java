@@ -1,6 +1,9 @@
 package io.balsa.raft.internal;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertLinesMatch;
+import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import java.util.ArrayList;
 import java.util.List;
@@ -8,6 +11,8 @@ import java.util.ResourceBundle;
 import java.util.SplittableRandom;
 
 import io.balsa.raft.RaftConfig;
+import io.balsa.raft.internal.status.DiskStall;
+import io.balsa.raft.internal.status.StalledDisks;
 import io.balsa.raft.internal.thread.NodeLog;
 import io.balsa.raft.spi.Storage;
 import io.balsa.raft.testkit.Faults;
@@ -47,6 +52,7 @@ class WarningsTest {
 
     private final Lines lines = new Lines();
     private final Wiring<Long> parts = wireAlone();
+    private final StalledDisks disks = new StalledDisks(new NodeLog(lines, "host"));
     private long nowNs;
     private final Warnings warnings = new Warnings(new NodeLog(lines, "node 0"), parts, () -> nowNs);
 
@@ -59,6 +65,52 @@ class WarningsTest {
         assertEquals(List.of(warning), lines.all);
         runAMinute(true);
         assertEquals(List.of(warning, warning), lines.all);
+    }
+
+    @Test
+    void aRowOfLongForcesIsOneStallWhichAShortForceEnds() {
+        final DiskStall stall = new DiskStall(parts.config, disks, "disk a");
+        assertFalse(stallsAfter(5, stall, 1, 0));
+        assertTrue(stallsAfter(1, stall, 1, 0));
+        assertTrue(stallsAfter(6, stall, 2, 0));
+        assertTrue(stallsAfter(1, stall, 3, 0));
+        assertFalse(stallsAfter(1, stall, 4, 0));
+        assertLinesMatch(List.of("host: disk a has stalled: a force of the log has lasted over 5000 ms .*",
+            "host: disk a answers again"), lines.all);
+    }
+
+    @Test
+    void idlenessProgressAndAPauseOfTheProcessAreNoStall() {
+        final DiskStall stall = new DiskStall(parts.config, disks, "disk a");
+        assertFalse(stallsAfter(60, stall, 0, 0));
+        assertFalse(stallsAfter(4, stall, 1, 1));
+        assertFalse(stallsAfter(2, stall, 2, 2));
+        nowNs += 60 * SECOND_NS;
+        assertFalse(stallsAfter(1, stall, 2, 2));
+        assertEquals(List.of(), lines.all);
+    }
+
+    @Test
+    void aHostWarnsOnceForEachDiskAndForgetsMembersThatEnd() {
+        final DiskStall first = new DiskStall(parts.config, disks, "disk a");
+        final DiskStall second = new DiskStall(parts.config, disks, "disk a");
+        assertTrue(stallsAfter(6, first, 0, 1));
+        assertTrue(stallsAfter(6, second, 1, 0));
+        assertTrue(stallsAfter(6, new DiskStall(parts.config, disks, "disk b"), 1, 0));
+        first.close();
+        assertFalse(stallsAfter(6, first, 0, 1));
+        assertFalse(stallsAfter(1, second, 0, 0));
+        assertTrue(stallsAfter(6, second, 2, 0));
+        assertLinesMatch(List.of("host: disk a has stalled: a force of the vote .*", "host: disk b has stalled.*",
+            "host: disk a answers again", "host: disk a has stalled.*"), lines.all);
+    }
+
+    private boolean stallsAfter(int seconds, DiskStall stall, long logForce, long loopForce) {
+        for (int poll = 0; poll < 4 * seconds; poll++) {
+            nowNs += SECOND_NS / 4;
+            stall.poll(logForce, loopForce, nowNs);
+        }
+        return stall.read().stalled();
     }
 
     private void runAMinute(boolean hearsAStranger) {

@@ -495,6 +495,11 @@ public final class MmapRaftLog implements RaftLog, MemoryBudget.Borrower {
     }
 
     @Override
+    public long pendingForce() {
+        return writer.pendingForce();
+    }
+
+    @Override
     public long forcedIndex() {
         refreshDurable();
         return forced.forcedIndex(durable, lastIndex);

@@ -19,6 +19,7 @@ public final class ForcePause {
      * once. Written by the loop thread.
      */
     private volatile long urgent;
+    private volatile boolean isUnderWay;
     private long endNs;
 
     ForcePause(Progress progress, long pauseNs, LongSupplier clock) {
@@ -40,6 +41,11 @@ public final class ForcePause {
         return true;
     }
 
+    /** Returns whether the writer pauses now. Any thread may call this. */
+    boolean isUnderWay() {
+        return isUnderWay;
+    }
+
     /**
      * Waits until the items from the tail position {@code written} on may be forced, and then starts the next pause.
      * The writer calls it before a force.
@@ -50,7 +56,9 @@ public final class ForcePause {
         }
         long nowNs = clock.getAsLong();
         while (endNs - nowNs > 0 && urgent <= written && !progress.closing() && !progress.poisoned()) {
+            isUnderWay = true;
             LockSupport.parkNanos(this, endNs - nowNs);
+            isUnderWay = false;
             Thread.interrupted(); // The flag would end every later park at once, and close the segment.
             nowNs = clock.getAsLong();
         }

@@ -102,6 +102,7 @@ public final class LogWriter implements Runnable {
     /** Has a bit for each of the last 32 forces, which is set if that force was quick. */
     private volatile int quickForces;
     private volatile boolean isShrinkDue;
+    private volatile boolean awaitsSegment;
     /**
      * The tail position of the last item with entries that was added to {@code batch}, or {@code Progress.NO_ENTRY}.
      */
@@ -171,6 +172,17 @@ public final class LogWriter implements Runnable {
     /** Returns how long the forces have taken. Any thread may call this. */
     public Durations forces() {
         return meter.read();
+    }
+
+    /**
+     * Implements {@link io.balsa.raft.spi.RaftLog#pendingForce}. The number comes from the durable position, so it
+     * covers all that precedes a force too, such as a write or a new segment. Any thread may call this.
+     */
+    public long pendingForce() {
+        final long durable = progress.durable();
+        final boolean hasWork = progress.appended() != durable || level.isDue();
+        final boolean lacksRoom = shortage.holdsWriter() || (awaitsSegment && preparer.isRefused());
+        return hasWork && !lacksRoom && !pause.isUnderWay() && !progress.poisoned() ? durable + 1 : 0;
     }
 
     /** Begins the first segment of this run, on the opener's thread, before the log thread starts. */
@@ -424,6 +436,7 @@ public final class LogWriter implements Runnable {
         // from waiting for space that only later records need.
         force();
         while (!preparer.claim(next)) {
+            awaitsSegment = true;
             preparer.wakeIfDue(System.nanoTime()); // the loop stops polling when it closes the log
             LockSupport.parkNanos(this, SegmentSpace.WAIT_NANOS);
             Thread.interrupted(); // The flag would end every later park at once, and close the segment.
@@ -435,6 +448,7 @@ public final class LogWriter implements Runnable {
                 throw new IOException("no space for the next segment");
             }
         }
+        awaitsSegment = false;
         active.prepareEnd();
         segments.complete(journal.segment(), SegmentSpace.fileEnd(batch.position()));
         zeros.leave();

@@ -148,6 +148,7 @@ class DescriptorShortageTest {
             fillWithoutDescriptors(log);
             assertEquals(RaftLog.Room.DISK_FULL, log.roomFor(0));
             assertTrue(log.forcedIndex() < log.lastIndex());
+            Directories.pollUntil(log, "the wait counts as no force", () -> log.pendingForce() == 0);
             storage.votes().persist(2, 1);
             log.truncateFrom(4);
             assertThrows(StorageException.class, () -> Snapshots.save(storage.snapshots(), 2));
