@@ -27,7 +27,6 @@ final class EarlyPreVote implements Rows.Table {
     private final Election election;
     private final VotingRights rights;
     private final VotePromise promise;
-    private final Readiness readiness;
     private final Effects effects;
     private final boolean preVoteIsOn;
     private final long heartbeatNs;
@@ -47,7 +46,7 @@ final class EarlyPreVote implements Rows.Table {
     private long agreedRows;
 
     EarlyPreVote(RaftState state, LogTerms log, Rows rows, Electorate electorate, Group group, Election election,
-                 VotingRights rights, VotePromise promise, Readiness readiness, Effects effects, Settings settings) {
+                 VotingRights rights, VotePromise promise, Effects effects, Settings settings) {
         this.state = state;
         this.log = log;
         this.rows = rows;
@@ -56,7 +55,6 @@ final class EarlyPreVote implements Rows.Table {
         this.election = election;
         this.rights = rights;
         this.promise = promise;
-        this.readiness = readiness;
         this.effects = effects;
         preVoteIsOn = settings.preVote();
         heartbeatNs = settings.heartbeatNs();
@@ -70,10 +68,10 @@ final class EarlyPreVote implements Rows.Table {
     }
 
     /** Takes this cycle's hints; see {@link RaftCore#onPeersDown}. */
-    void onPeersDown(long peerRows, long ofCluster, long nowNs) {
+    void onPeersDown(long peerRows, long ofCluster, boolean isReadyToLead, long nowNs) {
         downRows = peerRows;
         clusterId = ofCluster;
-        isReady = readiness.pollReady(nowNs);
+        isReady = isReadyToLead;
         if (!follows()) {
             hintedNs = NEVER;
         } else if (downRows == 0 || (downRows & election.bitOf(state.leaderId)) == 0) {

@@ -40,6 +40,8 @@ public final class RaftCore {
     private final Belonging belonging;
     private final VotePromise promise;
     private final Readiness readiness;
+    /** Is sampled with the crash hints, whereas {@code readiness} is sampled only under a priority. */
+    private final Readiness earlyReadiness;
 
     /**
      * Creates a follower in a group whose members are fixed: this server and the peers in {@code settings}. The other
@@ -97,8 +99,8 @@ public final class RaftCore {
         roles =
             new Roles(state, effects, election, rights, group, follower, leadership, promise, settings.preVote());
         readiness = new Readiness(state, ownDisk, effects, settings.electionTimeoutNs());
-        early = new EarlyPreVote(state, log, rows, electorate, group, election, rights, promise,
-            new Readiness(state, ownDisk, effects, settings.electionTimeoutNs()), effects, settings);
+        early = new EarlyPreVote(state, log, rows, electorate, group, election, rights, promise, effects, settings);
+        earlyReadiness = new Readiness(state, ownDisk, effects, settings.electionTimeoutNs());
         voting = new Voting(state, log, effects, election, rights, roles, promise, early, settings.preVote());
         invariants = new Invariants(state, log, peers);
         administration = new Administration(state, leadership, invariants);
@@ -251,7 +253,8 @@ public final class RaftCore {
      * @param clusterId a number that all members share, which decides between equally good candidates
      */
     public void onPeersDown(long peerRows, long clusterId, long nowNs) {
-        early.onPeersDown(peerRows, clusterId, nowNs);
+        final boolean isReady = earlyReadiness.pollReady(nowNs) && !stalls().declinesOffers(nowNs);
+        early.onPeersDown(peerRows, clusterId, isReady, nowNs);
     }
 
     /** Records the measured round-trip time to the peer in {@code row}. A leader's timers allow for it. */

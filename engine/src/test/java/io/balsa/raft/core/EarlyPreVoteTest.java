@@ -178,6 +178,13 @@ class EarlyPreVoteTest {
     }
 
     @Test
+    void aServerThatHasLeftForAStallYieldsDespiteItsPriority() {
+        final Server s2 = following(memberOf(Roster.of(1, 2, 3).preferring(2)));
+        s2.core().stalls().beginWait(Stall.STATE_MACHINE, 0);
+        s2.findsDown(1).waits(SILENCE_MS).hears(requestPreVote(3, 2, 1, 1)).says(GRANTS);
+    }
+
+    @Test
     void aServerThatMayNotCampaignDoesNotAsk() {
         doubting(server(2).beingRebuilt(false)).hears(preGrant(3, 2), requestPreVote(3, 2, 9, 1)).says(DENIES);
         doubting(server(2).onAnotherDirectory()).saysNothing();
