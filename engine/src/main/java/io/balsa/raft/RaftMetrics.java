@@ -19,18 +19,19 @@ import org.jspecify.annotations.NullMarked;
  * @param leases            how well the lease has served while this node led
  * @param replies           what this node keeps for repeated commands
  * @param pendingForce      the force for which this node waits; unlike the rest, it is current while the loop hangs
+ * @param earlyElections    how many of its elections this node started before the timeout, on a crash hint
  */
 @NullMarked
 public record RaftMetrics(RaftStatus status, long clockNs, long leaderContactNs, OptionalLong leaderCommitIndex,
                           Elections elections, Calls calls, Map<String, Durations> stages, Disk disk,
                           List<Follower> followers, ClockOffsets clockOffsets, Leases leases, Replies replies,
-                          PendingForce pendingForce) {
-    /** Makes metrics without a pending force. */
+                          PendingForce pendingForce, long earlyElections) {
+    /** Makes metrics without a pending force, and without early elections. */
     public RaftMetrics(RaftStatus status, long clockNs, long leaderContactNs, OptionalLong leaderCommitIndex,
                        Elections elections, Calls calls, Map<String, Durations> stages, Disk disk,
                        List<Follower> followers, ClockOffsets clockOffsets, Leases leases, Replies replies) {
         this(status, clockNs, leaderContactNs, leaderCommitIndex, elections, calls, stages, disk, followers,
-            clockOffsets, leases, replies, PendingForce.NONE);
+            clockOffsets, leases, replies, PendingForce.NONE, 0);
     }
 
     /** Makes metrics without counts of replies. */

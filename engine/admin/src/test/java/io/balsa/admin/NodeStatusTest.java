@@ -68,7 +68,7 @@ final class NodeStatusTest {
     void aStalledDiskIsAHindranceAsAFullOneIs() {
         final RaftMetrics metrics = new RaftMetrics(STATUS, 0, 0, OptionalLong.empty(), null, null, Map.of(),
             new RaftMetrics.Disk(true, Durations.NONE, Durations.NONE, Durations.NONE), List.of(),
-            RaftMetrics.ClockOffsets.NONE, null, RaftMetrics.Replies.NONE, new RaftMetrics.PendingForce(1, true));
+            RaftMetrics.ClockOffsets.NONE, null, RaftMetrics.Replies.NONE, new RaftMetrics.PendingForce(1, true), 0);
         assertEquals(List.of(new Hindrance(0, "has a stalled disk"), new Hindrance(0, "has a full disk")),
             Hindrance.ofDisks(metrics));
     }

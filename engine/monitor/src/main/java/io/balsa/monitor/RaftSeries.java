@@ -57,6 +57,8 @@ record RaftSeries(RaftMetrics metrics, MetricSink sink) {
         sink.counter("raft_leader_changes_total", "Terms in which the node has seen a leader.",
             metrics.elections().leaderChanges());
         sink.counter("raft_elections_total", "Elections that the node started.", metrics.elections().started());
+        sink.counter("raft_early_elections_total", "Elections that the node started on a crash hint.",
+            metrics.earlyElections());
         sink.counter("raft_election_timeouts_total", "Times that the node missed a leader and asked for pre-votes.",
             metrics.elections().timeouts());
     }

@@ -129,6 +129,6 @@ class JudgementsTest {
         return new RaftMetrics(status, second * SECOND, 0,
             leaderCommit == NO_LEADER ? OptionalLong.empty() : OptionalLong.of(leaderCommit), null, null, Map.of(),
             null, followers, RaftMetrics.ClockOffsets.NONE, new RaftMetrics.Leases(0, 0, 0), RaftMetrics.Replies.NONE,
-            force);
+            force, 0);
     }
 }

@@ -76,14 +76,15 @@ public final class NodeReports {
             List.copyOf(followers), parts.time.filter(time -> status.role() == Role.LEADER)
                 .map(time -> time.watch().read()).orElse(RaftMetrics.ClockOffsets.NONE),
             parts.reads.leaseCounts(),
-            parts.sessions == null ? RaftMetrics.Replies.NONE : parts.sessions.machine.replies());
+            parts.sessions == null ? RaftMetrics.Replies.NONE : parts.sessions.machine.replies(),
+            RaftMetrics.PendingForce.NONE, parts.effects.meters().startedEarly());
     }
 
     /** Adds {@code force} to the loop's metrics. A loop that waits for a force cannot report it. */
     static RaftMetrics with(RaftMetrics ofLoop, RaftMetrics.PendingForce force) {
         return new RaftMetrics(ofLoop.status(), ofLoop.clockNs(), ofLoop.leaderContactNs(), ofLoop.leaderCommitIndex(),
             ofLoop.elections(), ofLoop.calls(), ofLoop.stages(), ofLoop.disk(), ofLoop.followers(),
-            ofLoop.clockOffsets(), ofLoop.leases(), ofLoop.replies(), force);
+            ofLoop.clockOffsets(), ofLoop.leases(), ofLoop.replies(), force, ofLoop.earlyElections());
     }
 
     /** Returns what keeps the group from working, in words for an operator, or empty. */

@@ -11,6 +11,7 @@ import java.util.ResourceBundle;
 import java.util.SplittableRandom;
 
 import io.balsa.raft.RaftConfig;
+import io.balsa.raft.RaftMetrics;
 import io.balsa.raft.internal.status.DiskStall;
 import io.balsa.raft.internal.status.StalledDisks;
 import io.balsa.raft.internal.thread.NodeLog;
@@ -55,6 +56,17 @@ class WarningsTest {
     private final StalledDisks disks = new StalledDisks(new NodeLog(lines, "host"));
     private long nowNs;
     private final Warnings warnings = new Warnings(new NodeLog(lines, "node 0"), parts, () -> nowNs);
+
+    @Test
+    void anEarlyElectionIsCountedAndLoggedOnce() {
+        parts.effects.campaignsEarly(2, 7);
+        runAMinute(false);
+        assertEquals(List.of("node 0: leader 2 seems to have ended, since its port is closed: the election for term 7"
+            + " began before the timeout. If that node still runs, look for a firewall that rejects its traffic"),
+            lines.all);
+        final RaftMetrics metrics = NodeReports.metrics(parts, new DutyCycle(parts).status());
+        assertEquals(1, NodeReports.with(metrics, RaftMetrics.PendingForce.NONE).earlyElections());
+    }
 
     @Test
     void aQuorumTroubleIsLoggedOnceEachTimeItArises() {
