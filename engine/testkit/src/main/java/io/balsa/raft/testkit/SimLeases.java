@@ -32,6 +32,8 @@ final class SimLeases<R> {
      * back-off lasts at most 80 timeouts, and each voter may lead in turn.
      */
     private static final int MAX_TIMEOUTS = 400;
+    /** Before those, the best voter may decline for this long: its wait after a third hand-over for a full disk. */
+    private static final long STALL_WAIT_NS = 40_000_000_000L;
     /** The election timeouts for which the leader must stay: longer than it waits before a hand-over by priority. */
     private static final int REST_TIMEOUTS = 13;
 
@@ -168,7 +170,7 @@ final class SimLeases<R> {
         final long termBefore = newestTerm;
         long term = newestTerm;
         while (world.schedule().now() - restsSinceNs < REST_TIMEOUTS * timeoutNs) {
-            if (world.schedule().now() - startNs > MAX_TIMEOUTS * timeoutNs) {
+            if (world.schedule().now() - startNs > STALL_WAIT_NS + MAX_TIMEOUTS * timeoutNs) {
                 throw new Violation("Priorities: after " + MAX_TIMEOUTS + " healthy election timeouts the best voter"
                     + " has not kept the lead; term " + newestTerm + " is led by "
                     + leader().flatMap(SimNode::process).map(process -> process.agent().status()));
