@@ -19,19 +19,18 @@ package io.balsa.raft.core;
  * @param joining whether this server is a newcomer, which has promised nothing and does not vote yet
  * @param storeId this server's storage id; see {@link Configuration#isStoreOf}
  * @param handOverWhenStalled whether a leader hands over when its own disk or state machine holds callers up
- * @param crashHints whether a hint that the leader has crashed starts an election early
  */
 @SuppressWarnings("ArrayRecordComponent") // rows are addressed by it in every cycle; nobody compares settings
 public record Settings(int selfId, int[] peerIds, long electionTimeoutNs, long heartbeatNs, long resendNs,
                        long diskStallNs, boolean preVote, boolean checkQuorum, boolean noOpPerTerm, boolean voter,
                        boolean rebuilt, boolean forgotVotes, boolean unsafeRecovery,
-                       boolean joining, long storeId, boolean handOverWhenStalled, boolean crashHints) {
-    /** Creates settings with {@code handOverWhenStalled} and {@code crashHints} on. */
+                       boolean joining, long storeId, boolean handOverWhenStalled) {
+    /** Creates settings with {@code handOverWhenStalled} on. */
     public Settings(int selfId, int[] peerIds, long electionTimeoutNs, long heartbeatNs, long resendNs,
                     long diskStallNs, boolean preVote, boolean checkQuorum, boolean noOpPerTerm, boolean voter,
                     boolean rebuilt, boolean forgotVotes, boolean unsafeRecovery, boolean joining, long storeId) {
         this(selfId, peerIds, electionTimeoutNs, heartbeatNs, resendNs, diskStallNs, preVote, checkQuorum, noOpPerTerm,
-            voter, rebuilt, forgotVotes, unsafeRecovery, joining, storeId, true, true);
+            voter, rebuilt, forgotVotes, unsafeRecovery, joining, storeId, true);
     }
 
     /**

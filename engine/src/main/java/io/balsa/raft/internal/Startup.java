@@ -194,8 +194,7 @@ final class Startup {
             config.noOpPerTerm(), identity.voter(),
             identity.standing() == Standing.REBUILDING || identity.standing() == Standing.VOTE_LOST,
             identity.standing() == Standing.VOTE_LOST, config.unsafeRecovery(),
-            identity.standing() == Standing.JOINING, identity.storeId(), config.handOverWhenStalled(),
-            config.crashHints());
+            identity.standing() == Standing.JOINING, identity.storeId(), config.handOverWhenStalled());
     }
 
     /**
