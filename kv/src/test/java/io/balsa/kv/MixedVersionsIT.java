@@ -568,7 +568,9 @@ class MixedVersionsIT {
     }
 
     private void elect(int wanted) throws Exception {
-        restart(wanted, EAGER);
+        // An election on a crash hint would ignore the timeouts. One voter without hints prevents it.
+        final Stream<String> noHints = cluster.isTodays(wanted) ? Stream.of("--no-crash-hints") : Stream.empty();
+        restart(wanted, Stream.concat(noHints, Stream.of(EAGER)).toArray(String[]::new));
         int leader = cluster.awaitLeader(PATIENCE).node();
         while (leader != wanted) { // it asks for votes long before the others
             restart(leader, PATIENT);
