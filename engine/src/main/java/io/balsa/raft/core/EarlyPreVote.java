@@ -170,12 +170,13 @@ final class EarlyPreVote implements Rows.Table {
     }
 
     /**
-     * Returns a number that differs for each server, in an order that varies with the group. So the groups of a crashed
-     * host get leaders on all the others. Members of all versions must compute the same.
+     * Returns a number that differs for each server, in an order that varies with the group and the term. So the groups
+     * of a crashed host get leaders on all the others, and two servers that keep crashing cannot shut out a third.
+     * Members of all versions must compute the same.
      */
     private long lotOf(int server) {
         final long golden = 0x9E37_79B9_7F4A_7C15L;
-        final long mixed = (clusterId * golden + server) * golden;
+        final long mixed = ((clusterId + state.currentTerm) * golden + server) * golden;
         return (mixed ^ (mixed >>> 32)) * golden;
     }
 

@@ -153,6 +153,17 @@ class EarlyPreVoteTest {
     }
 
     @Test
+    void eachTermDrawsANewLot() {
+        int yielded = 0;
+        for (int term = 1; term <= 200; term++) {
+            final Server s2 = following(server(2)).hears(append(1, term).after(1, 1)).findsDown().findsDown(1)
+                .waits(SILENCE_MS).hears(requestPreVote(3, term + 1, 1, 1));
+            yielded += s2.outbox.contains(new Server.Sent(3, preGrant(2, term + 1))) ? 1 : 0;
+        }
+        assertEquals(100, yielded, 20);
+    }
+
+    @Test
     void aPriorityDecidesBetweenEqualLogs() {
         for (long cluster = 0; cluster < 8; cluster++) {
             for (final int favourite : List.of(2, 3)) {
