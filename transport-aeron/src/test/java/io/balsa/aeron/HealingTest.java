@@ -59,6 +59,27 @@ class HealingTest {
     }
 
     @Test
+    void aNewSocketConnectsWithItsHandshake(@TempDir Path base) throws IOException {
+        try (RelayedPair pair = new RelayedPair(base, true)) {
+            pair.transfer(0, Transport.APPEND, new byte[8]);
+            final int helloBytes = pair.relay.recorded.getFirst().length;
+            pair.relay.strand();
+            Group.turnUntil("the socket is replaced", () -> pair.relay.sources.size() > 1, () -> {
+                pair.relay.recorded.clear();
+                pair.nowNs += 20 * RelayedPair.TURN_NS;
+                pair.turn();
+            });
+            // The relay hides the new source, for which a peer would drop datagrams of the former session.
+            assertTrue(pair.relay.recorded.stream().allMatch(sent -> sent.length == helloBytes), "data came first");
+            final long replacedNs = pair.nowNs;
+            pair.transfer(0, Transport.APPEND, new byte[8]);
+            pair.transfer(0, Transport.CONTROL, new byte[8]);
+            final long waitedMs = (pair.nowNs - replacedNs) / 1_000_000;
+            assertTrue(waitedMs < 80, "it waited " + waitedMs + " ms, as for another heartbeat");
+        }
+    }
+
+    @Test
     void aMemberStartsWithoutARouteNamesItOnceAndTriesAgain() {
         final List<String> lines = new CopyOnWriteArrayList<>();
         logger.setFilter(line -> lines.add(line.getMessage()));

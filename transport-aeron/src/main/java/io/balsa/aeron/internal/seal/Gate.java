@@ -39,6 +39,10 @@ public interface Gate {
         return false;
     }
 
+    /** Notes that datagrams now leave from another source port. */
+    default void onNewSocket() {
+    }
+
     /** Writes to the socket. */
     @FunctionalInterface
     interface Wire {

@@ -41,7 +41,7 @@ final class Initiator implements Gate {
     private Handshake hello;
     /** The session whose {@code CONFIRM} awaits its first reply, or null. */
     private Session next;
-    /** The session in use, or null until the first handshake is complete. */
+    /** The session in use, or null until this socket's first handshake is complete. */
     private Session current;
     /** When the first {@code CONFIRM} for {@code next} was sent. */
     private long confirmedNs;
@@ -115,6 +115,12 @@ final class Initiator implements Gate {
         final boolean had = hasProgress;
         hasProgress = false;
         return had;
+    }
+
+    /** Drops the session, which is bound to the former port, so that {@code held} keeps datagrams for the next. */
+    @Override
+    public void onNewSocket() {
+        current = null;
     }
 
     /** Returns whether a handshake or a session of this end has this id. */
