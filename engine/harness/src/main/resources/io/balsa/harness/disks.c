@@ -65,7 +65,8 @@ static void sleep_until(int64_t ns) {
     struct timespec time = { ns / 1000000000, ns % 1000000000 };
     long slack = prctl(PR_GET_TIMERSLACK);
     prctl(PR_SET_TIMERSLACK, 1L);
-    while (clock_nanosleep(CLOCK_MONOTONIC, TIMER_ABSTIME, &time, NULL) == EINTR) {}
+    /* libfaketime, which may be preloaded too, would shift the time that the C library's function is given. */
+    while (syscall(SYS_clock_nanosleep, (long) CLOCK_MONOTONIC, (long) TIMER_ABSTIME, &time, NULL) && errno == EINTR) {}
     prctl(PR_SET_TIMERSLACK, slack);
 }
 

@@ -4,8 +4,8 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
-import java.util.List;
 import java.util.Locale;
+import java.util.Map;
 import java.util.Optional;
 import java.util.stream.Stream;
 
@@ -24,11 +24,11 @@ final class Clocks {
             .filter(Files::isRegularFile).findFirst();
     }
 
-    /** Returns the words before a command that give it the clock of the folder {@code home}. */
-    static List<String> prefix(Path home) {
-        return List.of("env", "LD_PRELOAD=" + library().orElseThrow(),
-            "FAKETIME_TIMESTAMP_FILE=" + home.resolve(OFFSET_FILE), "FAKETIME_CACHE_DURATION=1",
-            "FAKETIME_DONT_FAKE_MONOTONIC=1", "FAKETIME_FORCE_MONOTONIC_FIX=0", "NO_FAKE_STAT=1");
+    /** Returns the variables that give a process the clock of the folder {@code home}. */
+    static Map<String, String> variables(Path home) {
+        return Map.of("LD_PRELOAD", library().orElseThrow().toString(),
+            "FAKETIME_TIMESTAMP_FILE", home.resolve(OFFSET_FILE).toString(), "FAKETIME_CACHE_DURATION", "1",
+            "FAKETIME_DONT_FAKE_MONOTONIC", "1", "FAKETIME_FORCE_MONOTONIC_FIX", "0", "NO_FAKE_STAT", "1");
     }
 
     /** Sets how far the clock is ahead. The process sees that within two seconds. */

@@ -17,6 +17,7 @@ import java.util.stream.Collectors;
 
 import io.balsa.aeron.AeronConfig;
 import io.balsa.benchmarks.hosts.Hosts;
+import io.balsa.harness.EmulatedDisks;
 import io.balsa.harness.Jvm;
 import io.balsa.harness.Launch;
 import io.balsa.node.ExitStatus;
@@ -64,6 +65,7 @@ public final class Drill {
         if (faults.contains(Fault.FORWARDER)) {
             Forwarder.obstacle().ifPresent(why -> leaveOut(faults, Set.of(Fault.FORWARDER), why));
         }
+        EmulatedDisks.obstacle().ifPresent(why -> leaveOut(faults, Fault.NEED_EMULATED_DISKS, why));
         if (Clocks.library().isEmpty()) {
             leaveOut(faults, Set.of(Fault.CLOCK), "install libfaketime, or name it in BALSA_FAKETIME");
         }

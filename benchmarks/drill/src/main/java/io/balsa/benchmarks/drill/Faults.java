@@ -30,12 +30,14 @@ final class Faults {
     private final Site site;
     private final Journal journal;
     private final PathFaults paths;
+    private final StallFaults stalls;
 
     Faults(Group group, Site site, Journal journal) {
         this.group = group;
         this.site = site;
         this.journal = journal;
         paths = new PathFaults(group, site, journal);
+        stalls = new StallFaults(group, site, journal);
     }
 
     void inject(Schedule.Step step) throws IOException, InterruptedException {
@@ -74,6 +76,9 @@ final class Faults {
                 variant % 2 == 0 ? others : List.of(victim), false, step.length());
             case CLOCK -> stepClock(victim, clockStep, follower, step.length());
             case FULL_DISK -> fillDisk(victim, step.length());
+            case SLOW_DISK -> stalls.slowDisk(victim, step.length());
+            case HUNG_DISK -> stalls.hangDisk(victim, step.length());
+            case HUNG_MACHINE -> stalls.hangMachine(victim, step.length());
             case WIPE -> group.wipe(victim);
             case REPLACE -> {
                 if (variant % 2 == 0) {
@@ -87,6 +92,11 @@ final class Faults {
             case NEW_ADDRESS -> paths.moveClients();
             case FORWARDER -> paths.restartBehindForwarder(victim);
             case UPGRADE, NARROW, LOSSY -> throw new IllegalArgumentException(step.fault() + " is injected apart");
+        }
+        if (step.fault() == Fault.OVERLOAD) { // its slow reads follow the leadership
+            group.members().forEach(node -> node.handOverWait().onFaultEnded(journal.nowNs()));
+        } else if (Fault.STALLS.contains(step.fault())) {
+            victim.handOverWait().onFaultEnded(journal.nowNs());
         }
         group.heal();
         journal.end(incident);

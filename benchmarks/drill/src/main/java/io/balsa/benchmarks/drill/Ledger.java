@@ -18,6 +18,7 @@ final class Ledger implements TypedMachine<Ledger.Order, String, Ledger.State> {
 
     private final Bug bug;
     private final LongConsumer sleepMillis;
+    private final Runnable beforeApply;
     private State state = new State(TreePMap.empty(), TreePMap.empty(), 0, "");
     private State older = state;
     private long reads;
@@ -50,16 +51,18 @@ final class Ledger implements TypedMachine<Ledger.Order, String, Ledger.State> {
 
     /** Makes a ledger whose slow calls take no time, for a copy. */
     Ledger(Bug bug) {
-        this(bug, millis -> {});
+        this(bug, millis -> {}, () -> {});
     }
 
-    Ledger(Bug bug, LongConsumer sleepMillis) {
+    Ledger(Bug bug, LongConsumer sleepMillis, Runnable beforeApply) {
         this.bug = bug;
         this.sleepMillis = sleepMillis;
+        this.beforeApply = beforeApply;
     }
 
     @Override
     public String apply(Order order) {
+        beforeApply.run();
         state = switch (order) {
             case Append append -> appended(append);
             case Remove(String key) ->

@@ -1,5 +1,6 @@
 package io.balsa.benchmarks.drill;
 
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Iterator;
@@ -29,6 +30,8 @@ import io.balsa.typed.TypedNode;
 public final class LedgerNode {
     static final String CLIENT_KEY = "client.key";
     static final String HOSTS_KEY = "hosts.key";
+
+    private static final long HANG_POLL_MS = 50;
 
     private LedgerNode() {
     }
@@ -74,7 +77,8 @@ public final class LedgerNode {
                 // The shards share the padding, and take snapshots as often as a single member.
                 .raft(raft -> raft.advertise(address).snapshotEveryBytes(Program.SNAPSHOT_EVERY_BYTES / shards)
                     .keepLogBytes(Program.KEEP_LOG_BYTES / shards));
-            nodes.add(serve(member, new Ledger(bug, LedgerNode::sleep), port));
+            final Path mark = hangMark(Shard.name(shard, shards));
+            nodes.add(serve(member, new Ledger(bug, LedgerNode::sleep, () -> hangWhileExists(mark)), port));
         }
         port.start();
         if (start == Program.Start.FOUND && id == 0) {
@@ -89,6 +93,17 @@ public final class LedgerNode {
             .answer(node.raft(), Ledger.STATE, any -> ledger.snapshot())
             .answer(node.raft(), Ledger.SLOW, ledger::slowly);
         return node;
+    }
+
+    /** Returns the file in the working directory that makes the state machine of this shard hang. */
+    static Path hangMark(String shard) {
+        return Path.of(shard + ".hangs");
+    }
+
+    private static void hangWhileExists(Path mark) {
+        while (Files.exists(mark) && !Thread.currentThread().isInterrupted()) {
+            sleep(HANG_POLL_MS);
+        }
     }
 
     private static void sleep(long millis) {

@@ -1,6 +1,8 @@
 package io.balsa.benchmarks.drill;
 
 import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 
@@ -19,6 +21,7 @@ final class Node {
     private final Journal journal;
     private Child process;
     private boolean endIsNoted;
+    private HandOverWait handOverWait = new HandOverWait();
 
     Node(String group, int id, Site site, Site.Place place, Journal journal) {
         this.name = group + "-" + id;
@@ -39,6 +42,19 @@ final class Node {
     synchronized void start(List<String> command) throws IOException {
         process = site.start(place, command, name);
         endIsNoted = false;
+        handOverWait = new HandOverWait();
+    }
+
+    /** Returns the wait of the present process. */
+    synchronized HandOverWait handOverWait() {
+        return handOverWait;
+    }
+
+    /** Counts the lines with this phrase that all of the member's processes have logged. */
+    long countLogged(String phrase) throws IOException {
+        final Path log = site.log(name);
+        return Files.notExists(log) ? 0
+            : Files.readAllLines(log).stream().filter(line -> line.contains(phrase)).count();
     }
 
     synchronized boolean wasStarted() {

@@ -186,7 +186,8 @@ public final class Run {
 
     private void startFaultsOf(Group group, Loops lanes, Random random) {
         final List<Fault> ofGroups =
-            faults.stream().filter(fault -> fault != Fault.UPGRADE && !Fault.OF_THE_LINK.contains(fault)).toList();
+            faults.stream().filter(fault -> fault != Fault.UPGRADE && !Fault.OF_THE_LINK.contains(fault))
+                .filter(fault -> fault != Fault.HUNG_MACHINE || group == service).toList();
         if (!ofGroups.isEmpty()) {
             final Faults injector = new Faults(group, site, journal);
             final Schedule schedule = new Schedule(ofGroups, random);

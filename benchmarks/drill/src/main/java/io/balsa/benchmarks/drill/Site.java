@@ -20,6 +20,8 @@ import io.balsa.benchmarks.hosts.Hosts;
 import io.balsa.benchmarks.hosts.Link;
 import io.balsa.benchmarks.hosts.Responder;
 import io.balsa.harness.Child;
+import io.balsa.harness.EmulatedDisk;
+import io.balsa.harness.EmulatedDisks;
 import io.balsa.harness.Launch;
 import io.balsa.raft.spi.Trees;
 import io.balsa.raft.testkit.FreePorts;
@@ -42,6 +44,7 @@ final class Site {
     private final Set<Fault> faults;
     private final Journal journal;
     private final Optional<Hosts> hosts;
+    private final Optional<EmulatedDisks> disks;
     private final List<Place> places = new ArrayList<>();
     private final Map<Place, Child> processes = new HashMap<>();
     private final Map<Place, Forwarder> forwarders = new HashMap<>();
@@ -79,7 +82,8 @@ final class Site {
     }
 
     /** Lays out the places. With {@code isolated}, this process must be {@link Hosts#isolated}. */
-    Site(Path dir, Path buffers, boolean isolated, Set<Fault> faults, int shards, Journal journal) throws IOException {
+    Site(Path dir, Path buffers, boolean isolated, Set<Fault> faults, int shards, Journal journal)
+        throws IOException, InterruptedException {
         this.dir = dir;
         this.journal = journal;
         this.faults = faults;
@@ -105,6 +109,8 @@ final class Site {
                 forwarders.put(place, new Forwarder(hosts(), number));
             }
         }
+        disks = faults.stream().noneMatch(Fault.NEED_EMULATED_DISKS::contains) ? Optional.empty()
+            : Optional.of(EmulatedDisks.create(work, buffers, places.stream().map(Place::volume).toList()));
         if (faults.contains(Fault.NEW_ADDRESS)) {
             moveClients(places.getFirst()); // an address that both groups shared would outlive a move
         }
@@ -125,6 +131,14 @@ final class Site {
 
     Hosts hosts() {
         return hosts.orElseThrow();
+    }
+
+    EmulatedDisk disk(Place place) {
+        return disks.orElseThrow().disks().get(place.number());
+    }
+
+    Path log(String name) {
+        return dir.resolve(name + ".log");
     }
 
     Forwarder forwarder(Place place) {
@@ -150,13 +164,23 @@ final class Site {
         if (isClosed) {
             throw new IOException("the drill is ending");
         }
-        final List<String> timed = !faults.contains(Fault.CLOCK) ? command
-            : Stream.concat(Clocks.prefix(place.home()).stream(), command.stream()).toList();
-        final Child process = Launch.of(hosts.map(all -> all.on(place.number(), timed)).orElse(timed))
+        final List<String> whole = Stream.concat(prefix(place), command.stream()).toList();
+        final Child process = Launch.of(hosts.map(all -> all.on(place.number(), whole)).orElse(whole))
             .in(place.home()).withoutSettings().start();
         processes.put(place, process);
-        Thread.ofPlatform().daemon().name(name + "-log").start(() -> keepLog(process, dir.resolve(name + ".log")));
+        Thread.ofPlatform().daemon().name(name + "-log").start(() -> keepLog(process, log(name)));
         return process;
+    }
+
+    /** Returns the words before a command that give it the disk and the clock of a place. Each preloads a library. */
+    private Stream<String> prefix(Place place) {
+        final Map<String, String> variables = new HashMap<>(disks.map(EmulatedDisks::variables).orElse(Map.of()));
+        if (faults.contains(Fault.CLOCK)) {
+            Clocks.variables(place.home())
+                .forEach((name, value) -> variables.merge(name, value, (first, second) -> first + ':' + second));
+        }
+        return Stream.concat(Stream.of("env"),
+            variables.entrySet().stream().map(variable -> variable.getKey() + '=' + variable.getValue()));
     }
 
     /** Puts the drill's time before each line, since a node's clock may be wrong. */

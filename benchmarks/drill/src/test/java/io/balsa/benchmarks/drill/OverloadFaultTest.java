@@ -41,7 +41,7 @@ final class OverloadFaultTest {
     @Test
     void workTakesItsTimeAndAGapInItsStreamIsNoted() {
         final List<Long> slept = new ArrayList<>();
-        final Ledger ledger = new Ledger(Bug.NONE, slept::add);
+        final Ledger ledger = new Ledger(Bug.NONE, slept::add, () -> {});
         assertEquals("xxx", ledger.apply(Ledger.ORDERS.decode(Ledger.ORDERS.encode(new Ledger.Work(5, 3, -1, 1)))));
         assertEquals(1, ledger.slowly(50));
         assertEquals(List.of(5L, 50L), slept);
