@@ -5,6 +5,8 @@ import java.util.List;
 import java.util.Optional;
 import java.util.stream.Collectors;
 
+import io.balsa.mmap.MmapConfig;
+
 /** Starts and administers the members of one kind of group. A call that the group fails to answer throws. */
 interface Program {
     /** Small enough that segments, snapshots and compaction occur within minutes. */
@@ -18,7 +20,8 @@ interface Program {
     enum Start { FOUND, AGAIN, REBUILD, JOIN }
 
     /** Holds what a member says of itself. */
-    record Status(String group, boolean leads, boolean votes, int level, long commitIndex, long appliedIndex) {
+    record Status(String group, boolean leads, boolean votes, int level, long commitIndex, long appliedIndex,
+                  long durableIndex) {
     }
 
     /** Returns the command line of a node. For a newcomer, {@code members} begins with the node that leaves. */
@@ -51,6 +54,11 @@ interface Program {
     /** Returns about the most that the log holds. A member that misses more needs a snapshot. */
     default int logBytes() {
         return SEGMENT_BYTES + SNAPSHOT_EVERY_BYTES + KEEP_LOG_BYTES;
+    }
+
+    /** Returns how much of the log a member keeps in memory, which bounds what a leader has not forced. */
+    default int tailBytes() {
+        return MmapConfig.defaults().tailBytes();
     }
 
     /** Offers far more than the group can serve for so long, and returns once those callers have left. */

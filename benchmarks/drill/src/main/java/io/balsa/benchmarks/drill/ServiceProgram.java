@@ -21,6 +21,7 @@ import io.balsa.raft.spi.RaftException;
 /** Runs the typed service as {@link LedgerNode}s, and reaches it with a remote client. */
 final class ServiceProgram implements Program {
     private static final int HOSTED_SEGMENT_BYTES = 2 << 20;
+    private static final int HOSTED_TAIL_BYTES = 2 << 20;
 
     private final List<String> addresses;
     private final BalsaClient.Builder clients;
@@ -120,6 +121,11 @@ final class ServiceProgram implements Program {
     public int logBytes() {
         return shards.size() == 1 ? Program.super.logBytes()
             : HOSTED_SEGMENT_BYTES + (SNAPSHOT_EVERY_BYTES + KEEP_LOG_BYTES) / shards.size();
+    }
+
+    @Override
+    public int tailBytes() {
+        return shards.size() == 1 ? Program.super.tailBytes() : HOSTED_TAIL_BYTES;
     }
 
     @Override

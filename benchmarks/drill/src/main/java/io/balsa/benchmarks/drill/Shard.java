@@ -48,7 +48,7 @@ final class Shard {
         final Membership members = status.members().membership();
         return new Program.Status(name(), status.role() == Role.LEADER,
             status.voter() && members.find(node.id()).filter(Membership.Member::votes).isPresent(), members.level(),
-            status.commitIndex(), status.appliedIndex());
+            status.commitIndex(), status.appliedIndex(), status.durableIndex());
     }
 
     /** Makes a read and a write, and returns whether the feed then goes beyond that read. */

@@ -4,6 +4,8 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.Locale;
 import java.util.Optional;
 
@@ -15,17 +17,19 @@ import io.balsa.raft.spi.RaftException;
 final class StallFaults {
     /** Adds 20 s to the 10 s that Balsa promises, for a hand-over that fails on a busy host, and for the checks. */
     private static final Duration ALLOWED = Duration.ofSeconds(30);
-    private static final Duration SLOW_FORCE = Duration.ofMillis(1_500);
-    /** A padding that takes this long has waited for the slow disk. */
+    private static final Duration SLOW_FORCE = Duration.ofSeconds(2);
+    /** A padding that takes this long at a nearly full tail has waited for the disk, and not just for a processor. */
     private static final Duration HELD_UP = Duration.ofSeconds(1);
     /** Such paddings may together take this long while the leader stays. */
-    private static final Duration ALLOWED_HELD_UP = Duration.ofSeconds(15);
-    private static final Duration POLL = Duration.ofMillis(50);
+    private static final Duration ALLOWED_HELD_UP = Duration.ofSeconds(10);
+    private static final Duration POLL = Duration.ofMillis(20);
     private static final String WARNING = "has stalled: a force";
 
     private final Group group;
     private final Site site;
     private final Journal journal;
+    /** Holds the commit index after each padding that the slow disk has yet to force. */
+    private final List<Long> unforced = new ArrayList<>();
     private long beganNs;
     private long heldUpNs;
 
@@ -40,11 +44,15 @@ final class StallFaults {
         final EmulatedDisk disk = site.disk(node.place());
         beganNs = journal.nowNs();
         heldUpNs = 0;
+        unforced.clear();
         disk.slow(SLOW_FORCE);
         if (mustHandOver(node)) {
             final Optional<Duration> took = await(() -> {
-                pad();
-                return anotherLeads(node);
+                if (anotherLeads(node)) {
+                    return true;
+                }
+                pad(node);
+                return false;
             });
             if (took.isPresent() || heldUpNs > ALLOWED_HELD_UP.toNanos()) {
                 judge(journal, "a leader other than " + node, beganNs, took);
@@ -57,14 +65,18 @@ final class StallFaults {
         disk.slow(Duration.ZERO);
     }
 
-    private void pad() {
+    private void pad(Node slow) {
+        final boolean isNearlyFull = unforced.size() >= group.program().tailBytes() / 4 * 3 / Program.LARGE_PAD_BYTES;
         final long askedNs = journal.nowNs();
         try {
             group.program().pad(Program.LARGE_PAD_BYTES);
         } finally {
             final long tookNs = journal.nowNs() - askedNs;
-            heldUpNs += tookNs >= HELD_UP.toNanos() ? tookNs : 0;
+            heldUpNs += isNearlyFull && tookNs >= HELD_UP.toNanos() ? tookNs : 0;
         }
+        final Program.Status status = group.program().status(slow);
+        unforced.add(status.commitIndex());
+        unforced.removeIf(index -> index <= status.durableIndex());
     }
 
     void hangDisk(Node node, Duration length) throws IOException, InterruptedException {

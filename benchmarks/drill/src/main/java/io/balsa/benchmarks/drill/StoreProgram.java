@@ -97,7 +97,7 @@ final class StoreProgram implements Program {
         }
         return new Status("store", status.get("role").getAsString().equalsIgnoreCase("leader"),
             status.get("standing").getAsString().equals("voter"), level, status.get("commitIndex").getAsLong(),
-            status.get("appliedIndex").getAsLong());
+            status.get("appliedIndex").getAsLong(), status.get("durableIndex").getAsLong());
     }
 
     @Override

@@ -21,7 +21,7 @@ final class GroupTest {
         for (int shard = 0; shard < SHARDS; shard++) {
             final String name = Shard.name(shard, SHARDS);
             final List<List<Program.Status>> nodes = healthy();
-            nodes.get(shard % Group.MEMBERS).set(shard, new Program.Status(name, leads, votes, 1, 9, applied));
+            nodes.get(shard % Group.MEMBERS).set(shard, new Program.Status(name, leads, votes, 1, 9, applied, 9));
             final String why = assertThrows(RaftException.class, () -> Group.requireHealthy(nodes, nodes)).getMessage();
             assertTrue(why.contains(name + ","), why);
         }
@@ -32,8 +32,8 @@ final class GroupTest {
         for (int node = 0; node < Group.MEMBERS; node++) {
             nodes.add(new ArrayList<>());
             for (int shard = 0; shard < SHARDS; shard++) {
-                nodes.getLast()
-                    .add(new Program.Status(Shard.name(shard, SHARDS), shard % Group.MEMBERS == node, true, 1, 9, 9));
+                nodes.getLast().add(
+                    new Program.Status(Shard.name(shard, SHARDS), shard % Group.MEMBERS == node, true, 1, 9, 9, 9));
             }
         }
         return nodes;
