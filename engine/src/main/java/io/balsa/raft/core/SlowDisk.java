@@ -21,6 +21,8 @@ final class SlowDisk {
     private long othersNs;
     private long spellNs = NO_SPELL;
     private long sinceRefusalNs;
+    /** How much longer a stall of all disks excuses this one. Such a stall does not end everywhere at once. */
+    private long excusedNs;
 
     SlowDisk(LogTerms log, long stallNs, long electionTimeoutNs) {
         this.log = log;
@@ -35,18 +37,23 @@ final class SlowDisk {
     void lead() {
         others.reset();
         othersNs = 0;
+        excusedNs = 0;
         spellNs = NO_SPELL;
     }
 
     /** Measures this server's disk, in every role. */
     void measureOwn(long forcedIndex, long elapsedNs) {
         own.advance(forcedIndex, log.lastIndex(), elapsedNs);
+        excusedNs = Math.max(0, excusedNs - elapsedNs);
     }
 
     /** Measures a majority without this leader, which holds {@code matchIndex} and reports {@code reportedLagNs}. */
     void measureOthers(long matchIndex, long reportedLagNs, long elapsedNs) {
         others.advance(matchIndex, log.lastIndex(), elapsedNs);
         othersNs = Math.max(others.ns(), reportedLagNs);
+        if (othersNs >= stallNs / 2 && !isMuchSlower()) {
+            excusedNs = stallNs / 2;
+        }
     }
 
     /** Begins, prolongs or ends the spell. {@code hasRefused} says whether the log has kept a command waiting. */
@@ -73,9 +80,9 @@ final class SlowDisk {
         return own.ns() >= slowNs;
     }
 
-    /** Returns whether the other disks are so slow that they would soon seem to hang as well. */
+    /** Returns whether the other disks are, or just were, so slow that they would soon seem to hang as well. */
     boolean isSlowForAll() {
-        return othersNs >= stallNs / 2 && !isMuchSlower();
+        return excusedNs > 0;
     }
 
     /** Returns the lag of this server's disk, or 0 if it is too short to change a leader's verdict. */

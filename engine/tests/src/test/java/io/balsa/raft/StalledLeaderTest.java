@@ -234,6 +234,31 @@ class StalledLeaderTest {
     }
 
     @Test
+    void aStallOfAllDisksMovesNothingThoughItEndsLastAtTheLeader() {
+        start();
+        hangAllDisksAndFreeTheFollowers();
+        assertStays(1_000);
+        group.log(1).hangs = false;
+        assertStays(2 * STALL_MS);
+    }
+
+    @Test
+    void aDiskThatHangsOnAfterAStallOfAllIsLeft() {
+        start();
+        hangAllDisksAndFreeTheFollowers();
+        assertHandsOver(Stall.HUNG_DISK, 1_000, STALL_MS);
+    }
+
+    private void hangAllDisksAndFreeTheFollowers() {
+        for (int id = 1; id <= 3; id++) {
+            group.log(id).hangs = true;
+        }
+        assertStays(8_000);
+        group.log(2).hangs = false;
+        group.log(3).hangs = false;
+    }
+
+    @Test
     void aLeaderThatTheMajorityNeedsStays() {
         start();
         group.network.cut(1, 3);
