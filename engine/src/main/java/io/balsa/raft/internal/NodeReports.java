@@ -5,6 +5,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.OptionalLong;
 
+import io.balsa.raft.Leadership;
 import io.balsa.raft.Outcome;
 import io.balsa.raft.RaftMetrics;
 import io.balsa.raft.RaftStatus;
@@ -80,11 +81,31 @@ public final class NodeReports {
             RaftMetrics.PendingForce.NONE, parts.effects.meters().startedEarly());
     }
 
-    /** Adds {@code force} to the loop's metrics. A loop that waits for a force cannot report it. */
-    static RaftMetrics with(RaftMetrics ofLoop, RaftMetrics.PendingForce force) {
-        return new RaftMetrics(ofLoop.status(), ofLoop.clockNs(), ofLoop.leaderContactNs(), ofLoop.leaderCommitIndex(),
-            ofLoop.elections(), ofLoop.calls(), ofLoop.stages(), ofLoop.disk(), ofLoop.followers(),
-            ofLoop.clockOffsets(), ofLoop.leases(), ofLoop.replies(), force, ofLoop.earlyElections());
+    /** Updates the loop's last metrics with what a loop that waits for a force cannot report. */
+    static RaftMetrics updated(RaftMetrics last, Leadership now, RaftMetrics.PendingForce force) {
+        final RaftStatus status = updated(last.status(), now);
+        final boolean leads = status.role() == Role.LEADER;
+        return new RaftMetrics(status, last.clockNs(), last.leaderContactNs(),
+            status.leaderId() == NO_LEADER ? OptionalLong.empty() : last.leaderCommitIndex(), last.elections(),
+            last.calls(), last.stages(), last.disk(), leads ? last.followers() : List.of(),
+            leads ? last.clockOffsets() : RaftMetrics.ClockOffsets.NONE, last.leases(), last.replies(),
+            force, last.earlyElections());
+    }
+
+    /**
+     * Takes a leadership that has ended out of the loop's last status. A leader that hands over for a hung disk then
+     * waits for the force of its vote, and would seem to lead for as long. The term stays, since the next one may not
+     * be durable yet.
+     */
+    static RaftStatus updated(RaftStatus last, Leadership now) {
+        if (last.role() != Role.LEADER || now.leads()) {
+            return last;
+        }
+        return new RaftStatus(last.nodeId(), Role.FOLLOWER, last.term(), NO_LEADER, last.lastIndex(),
+            last.durableIndex(), last.commitIndex(), last.appliedIndex(), last.voter(), last.clusterId(),
+            last.durability(), last.quorumTrouble(), last.elections(), last.peers(), last.framesDropped(),
+            last.sendsRefused(), last.snapshots(), last.stateCheck(), last.slowApplies(), last.stages(), last.failure(),
+            last.members(), last.removed());
     }
 
     /** Returns what keeps the group from working, in words for an operator, or empty. */

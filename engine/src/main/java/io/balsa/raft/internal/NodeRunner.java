@@ -392,14 +392,14 @@ public abstract class NodeRunner<R extends @Nullable Object> {
             Threads.pause(pollNs);
             pollNs += pollNs / 8; // a loop that hangs must not keep its monitor busy
         }
-        return status;
+        return NodeReports.updated(status, parts.leadership.get());
     }
 
     /** Asks the loop for fresh metrics. It waits, and falls back to the last known ones, as {@code status()} does. */
     public RaftMetrics metrics() {
         metricsAsked = true;
         status();
-        return NodeReports.with(metrics, diskStall.read());
+        return NodeReports.updated(metrics, parts.leadership.get(), diskStall.read());
     }
 
     /** Notes that the member is about to be closed, so that silent peers are no reason for a warning. */

@@ -10,6 +10,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.OptionalInt;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CountDownLatch;
@@ -235,6 +236,31 @@ class RaftNodeTest {
                 heldBack.countDown();
             }
             Poll.await("the force ends", () -> group.node(sick).metrics().pendingForce().ageNs() == 0);
+        }
+    }
+
+    @Test
+    @Tag("system")
+    void aFormerLeaderWhoseVoteHangsReportsNoLeadership() {
+        try (NodeGroup group = new NodeGroup(3, Duration.ofMillis(500), Duration.ofMillis(20))) {
+            final int leader = group.leader();
+            final RaftNode<Integer> sick = group.node(leader);
+            Poll.await("its metrics show the followers", () -> sick.metrics().followers().size() == 2);
+            final CountDownLatch heldBack = new CountDownLatch(1);
+            group.storage(leader).votes.heldBack = heldBack;
+            try {
+                Poll.await("it has handed over", () -> {
+                    sick.handOver(OptionalInt.empty(), Duration.ofMillis(100)); // the answer waits for the vote
+                    return !sick.leadership().leads();
+                });
+                assertEquals(Role.FOLLOWER, sick.status().role());
+                final RaftMetrics metrics = sick.metrics();
+                assertEquals(Role.FOLLOWER, metrics.status().role());
+                assertEquals(Outcome.Rejected.NO_LEADER, metrics.status().leaderId());
+                assertEquals(List.of(), metrics.followers());
+            } finally {
+                heldBack.countDown();
+            }
         }
     }
 

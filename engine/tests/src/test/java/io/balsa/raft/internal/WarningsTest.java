@@ -65,7 +65,8 @@ class WarningsTest {
             + " began before the timeout. If that node still runs, look for a firewall that rejects its traffic"),
             lines.all);
         final RaftMetrics metrics = NodeReports.metrics(parts, new DutyCycle(parts).status());
-        assertEquals(1, NodeReports.with(metrics, RaftMetrics.PendingForce.NONE).earlyElections());
+        assertEquals(1,
+            NodeReports.updated(metrics, parts.leadership.get(), RaftMetrics.PendingForce.NONE).earlyElections());
     }
 
     @Test
