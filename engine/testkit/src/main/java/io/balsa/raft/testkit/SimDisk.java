@@ -96,6 +96,7 @@ public final class SimDisk implements CommittedLog.Disk {
     private Faults.Disk faults;
     private Faults.Snapshots snapshotFaults = Faults.Snapshots.NONE;
     private boolean full;
+    private boolean hasBeenFull;
     private long currentTerm;
     private int votedFor = VoteStore.NOBODY;
     private long boots;
@@ -496,6 +497,7 @@ public final class SimDisk implements CommittedLog.Disk {
     /** Sets whether the disk is full, and so refuses entries and snapshots. */
     public void setFull(boolean full) {
         this.full = full;
+        hasBeenFull |= full;
     }
 
     /** Makes every later force fail. */
@@ -553,6 +555,10 @@ public final class SimDisk implements CommittedLog.Disk {
 
     boolean isFull() {
         return full;
+    }
+
+    boolean hasBeenFull() {
+        return hasBeenFull;
     }
 
     int nodeId() {

@@ -166,11 +166,12 @@ final class SimLeases<R> {
             ask(node, priorities, agent -> agent.setPriorities(priorities));
         });
         final long startNs = world.schedule().now();
+        final long waitNs = world.nodes().stream().anyMatch(node -> node.disk().hasBeenFull()) ? STALL_WAIT_NS : 0;
         long restsSinceNs = startNs;
         final long termBefore = newestTerm;
         long term = newestTerm;
         while (world.schedule().now() - restsSinceNs < REST_TIMEOUTS * timeoutNs) {
-            if (world.schedule().now() - startNs > STALL_WAIT_NS + MAX_TIMEOUTS * timeoutNs) {
+            if (world.schedule().now() - startNs > waitNs + MAX_TIMEOUTS * timeoutNs) {
                 throw new Violation("Priorities: after " + MAX_TIMEOUTS + " healthy election timeouts the best voter"
                     + " has not kept the lead; term " + newestTerm + " is led by "
                     + leader().flatMap(SimNode::process).map(process -> process.agent().status()));
