@@ -1,7 +1,9 @@
 package io.balsa.aeron.internal.driver;
 
 import static io.balsa.aeron.internal.driver.PortWatch.ANSWER_NS;
+import static io.balsa.aeron.internal.driver.PortWatch.MAX_QUIET_NS;
 import static io.balsa.aeron.internal.driver.PortWatch.QUIET_NS;
+import static io.balsa.aeron.internal.driver.PortWatch.REREAD_NS;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
@@ -96,6 +98,45 @@ class PortWatchTest {
     }
 
     @Test
+    void frequentShortPausesLeaveASearchForTheCrash() {
+        onProbe = () -> watch.onReply(nowNs);
+        for (int burst = 0; burst < 1_005; burst++) {
+            send(10);
+            pass(2 * QUIET_NS);
+        }
+        send(10);
+        onProbe = () -> watch.onUnreachable(nowNs);
+        pass(MAX_QUIET_NS + ANSWER_NS);
+        assertTrue(watch.isClosed());
+    }
+
+    @ParameterizedTest(name = "an error {0} ms into the search")
+    @CsvSource({"0, 25", "20, 5", "60, 1"})
+    void theFirstProbeOfASearchConfirmsAnError(int ageMs, int closedAfterMs) {
+        roundTripNs = 10 * MILLI_NS;
+        send(4);
+        pass(QUIET_NS + ageMs * MILLI_NS);
+        watch.onUnreachable(nowNs);
+        pass(closedAfterMs * MILLI_NS - 1);
+        assertFalse(watch.isClosed());
+        pass(1);
+        assertTrue(watch.isClosed());
+    }
+
+    @Test
+    void aReplyBehindTheErrorOfAnOldSearchRefutesIt() {
+        send(4);
+        pass(3 * QUIET_NS);
+        watch.onUnreachable(nowNs);
+        pass(REREAD_NS - 1);
+        assertFalse(watch.isClosed());
+        onProbe = () -> watch.onReply(nowNs);
+        watch.onReply(nowNs);
+        pass(LONG_NS);
+        assertFalse(watch.isClosed());
+    }
+
+    @Test
     void silenceEndsASearchAndClosesNothing() {
         send(4);
         pass(LONG_NS);
@@ -105,7 +146,7 @@ class PortWatchTest {
     }
 
     @ParameterizedTest(name = "{0} datagrams every {1} ms")
-    @CsvSource({"1, 2, 0", "1, 50, 0", "2, 30, 0", "1, 15, 115", "10, 50, 115"})
+    @CsvSource({"1, 2, 0", "1, 50, 0", "2, 30, 0", "1, 15, 103", "10, 50, 115"})
     void tenThousandDatagramsPayForFewProbes(int burst, int pauseMs, int expected) {
         onProbe = () -> watch.onReply(nowNs);
         for (int sent = 0; sent < 10_000; sent += burst) {
