@@ -64,7 +64,7 @@
  * <li>The system {@code typed} blocks in {@code TypedNode.submit}, with a record of a key and a string. In a closed
  * loop in one JVM each outstanding command is a virtual thread that repeats the call. Elsewhere each command starts a
  * virtual thread. It keeps the default snapshots, while {@code balsa} takes them only on request.
- * {@code typedcalls} is the same with the log writer {@code CALLS}.
+ * {@code typedcalls} is the same with the log writer {@code CALLS}, and {@code typedzgc} with generational ZGC.
  * <li>The system {@code stream} has the same records and snapshots. One thread calls {@code submitAsync} of one
  * {@code TypedNode.stream()} at the leader, and for {@code followerstream} at a follower.
  * <li>{@code jgroupstyped} and {@code jgroupsstream} give jgroups-raft the records, codec, state machine and way of

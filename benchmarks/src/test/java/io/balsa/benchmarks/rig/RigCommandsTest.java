@@ -7,6 +7,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import java.time.Duration;
 import java.util.List;
 
+import io.balsa.benchmarks.rig.peers.Contender;
 import io.balsa.benchmarks.rig.plan.OptionParser;
 import io.balsa.benchmarks.rig.plan.Plan;
 import io.balsa.benchmarks.rig.scenarios.overload.OverloadPlan;
@@ -34,6 +35,15 @@ final class RigCommandsTest {
         assertEquals(List.of("--enable-preview", "-Da=1,2"),
             Plan.parse(List.of("--jvm", "-Xmx2g", "--jvm", "--enable-preview  -Da=1,2 ")).jvmOptions());
         assertEquals(List.of("@pom.xml"), Plan.parse(words("--jvm @pom.xml")).jvmOptions());
+    }
+
+    @Test
+    void zgcIsGenerationalOnEveryJdkAndRunsOnlyWhenNamed() {
+        final Contender zgc = Plan.parse(words("--systems typedzgc")).systems().getFirst();
+        assertEquals(List.of("-XX:+UseZGC", "-XX:+ZGenerational"), zgc.jvmOptions(21));
+        assertEquals(List.of("-XX:+UseZGC"), zgc.jvmOptions(25));
+        assertEquals(Contender.TYPED.family(), zgc.family());
+        Plan.parse(List.of()).systems().forEach(system -> assertEquals(List.of(), system.jvmOptions(25)));
     }
 
     @Test

@@ -3,6 +3,7 @@ package io.balsa.benchmarks.rig.peers;
 import java.io.Closeable;
 import java.io.IOException;
 import java.util.Arrays;
+import java.util.List;
 import java.util.Locale;
 import java.util.Optional;
 import java.util.stream.Collectors;
@@ -29,6 +30,7 @@ public enum Contender {
     SEALED("Balsa, sealed", "as Balsa, with a cluster key"),
     CALLS("Balsa, by calls", "as Balsa, with the log writer CALLS"),
     TYPEDCALLS("Balsa, typed, by calls", "as typed submit, with the log writer CALLS"),
+    TYPEDZGC("Balsa, typed, ZGC", "as typed submit, with generational ZGC in place of the JVM's default collector"),
     BATCHED("Balsa, batch interval", "as Balsa, with the batchInterval of --batch-ms; forced only"),
     CLIENT("Balsa, remote stream", "as Balsa, with sessions; one ordered stream of a BalsaClient, sealed with a client "
         + "key; processes only"),
@@ -77,13 +79,21 @@ public enum Contender {
         return SystemColour.valueOf(name());
     }
 
+    /** Returns the options that its JVMs need on the JDK {@code release}. Before 23, ZGC has generations on request. */
+    public List<String> jvmOptions(int release) {
+        if (this != TYPEDZGC) {
+            return List.of();
+        }
+        return release < 23 ? List.of("-XX:+UseZGC", "-XX:+ZGenerational") : List.of("-XX:+UseZGC");
+    }
+
     public boolean isFloor() {
         return this == FILES || this == MAPPED || this == UDP || this == TCP;
     }
 
     public boolean isBalsa() {
         return this == BALSA || this == TYPED || this == STREAM || this == SEALED || this == CALLS || this == BATCHED
-            || this == FOLLOWERSTREAM || this == TYPEDCALLS;
+            || this == FOLLOWERSTREAM || this == TYPEDCALLS || this == TYPEDZGC;
     }
 
     /** Tells whether it can be measured with emulated disks and state machines. */
@@ -99,7 +109,7 @@ public enum Contender {
     public Optional<Contender> counterpart() {
         return switch (this) {
             case BALSA, CALLS, BATCHED -> Optional.of(JGROUPS);
-            case TYPED, TYPEDCALLS -> Optional.of(JGROUPSTYPED);
+            case TYPED, TYPEDCALLS, TYPEDZGC -> Optional.of(JGROUPSTYPED);
             case STREAM -> Optional.of(JGROUPSSTREAM);
             default -> Optional.empty();
         };
@@ -108,7 +118,7 @@ public enum Contender {
     /** Returns the system that stands for all with the same kind of commands and way of waiting. */
     public Contender family() {
         return switch (this) {
-            case TYPED, TYPEDCALLS, JGROUPSTYPED -> JGROUPSTYPED;
+            case TYPED, TYPEDCALLS, TYPEDZGC, JGROUPSTYPED -> JGROUPSTYPED;
             case STREAM, FOLLOWERSTREAM, JGROUPSSTREAM -> JGROUPSSTREAM;
             default -> JGROUPS;
         };
@@ -126,7 +136,7 @@ public enum Contender {
     /** Tells whether it is measured only where the command line names it. */
     public boolean isOptional() {
         return this == TCP || this == CALLS || this == BATCHED || this == CLIENT || this == RATISCLIENT
-            || this == FOLLOWERSTREAM || this == TYPEDCALLS || isOtherLoad();
+            || this == FOLLOWERSTREAM || this == TYPEDCALLS || this == TYPEDZGC || isOtherLoad();
     }
 
     /** Whether its nodes take operations in their own process; else they come through the system's own client. */
@@ -136,7 +146,8 @@ public enum Contender {
 
     public boolean hasReads() {
         return !isFloor() && this != TYPED && this != STREAM && this != AERON && this != CLIENT
-            && this != RATISCLIENT && this != FOLLOWERSTREAM && this != TYPEDCALLS && !isTypedPeer();
+            && this != RATISCLIENT && this != FOLLOWERSTREAM && this != TYPEDCALLS && this != TYPEDZGC
+            && !isTypedPeer();
     }
 
     /** Without writes, the reads of Ratis and jgroups-raft wait for no other node. */
@@ -184,7 +195,7 @@ public enum Contender {
             case BALSA -> layout != Layout.SOCKETS || forced;
             case SEALED, CALLS, SOFAJRAFT -> layout != Layout.SOCKETS;
             case BATCHED -> layout != Layout.SOCKETS && forced;
-            case TYPED, TYPEDCALLS, STREAM, JGROUPS, JGROUPSTYPED, JGROUPSSTREAM, AERON, RATIS ->
+            case TYPED, TYPEDCALLS, TYPEDZGC, STREAM, JGROUPS, JGROUPSTYPED, JGROUPSSTREAM, AERON, RATIS ->
                 layout == Layout.JVM || layout == Layout.PROCESSES;
         };
     }
@@ -217,7 +228,7 @@ public enum Contender {
     private Subject subject(Layout layout, Setting setting, Nodes nodes) {
         return switch (this) {
             case BALSA, TYPED, STREAM, SEALED, CALLS, BATCHED, JGROUPS, JGROUPSTYPED, JGROUPSSTREAM, SOFAJRAFT, RATIS,
-                TYPEDCALLS -> new GateSubject(nodes, false);
+                TYPEDCALLS, TYPEDZGC -> new GateSubject(nodes, false);
             case FOLLOWERSTREAM -> throw new IllegalArgumentException(this + " is measured in one JVM");
             case CLIENT -> new ClientSubject(nodes);
             case RATISCLIENT -> new RatisClientSubject(nodes);
@@ -240,7 +251,7 @@ public enum Contender {
             ? MmapConfig.defaults().withWriter(MmapConfig.Writer.CALLS) : MmapConfig.defaults();
         return switch (this) {
             case BALSA, SEALED, BATCHED, CALLS -> new BalsaMember(id, setting, answers, this == SEALED, log);
-            case TYPED, TYPEDCALLS -> new TypedMember(id, setting, answers, false, log);
+            case TYPED, TYPEDCALLS, TYPEDZGC -> new TypedMember(id, setting, answers, false, log);
             case STREAM, FOLLOWERSTREAM -> new TypedMember(id, setting, answers, true, log);
             case JGROUPS -> new JgroupsMember(id, setting, answers);
             case JGROUPSTYPED, JGROUPSSTREAM -> new TypedJgroupsMember(id, setting, answers, this == JGROUPSSTREAM);
@@ -258,7 +269,7 @@ public enum Contender {
             case RATISCLIENT -> RatisMember.forClients(id, setting);
             case AERON -> new AeronClusterNode(id, setting, layout);
             case BALSA, TYPED, STREAM, SEALED, CALLS, BATCHED, JGROUPS, JGROUPSTYPED, JGROUPSSTREAM, SOFAJRAFT, RATIS,
-                TYPEDCALLS, FOLLOWERSTREAM, ETCD, REDIS, FOLLOWER, COUNTER, SCRIPT, FILES, MAPPED, UDP, TCP ->
+                TYPEDCALLS, TYPEDZGC, FOLLOWERSTREAM, ETCD, REDIS, FOLLOWER, COUNTER, SCRIPT, FILES, MAPPED, UDP, TCP ->
                 throw new IllegalArgumentException(this + " is not started so");
         };
     }

@@ -20,7 +20,7 @@ public final class Trimming {
 
     private static String of(Contender system) {
         return switch (system) {
-            case BALSA, TYPED, TYPEDCALLS, STREAM, FOLLOWERSTREAM, SEALED, CALLS, BATCHED, CLIENT ->
+            case BALSA, TYPED, TYPEDCALLS, TYPEDZGC, STREAM, FOLLOWERSTREAM, SEALED, CALLS, BATCHED, CLIENT ->
                 "keeps " + (BalsaMember.KEPT_BYTES >> 20) + " MiB";
             case JGROUPS, JGROUPSTYPED, JGROUPSSTREAM -> "cuts its one file at the commit index";
             case AERON -> "purges the archive's segments before the snapshot";

@@ -29,7 +29,7 @@ public final class PlanOptions {
         "files, mapped, udp (the floors), balsa, typed (its submit), stream (its typed stream), sealed (with a cluster "
             + "key), jgroups, jgroupstyped and jgroupsstream (with the work of typed and stream), aeron, sofajraft, "
             + "ratis, etcd, redis (default: all that are installed)",
-        "only when named: calls and typedcalls (balsa and typed with the log writer CALLS), "
+        "only when named: calls and typedcalls (balsa and typed with the log writer CALLS), typedzgc (typed on ZGC), "
             + "batched (with a batch interval); in one JVM followerstream (stream at a follower); as processes "
             + "client (Balsa's remote stream) and ratisclient; at sockets follower (SET there), counter (INCR of one "
             + "key) and script (the same by EVAL)",

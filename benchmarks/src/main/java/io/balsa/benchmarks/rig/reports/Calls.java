@@ -28,7 +28,7 @@ public final class Calls {
         }
         final String call = switch (system) {
             case BALSA, SEALED, CALLS, BATCHED -> read ? "RaftNode.offerRead" : "RaftNode.offer";
-            case TYPED, TYPEDCALLS -> "TypedNode.submit on virtual threads";
+            case TYPED, TYPEDCALLS, TYPEDZGC -> "TypedNode.submit on virtual threads";
             case STREAM, FOLLOWERSTREAM -> "CommandStream.submitAsync of a TypedNode";
             case CLIENT -> "CommandStream.submitAsync of a BalsaClient";
             case RATISCLIENT -> "RaftClient.async().send";

@@ -62,7 +62,8 @@ public final class RatioReport {
     }
 
     private static boolean isCompared(String one, String other) {
-        if (one.equals(Contender.TYPEDCALLS.toString()) && other.equals(Contender.TYPED.toString())) {
+        if ((one.equals(Contender.TYPEDCALLS.toString()) || one.equals(Contender.TYPEDZGC.toString()))
+            && other.equals(Contender.TYPED.toString())) {
             return true;
         }
         return other.startsWith(one + Build.MARK) || Contender.named(one.split(Build.MARK, -1)[0]).counterpart()

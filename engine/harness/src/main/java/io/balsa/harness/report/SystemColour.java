@@ -10,6 +10,7 @@ public enum SystemColour {
     SEALED("#8a8f12"),
     CALLS("#8fd6a8"),
     TYPEDCALLS("#3d7a1f"),
+    TYPEDZGC("#9be36b"),
     BATCHED("#2f8f83"),
     CLIENT("#0d5c73"),
     FOLLOWER("#3ecf8e"),
