@@ -10,10 +10,12 @@
  *  NodeDirectory   finds out whose the directory is, formats or empties it
  * </pre>
  *
- * <p>docs/embedding.md describes starts, backups and restores, and docs/state-on-disk.md what a start does with the
- * mark of an {@code OnDisk} state machine. Before it creates a directory, a start refuses contradictory options,
- * missing flags and unsupported libraries. The file {@code .state-on-disk} makes a rebuild without the state machine
- * refuse to empty the directory; {@code MmapStorage.prepareRebuild} empties any directory.
+ * <p>docs/embedding.md describes starts, docs/recovery.md backups and restores, and docs/state-on-disk.md what a start
+ * does with the mark of an {@code OnDisk} state machine.
+ *
+ * <p>Before it creates a directory, a start refuses contradictory options, missing flags and unsupported libraries. The
+ * file {@code .state-on-disk} makes a rebuild without the state machine refuse to empty the directory;
+ * {@code MmapStorage.prepareRebuild} empties any directory.
  *
  * <h2>How buffers grow</h2>
  * The ring of proposals and the tail of the log grow when they are full, a command is too long for them, or a follower

@@ -14,13 +14,13 @@ import java.util.regex.Pattern;
 import io.balsa.node.ExitStatus;
 import org.junit.jupiter.api.Test;
 
-/** The table of exit statuses in docs/operations.md, the help and the code say the same. */
+/** The table of exit statuses in docs/command-line.md, the help and the code say the same. */
 final class ExitStatusTableTest {
     private static final Pattern ROW = Pattern.compile("(?m)^\\| (\\d+) \\| (.*) \\|$");
 
     @Test
     void docsHelpAndCodeAgree() throws Exception {
-        final String page = Files.readString(Path.of("../docs/operations.md"));
+        final String page = Files.readString(Path.of("../docs/command-line.md"));
         final String section = page.substring(page.indexOf("## Exit status"));
         final Map<String, String> documented = new TreeMap<>();
         final Matcher rows = ROW.matcher(section);

@@ -101,7 +101,7 @@ final class ScriptFormsTest {
 
     /** The closing {@code cat} shows that the form has left the script's own input unread. */
     private static void run(String command, String text, String output) throws Exception {
-        final String form = Files.readAllLines(Path.of("../docs/operations.md")).stream()
+        final String form = Files.readAllLines(Path.of("../docs/command-line.md")).stream()
             .dropWhile(line -> !line.equals("## Arguments"))
             .filter(line -> line.startsWith("    ") && line.contains("balsa " + command + " "))
             .findFirst().orElseThrow();

@@ -54,6 +54,6 @@
  * <p>Hosted members also compare their founders: {@code FoundingFence} keeps foundings on different hosts apart, grown
  * or not. {@code MissingFounders} finds the hosts for which a new group waits.
  *
- * <p>docs/operations.md lists the cases in which a member that is out is not told.
+ * <p>docs/members.md lists the cases in which a member that is out is not told.
  */
 package io.balsa.raft.internal.identity;
