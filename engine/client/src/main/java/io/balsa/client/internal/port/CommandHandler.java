@@ -41,6 +41,7 @@ public final class CommandHandler<R extends @Nullable Object> {
     private final LocalMember<R> member;
     private final CommandCheck<?> commands;
     private final ReplyWriter<R> replies;
+    private final HangWatch hangWatch;
     /** For callers that the port does not watch. */
     private final Duration timeout;
     private final int maxCommandBytes;
@@ -49,14 +50,17 @@ public final class CommandHandler<R extends @Nullable Object> {
     private final Quota underWay;
     private final ReplySizes sizes = new ReplySizes();
 
-    private CommandHandler(LocalMember<R> member, CommandCheck<?> commands, ReplyWriter<R> replies) {
+    private CommandHandler(LocalMember<R> member, CommandCheck<?> commands, ReplyWriter<R> replies,
+                           HangWatch hangWatch) {
         this.member = member;
         this.commands = commands;
         this.replies = replies;
+        this.hangWatch = hangWatch;
         timeout = member.config().electionTimeout().multipliedBy(UNWATCHED_TIMEOUTS);
         maxCommandBytes = member.config().maxCommandBytes() - ExactlyOnce.HEADER_BYTES;
         window = member.streamWindow();
         underWay = new Quota(Math.max(1, member.config().maxPending() / 2));
+        hangWatch.watch(underWay, member.config().diskStallTimeout());
     }
 
     /** Offers streams for the group. A command reaches the log only if {@code commands} decodes it to a value. */
@@ -70,7 +74,7 @@ public final class CommandHandler<R extends @Nullable Object> {
                                                              Codec<C> commands, Codec<R> replies,
                                                              BiPredicate<String, ? super C> check) {
         final CommandHandler<R> handler = new CommandHandler<>(member, new CommandCheck<>(commands, check),
-            new ReplyWriter<>(group.name(), replies));
+            new ReplyWriter<>(group.name(), replies), group.hangWatch());
         group.on(PortOperation.OPEN_STREAM, new RecentOpenings(handler::openStream, group::nowNs))
             .onKeyed(PortOperation.SUBMIT, handler::submit).on(PortOperation.CLOSE_STREAM, handler::closeStream)
             .on(PortOperation.OPEN_SESSION, new RecentOpenings(handler::openSession, group::nowNs))
@@ -115,6 +119,9 @@ public final class CommandHandler<R extends @Nullable Object> {
         final CompletableFuture<Result> result = new CompletableFuture<>();
         underWay.hold(1, () -> member.openSession(request.isWatched() ? FOR_A_SESSION : timeout))
             .whenComplete((outcome, thrown) -> {
+                if (outcome instanceof SubmitOutcome.Applied) {
+                    hangWatch.onProgress();
+                }
                 if (thrown != null) {
                     result.completeExceptionally(thrown);
                 } else if (outcome instanceof SubmitOutcome.Applied<Long> low && low.index() < request.seenIndex()) {
@@ -188,7 +195,10 @@ public final class CommandHandler<R extends @Nullable Object> {
         // Only these are decoded, since the port's thread serves other groups too.
         final List<byte[]> admitted = batch.commands().subList(0, taken);
         admitted.forEach(command -> check(grant, command));
-        final EncodedReplies<R> encoded = new EncodedReplies<>(replies, batch.first().sequence(), taken, expected);
+        final EncodedReplies<R> encoded = new EncodedReplies<>(replies, batch.first().sequence(), taken, length -> {
+            expected.accept(length);
+            hangWatch.onProgress();
+        });
         final PortBatch<R> ordered = new PortBatch<>(admitted, true, encoded);
         return underWay.hold(taken, () -> new BatchAnswer<>(member, encoded,
             submit(batch.first(), ordered, request.isWatched() ? FOREVER : timeout)).begin());
@@ -219,7 +229,8 @@ public final class CommandHandler<R extends @Nullable Object> {
         }
         commands.require(grant.name(), command, SAME_CODEC, "; send it under a key that the service allows it for");
         final CommandId id = batch.first();
-        final EncodedReplies<R> encoded = new EncodedReplies<>(replies, id.sequence(), 1, length -> {});
+        final EncodedReplies<R> encoded =
+            new EncodedReplies<>(replies, id.sequence(), 1, length -> hangWatch.onProgress());
         final CompletableFuture<SubmitOutcome<R>> outcome;
         try {
             outcome = member.submit(id, new PortBatch<>(batch.commands(), false, encoded),

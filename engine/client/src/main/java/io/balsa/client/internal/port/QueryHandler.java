@@ -70,6 +70,8 @@ public final class QueryHandler {
         poolPace = new QueryPace(group::nowNs);
         unwatchedComputedNs = new AtomicLong(group.nowNs());
         waiting = new WaitingQueries(group, member, maxQueries);
+        group.hangWatch().watch(underWay, member.config().diskStallTimeout());
+        group.hangWatch().excuseQueriesWhile(pace::isRunning);
         group.onKeyed(PortOperation.QUERY, this::handle).onKeyed(PortOperation.POLL, this::handle).setWaits(waiting);
     }
 
@@ -204,6 +206,7 @@ public final class QueryHandler {
 
     private Result run(PortRequest request, Supplier<Result> function, AtomicLong lastUnwatchedNs) {
         final Result result = function.get();
+        group.hangWatch().onProgress();
         if (!request.isWatched()) {
             lastUnwatchedNs.set(group.nowNs());
         }

@@ -27,7 +27,11 @@ final class QueryPace {
 
     /** Returns how long a query would wait behind so many others. */
     long waitNs(long queries, long nowNs) {
-        return queries * meanNs + (running.get() > 0 ? Math.max(0, nowNs - begunNs - meanNs) : 0);
+        return queries * meanNs + (isRunning() ? Math.max(0, nowNs - begunNs - meanNs) : 0);
+    }
+
+    boolean isRunning() {
+        return running.get() > 0;
     }
 
     /** Runs a query in its turn. */

@@ -33,6 +33,7 @@ public final class ServedGroup {
     private final LongSupplier leaderSilenceNs;
     private final WatchedRequests watched;
     private final StallWatch stallWatch;
+    private final HangWatch hangWatch = new HangWatch();
     private final RequestBytes bytes = new RequestBytes();
     private final RequestCounts counts = new RequestCounts();
     private final ReplyEstimate replyEstimate = new ReplyEstimate();
@@ -188,6 +189,10 @@ public final class ServedGroup {
         return stallWatch;
     }
 
+    HangWatch hangWatch() {
+        return hangWatch;
+    }
+
     Collection<Offer> offers() {
         return offers.values();
     }
@@ -197,7 +202,8 @@ public final class ServedGroup {
     }
 
     Result onKeepAlive(ClientGrant grant, PortRequest call) {
-        return Result.done(0, KeepAlive.of(vouchNs(), watched.onKeepAlive(grant, call)).encode());
+        hangWatch.poll(leadership.get().leads(), nowNs());
+        return Result.done(0, KeepAlive.of(vouchNs(), watched.onKeepAlive(grant, call, hangWatch::holdsUp)).encode());
     }
 
     /** Returns how long clients may rely on the member: until an election timeout after its contact with a leader. */

@@ -1,5 +1,6 @@
 package io.balsa.client.internal.port;
 
+import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -7,6 +8,7 @@ import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Future;
+import java.util.function.IntPredicate;
 import java.util.function.LongSupplier;
 
 import io.balsa.aeron.ClientGrant;
@@ -114,16 +116,23 @@ final class WatchedRequests {
         });
     }
 
-    /** Cancels the earlier requests that a keep-alive leaves out, and returns the numbers of those under way. */
-    Set<Long> onKeepAlive(ClientGrant grant, PortRequest call) {
+    /**
+     * Cancels the earlier requests that a keep-alive leaves out, and returns the numbers of those under way.
+     *
+     * @param isHeldUp says of an operation that its unfinished requests go unlisted, so that the client asks elsewhere
+     */
+    Set<Long> onKeepAlive(ClientGrant grant, PortRequest call, IntPredicate isHeldUp) {
         final KeepAlive wanted = KeepAlive.decode(call.body());
         final Map<Long, Request> requests = heard(grant, call).requests;
+        final Set<Long> underWay = new HashSet<>();
         requests.forEach((number, request) -> {
             if (number < call.ticket().number() && !wanted.has(number)) {
                 request.drop();
+            } else if (request.work.isDone() || !isHeldUp.test(request.operation)) {
+                underWay.add(number);
             }
         });
-        return Set.copyOf(requests.keySet());
+        return underWay;
     }
 
     /** Cancels the requests whose time is over, and those of silent clients. */

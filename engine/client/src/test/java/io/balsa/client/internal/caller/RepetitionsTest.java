@@ -34,6 +34,7 @@ import io.balsa.client.internal.port.ScriptedMember;
 import io.balsa.raft.CommandId;
 import io.balsa.raft.Feed;
 import io.balsa.raft.Leadership;
+import io.balsa.raft.LookOutcome;
 import io.balsa.raft.Reading;
 import io.balsa.raft.StreamAgent;
 import io.balsa.raft.SubmitOutcome;
@@ -333,6 +334,68 @@ class RepetitionsTest {
             stream.join().submit(new byte[] {'x'}, Duration.ofSeconds(10));
         run(21 * TIMEOUT_NS);
         assertEquals(new SubmitOutcome.Applied<>(101, "x"), outcome.getNow(null));
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"batch", "command", "query", "opening"})
+    void aHungMemberThatDoesNotLeadIsLeftAfterTheStallTimeout(String kind) {
+        final CompletableFuture<StreamAgent<String>> stream = agent.openStream(Codec.STRING, SECOND);
+        run(10 * MS);
+        leader.commandsHang = true;
+        leader.readsHang = true;
+        leader.opening = new CompletableFuture<>();
+        leader.follow("n:2");
+        final CompletableFuture<?> outcome = switch (kind) {
+            case "batch" -> stream.join().submit(new byte[] {'x'}, Duration.ofSeconds(60));
+            case "command" -> submitOnce();
+            case "query" -> query(Reading.ANYWHERE, 60 * SECOND);
+            default -> agent.openSession(60 * SECOND);
+        };
+        run(leader.config().diskStallTimeout().toNanos());
+        assertFalse(outcome.isDone());
+        run(2 * TIMEOUT_NS);
+        final Class<?> served = kind.equals("query") ? LookOutcome.Seen.class : SubmitOutcome.Applied.class;
+        assertInstanceOf(served, outcome.getNow(null));
+    }
+
+    private CompletableFuture<SubmitOutcome<String>> submitOnce() {
+        return agent.submit(new CommandId(77, 1, 1), new byte[] {'x'}, Codec.STRING, 60 * SECOND);
+    }
+
+    @Test
+    void aLeaderThatServesNothingKeepsItsCallersUntilItHandsOver() {
+        leader.commandsHang = true;
+        final CompletableFuture<SubmitOutcome<String>> outcome = submitOnce();
+        run(20 * SECOND);
+        assertEquals(List.of(0), asked());
+        leader.follow("n:2");
+        run(TIMEOUT_NS + 5 * MS);
+        assertEquals(new SubmitOutcome.Applied<>(101, "x"), outcome.getNow(null));
+    }
+
+    @Test
+    void aFollowerThatWorksOffABacklogKeepsItsCallers() {
+        leader.follow("n:2");
+        queriesTake(4 * SECOND);
+        IntStream.range(0, 4).forEach(i -> askWithoutWindow(Reading.ANYWHERE, 60 * SECOND));
+        run(20 * SECOND);
+        assertEquals(List.of(0, 0, 0, 0), asked());
+    }
+
+    @Test
+    void aQueryThatStallsAFollowerStaysThereWhileACommandLeaves() {
+        leader.follow("n:2");
+        leader.commandsHang = true;
+        queriesTake(MS);
+        leader.queries.add("slow", Codec.STRING, Codec.STRING, text -> {
+            run(20 * SECOND);
+            return text;
+        });
+        agent.query("slow", new byte[] {'x'}, Reading.ANYWHERE, 60 * SECOND);
+        final CompletableFuture<SubmitOutcome<String>> outcome = submitOnce();
+        run(21 * SECOND);
+        assertEquals(new SubmitOutcome.Applied<>(101, "x"), outcome.getNow(null));
+        assertEquals(List.of(0, 0, 1), asked());
     }
 
     @Test
