@@ -8,6 +8,7 @@ import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
@@ -95,6 +96,29 @@ class HostedNeighboursTest {
             () -> hung.node().raft().status().commitIndex() >= hung.node().raft().status().appliedIndex() + 2);
         released.complete(null);
         assertEquals(List.of(2L, 3L), List.of(second.join().orElseThrow(), third.join().orElseThrow()));
+    }
+
+    @Test
+    void aLeaderWhoseMachineHangsHandsOverAndLaterCatchesUp() {
+        final List<Member> members =
+            hosts.found("hung", raft -> Hosts.quick(raft.diskStallTimeout(Duration.ofMillis(500))));
+        members.forEach(Member::addOne);
+        members.forEach(Member::sum);
+        final CompletableFuture<Member> hung = new CompletableFuture<>();
+        members.forEach(member -> member.counter().before = amount -> {
+            if (member.leads() && hung.complete(member)) {
+                hang();
+            }
+        });
+        final List<CompletableFuture<SubmitOutcome<Long>>> added =
+            members.stream().map(member -> member.node().submitAsync(Add.ONE, TIMEOUT)).toList();
+        Poll.await("the leader hangs", entered::isDone);
+        final List<Member> sound = members.stream().filter(member -> !member.equals(hung.join())).toList();
+        Poll.await("another member leads", () -> sound.stream().anyMatch(Member::leads));
+        sound.forEach(Member::addOne);
+        released.complete(null);
+        added.forEach(outcome -> outcome.join().orElseThrow());
+        assertEquals(8, hung.join().sum());
     }
 
     @Test
