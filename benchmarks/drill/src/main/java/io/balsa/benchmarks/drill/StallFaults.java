@@ -32,6 +32,7 @@ final class StallFaults {
     private final List<Long> unforced = new ArrayList<>();
     private long beganNs;
     private long heldUpNs;
+    private int maxUnforced;
 
     StallFaults(Group group, Site site, Journal journal) {
         this.group = group;
@@ -44,6 +45,7 @@ final class StallFaults {
         final EmulatedDisk disk = site.disk(node.place());
         beganNs = journal.nowNs();
         heldUpNs = 0;
+        maxUnforced = 0;
         unforced.clear();
         disk.slow(SLOW_FORCE);
         if (mustHandOver(node)) {
@@ -56,6 +58,9 @@ final class StallFaults {
             });
             if (took.isPresent() || heldUpNs > ALLOWED_HELD_UP.toNanos()) {
                 judge(journal, "a leader other than " + node, beganNs, took);
+            } else if (maxUnforced < nearlyFullPads()) {
+                journal.note("the slow disk of " + node + " is not judged: at most " + maxUnforced
+                    + " paddings awaited a force, and the check needs " + nearlyFullPads() + "; use a less busy host");
             } else {
                 journal.note(String.format(Locale.ROOT, "%s may lead on: its disk held writes up for only %.1f s", node,
                     heldUpNs / 1e9));
@@ -66,7 +71,7 @@ final class StallFaults {
     }
 
     private void pad(Node slow) {
-        final boolean isNearlyFull = unforced.size() >= group.program().tailBytes() / 4 * 3 / Program.LARGE_PAD_BYTES;
+        final boolean isNearlyFull = unforced.size() >= nearlyFullPads();
         final long askedNs = journal.nowNs();
         try {
             group.program().pad(Program.LARGE_PAD_BYTES);
@@ -77,6 +82,12 @@ final class StallFaults {
         final Program.Status status = group.program().status(slow);
         unforced.add(status.commitIndex());
         unforced.removeIf(index -> index <= status.durableIndex());
+        maxUnforced = Math.max(maxUnforced, unforced.size());
+    }
+
+    /** A log keeps 3/16 of its tail free and loses up to a padding at the ring's end. The load takes room too. */
+    private int nearlyFullPads() {
+        return Math.ceilDiv(group.program().tailBytes() / 8 * 5, Program.LARGE_PAD_BYTES);
     }
 
     void hangDisk(Node node, Duration length) throws IOException, InterruptedException {
