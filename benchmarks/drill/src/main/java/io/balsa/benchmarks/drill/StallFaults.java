@@ -56,14 +56,14 @@ final class StallFaults {
                 pad(node);
                 return false;
             });
-            if (took.isPresent() || heldUpNs > ALLOWED_HELD_UP.toNanos()) {
+            if (took.isPresent()) {
                 judge(journal, "a leader other than " + node, beganNs, took);
-            } else if (maxUnforced < nearlyFullPads()) {
+            }
+            if (maxUnforced < nearlyFullPads()) {
                 journal.note("the slow disk of " + node + " is not judged: at most " + maxUnforced
                     + " paddings awaited a force, and the check needs " + nearlyFullPads() + "; use a less busy host");
             } else {
-                journal.note(String.format(Locale.ROOT, "%s may lead on: its disk held writes up for only %.1f s", node,
-                    heldUpNs / 1e9));
+                judgeHoldUp(journal, node.toString(), beganNs, Duration.ofNanos(heldUpNs));
             }
         }
         lastFor(length);
@@ -162,6 +162,19 @@ final class StallFaults {
             journal.note("waited in vain for " + what + ", on a poor link");
         } else {
             journal.finding("waited " + ALLOWED.toSeconds() + " s in vain for " + what);
+        }
+    }
+
+    /** Judges how long a slow leader held writes up. A later change of leader, as by CheckQuorum, is no excuse. */
+    static void judgeHoldUp(Journal journal, String leader, long beganNs, Duration heldUp) {
+        final String what =
+            String.format(Locale.ROOT, "the slow disk of %s held writes up for %.1f s", leader, heldUp.toNanos() / 1e9);
+        if (heldUp.compareTo(ALLOWED_HELD_UP) <= 0) {
+            journal.note(what);
+        } else if (journal.linkWasPoorSince(beganNs)) {
+            journal.note(what + ", on a poor link");
+        } else {
+            journal.finding(what + ", where " + ALLOWED_HELD_UP.toSeconds() + " s are allowed");
         }
     }
 

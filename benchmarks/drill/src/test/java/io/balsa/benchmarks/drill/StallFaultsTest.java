@@ -30,6 +30,19 @@ final class StallFaultsTest {
     }
 
     @Test
+    void aHoldUpOverTenSecondsIsAFindingUnlessTheLinkWasPoor() {
+        final Journal.Incident narrow = journal.begin(Journal.LINK, Fault.NARROW, "link");
+        nowNs = 6 * SECOND;
+        journal.end(narrow);
+        nowNs = 27 * SECOND;
+        StallFaults.judgeHoldUp(journal, "store-0", 5 * SECOND, Duration.ofSeconds(14));
+        StallFaults.judgeHoldUp(journal, "store-1", 7 * SECOND, Duration.ofSeconds(10));
+        StallFaults.judgeHoldUp(journal, "store-2", 7 * SECOND, Duration.ofSeconds(14));
+        assertEquals(List.of("0:27.0 the slow disk of store-2 held writes up for 14.0 s, where 10 s are allowed"),
+            journal.findings());
+    }
+
+    @Test
     void eachFaultDoublesTheExcusedWaitUpToFiveMinutes() {
         final HandOverWait wait = new HandOverWait();
         for (int seconds : List.of(10, 20, 40, 80, 160, 300, 300)) {
