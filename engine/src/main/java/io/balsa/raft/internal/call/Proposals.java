@@ -327,11 +327,14 @@ public class Proposals<R> {
         if (room != RaftLog.Room.BUSY) {
             freeHeapCopy(type, slot);
         }
+        if (room == null) { // With "case null", a new leader's first command would wait for a generated class.
+            callers.rejected(slot, Outcome.Reason.OVERLOADED, core.leaderId());
+            return ControlledMessageHandler.Action.CONTINUE;
+        }
         switch (room) {
             case BUSY -> {
                 return ControlledMessageHandler.Action.ABORT; // it stays in the ring, which pushes back on its callers
             }
-            case null -> callers.rejected(slot, Outcome.Reason.OVERLOADED, core.leaderId());
             case DISK_FULL -> callers.rejected(slot, Outcome.Reason.DISK_FULL, core.leaderId());
             case YES -> {
                 final long index = core.propose();
