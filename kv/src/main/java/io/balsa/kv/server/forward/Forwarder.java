@@ -39,6 +39,7 @@ public final class Forwarder {
     private final Replica replica;
     private final KvStateMachine machine;
     private final Upstreams upstreams;
+    private final Successors successors;
     private final ReadBudget replies;
     private final ForwardBatcher batcher;
 
@@ -47,6 +48,8 @@ public final class Forwarder {
         this.replica = replica;
         this.machine = machine;
         this.upstreams = upstreams;
+        this.successors =
+            new Successors(replica, upstreams, task -> Thread.ofVirtual().name("resp-successor").start(task));
         this.replies = new ReadBudget(replyBytes);
         this.batcher =
             new ForwardBatcher(deadlineNs -> remote(replica.leadership(), null, LastRound.FINE, true, deadlineNs));
@@ -127,6 +130,9 @@ public final class Forwarder {
             }
             return Optional.of(remote);
         } catch (IOException e) {
+            if (upstreams.recentRefusal(address.get()).isPresent()) {
+                successors.connect(known);
+            }
             return Optional.of(new ClosedRoute("the leader " + e.getMessage()));
         }
     }

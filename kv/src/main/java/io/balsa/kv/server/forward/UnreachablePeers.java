@@ -84,13 +84,15 @@ final class UnreachablePeers {
     /** Describes {@code failure} in one line, with advice for an unknown host, a timeout or a socket error. */
     private static String cause(IOException failure) {
         final String reason = Causes.of(failure).replaceAll("\\p{Cntrl}", " ");
-        return switch (failure) {
-            case UnknownHostException unknown -> "the name is unknown here: check DNS and its --advertise";
-            case SocketTimeoutException silence ->
-                reason + ": if it runs, check for a firewall that drops this port, and its --advertise";
-            case SocketException refusal ->
-                reason + ": if it runs, check for a firewall that rejects this port, its --resp-bind and --advertise";
-            default -> reason;
-        };
+        // A switch over types would generate a class at its first use, which is during a failover.
+        if (failure instanceof UnknownHostException) {
+            return "the name is unknown here: check DNS and its --advertise";
+        }
+        if (failure instanceof SocketTimeoutException) {
+            return reason + ": if it runs, check for a firewall that drops this port, and its --advertise";
+        }
+        return failure instanceof SocketException
+            ? reason + ": if it runs, check for a firewall that rejects this port, its --resp-bind and --advertise"
+            : reason;
     }
 }

@@ -1,10 +1,12 @@
 package io.balsa.kv.server.forward;
 
 import java.io.IOException;
+import java.net.ConnectException;
 import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.HashMap;
 import java.util.Map;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
@@ -25,6 +27,9 @@ public final class Upstreams implements AutoCloseable {
     /** How often a wait checks whether the leader has changed, since a paused process breaks no connection. */
     static final long POLL_NS = TimeUnit.MILLISECONDS.toNanos(25);
 
+    /** Retries leave a closed port alone for this long, or every waiting client would take CPU from the election. */
+    static final long RECONNECT_NS = TimeUnit.MILLISECONDS.toNanos(100);
+
     private static final int MAX_IDLE = 64;
     /**
      * How long {@code borrowWhileLeading} may wait past its deadline. An attempt to connect normally ends at the
@@ -39,7 +44,12 @@ public final class Upstreams implements AutoCloseable {
     private final UnreachablePeers unreachable =
         new UnreachablePeers("requests that this node passes on to it fail", Duration.ofSeconds(3));
     private final RareWarning silences = new RareWarning();
+    private volatile Optional<Refusal> lastRefusal = Optional.empty();
     private boolean closed;
+
+    /** Says when a port refused a connection, by {@code clock}. */
+    private record Refusal(HostPort address, long atNs, IOException failure) {
+    }
 
     public Upstreams(PeerPorts ports) {
         this(ports, CallClock.SYSTEM);
@@ -64,7 +74,8 @@ public final class Upstreams implements AutoCloseable {
      * Borrows a connection, and waits for a slow peer while it leads. It connects at most once, since another attempt
      * would only join the back of the peer's queue. It throws once the peer no longer leads, and at the latest about
      * {@code OVERTIME_NS} after the deadline. A connection that opens after the wait goes to the pool. If it returns a
-     * new connection, the handshake stands for the receipt of the first round.
+     * new connection, the handshake stands for the receipt of the first round. After a {@link #recentRefusal} it
+     * throws that, and does not connect.
      *
      * @param mayBeIdle false after a lost round: an idle connection would be given up again after a short silence
      */
@@ -74,6 +85,10 @@ public final class Upstreams implements AutoCloseable {
         final Upstream kept = mayBeIdle ? takeIdle(address) : null;
         if (kept != null) {
             return kept;
+        }
+        final Optional<IOException> refusal = recentRefusal(address);
+        if (refusal.isPresent()) {
+            throw refusal.get();
         }
         final CompletableFuture<Upstream> opened = new CompletableFuture<>();
         Thread.ofVirtual().name("resp-connect").start(() -> {
@@ -105,6 +120,18 @@ public final class Upstreams implements AutoCloseable {
         }
     }
 
+    /** Returns the failure of a connection that {@code address} has refused within {@code RECONNECT_NS}. */
+    Optional<IOException> recentRefusal(HostPort address) {
+        final Refusal last = lastRefusal.orElse(null);
+        return last != null && last.address.equals(address) && clock.nowNs() - last.atNs < RECONNECT_NS
+            ? Optional.of(last.failure) : Optional.empty();
+    }
+
+    /** Adds a new connection to the pool. A failure counts as no outage, since no request needs that peer yet. */
+    void openIdle(HostPort address, long deadlineNs) throws IOException {
+        giveBack(address, new Upstream(ports.open(address, deadlineNs, deadlineNs), clock));
+    }
+
     /** Removes and returns the connection to {@code address} that was given back last, or null. */
     private synchronized Upstream takeIdle(HostPort address) {
         final ArrayDeque<Upstream> free = idle.get(address);
@@ -121,7 +148,12 @@ public final class Upstreams implements AutoCloseable {
             unreachable.reached(peer, address);
             return new Upstream(connection, clock);
         } catch (IOException e) {
-            throw new IOException(unreachable.failed(peer, address, e, answerByNs == loginByNs, System.nanoTime()), e);
+            final IOException failure =
+                new IOException(unreachable.failed(peer, address, e, answerByNs == loginByNs, System.nanoTime()), e);
+            if (e instanceof ConnectException) {
+                lastRefusal = Optional.of(new Refusal(address, clock.nowNs(), failure));
+            }
+            throw failure;
         }
     }
 

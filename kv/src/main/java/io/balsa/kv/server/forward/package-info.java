@@ -5,6 +5,7 @@
  * Forwarder       opens the routes below
  * RemoteRoute     one round on a connection of its own, borrowed from Upstreams
  * SharedRoute     one short round, which ForwardBatcher sends together with those of other clients
+ * Successors      connects to the other members while they elect a new leader
  * PeerPorts       opens every connection to a member, and refuses a node of another cluster
  * LeaderPath      a follower's probe of the leader's port
  * FollowerHeaps   the leader's poll of its followers' memory limits

@@ -1,0 +1,97 @@
+package io.balsa.kv.server.forward;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertInstanceOf;
+import static org.junit.jupiter.api.Assertions.assertThrows;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import java.io.IOException;
+import java.util.ArrayList;
+import java.util.List;
+
+import io.balsa.harness.Poll;
+import io.balsa.kv.ManualClock;
+import io.balsa.kv.resp.Connector;
+import io.balsa.kv.resp.HostPort;
+import io.balsa.kv.server.CuttingProxy;
+import io.balsa.kv.server.FakeNodes;
+import io.balsa.kv.server.Replica;
+import io.balsa.raft.Leadership;
+import io.balsa.raft.testkit.FreePorts;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+
+/** Counts the connections of follower 1 while the port of leader 0 is closed, and member 2 may succeed it. */
+@Tag("system")
+class CrashedLeaderTest {
+    private final ManualClock clock = new ManualClock();
+    private final FakeNodes nodes = new FakeNodes(3, Poll.NEVER);
+    private final Replica follower = nodes.cluster.member(1);
+    private final Upstreams upstreams = new Upstreams(new PeerPorts(follower, Connector.PLAIN), clock);
+    private final HostPort closed = HostPort.parse("127.0.0.1:" + FreePorts.neighbours(1));
+    private final CuttingProxy successor = new CuttingProxy(nodes.servers.get(2).port());
+
+    CrashedLeaderTest() throws IOException {
+        nodes.cluster.advertise(0, closed.toString());
+        nodes.cluster.advertise(2, successor.address());
+    }
+
+    @AfterEach
+    void stop() throws IOException {
+        upstreams.close();
+        successor.close();
+        nodes.close();
+    }
+
+    @Test
+    void retriesShareARefusalUntilItExpires() throws IOException {
+        final String why = assertThrows(IOException.class, () -> retry(0, closed)).getMessage();
+        clock.pause(Upstreams.RECONNECT_NS - 1);
+        assertEquals(why, assertThrows(IOException.class, () -> retry(0, closed)).getMessage());
+        retry(2, HostPort.parse(successor.address()));
+        clock.pause(1);
+        assertTrue(upstreams.recentRefusal(closed).isEmpty(), "a second attempt would have renewed the refusal");
+        assertThrows(IOException.class, () -> retry(0, closed));
+        assertTrue(upstreams.recentRefusal(closed).isPresent(), "the port was tried again");
+    }
+
+    @Test
+    void aRefusalStartsTheConnectionToTheOtherMember() {
+        final Forwarder forwarder = new Forwarder(follower, nodes.cluster.machines.get(1), upstreams, 1 << 20);
+        assertInstanceOf(ClosedRoute.class, forwarder
+            .route(follower.leadership(), null, Forwarder.LastRound.LOST, ManualClock.patientDeadlineNs())
+            .orElseThrow());
+        Poll.await("member 2 has a connection", () -> successor.accepted.availablePermits() > 0);
+        nodes.cluster.lead(2);
+        forwarder.close();
+    }
+
+    @ParameterizedTest
+    @CsvSource({"2, 1", "1, 2"})
+    void onlyTheWinnersConnectionStays(int winner, int connections) throws IOException {
+        final Leadership lost = follower.leadership();
+        nodes.cluster.lead(winner);
+        new Successors(follower, upstreams, Runnable::run).connect(lost);
+        assertEquals(1, successor.accepted.availablePermits());
+        retry(2, HostPort.parse(successor.address()));
+        assertEquals(connections, successor.accepted.availablePermits());
+    }
+
+    @Test
+    void eachTermConnectsOnce() {
+        final List<Runnable> tasks = new ArrayList<>();
+        final Successors successors = new Successors(follower, upstreams, tasks::add);
+        for (final long term : new long[]{7, 7, 8, 8}) {
+            successors.connect(new Leadership(1, term, 0, closed.toString(), 1));
+        }
+        assertEquals(2, tasks.size());
+    }
+
+    private void retry(int peer, HostPort address) throws IOException {
+        upstreams.borrowWhileLeading(peer, address, () -> true, true, ManualClock.patientDeadlineNs()).connection
+            .close();
+    }
+}
