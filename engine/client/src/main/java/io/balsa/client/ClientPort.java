@@ -27,6 +27,7 @@ import io.balsa.client.internal.port.Computations;
 import io.balsa.client.internal.port.Dispatcher;
 import io.balsa.client.internal.port.FeedHandler;
 import io.balsa.client.internal.port.LocalMember;
+import io.balsa.client.internal.port.PortWarmUp;
 import io.balsa.client.internal.port.QueryHandler;
 import io.balsa.client.internal.port.ServedGroup;
 import io.balsa.raft.GuardedNode;
@@ -299,6 +300,7 @@ public final class ClientPort implements AutoCloseable {
          * @throws TransportException when the address is in use, or the buffers find no room
          */
         public ClientPort start() {
+            PortWarmUp.runOnce();
             final ExecutorService pool = Computations.newPool();
             final List<Served> groups = buildGroups(pool);
             final Dispatcher dispatcher = new Dispatcher(groups.stream().map(Served::group).toList());
