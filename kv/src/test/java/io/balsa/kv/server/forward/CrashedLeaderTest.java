@@ -84,7 +84,7 @@ class CrashedLeaderTest {
     void eachTermConnectsOnce() {
         final List<Runnable> tasks = new ArrayList<>();
         final Successors successors = new Successors(follower, upstreams, tasks::add);
-        for (final long term : new long[]{7, 7, 8, 8}) {
+        for (final long term : new long[] {7, 7, 8, 8}) {
             successors.connect(new Leadership(1, term, 0, closed.toString(), 1));
         }
         assertEquals(2, tasks.size());
