@@ -70,6 +70,7 @@ public final class FakeCluster implements AutoCloseable {
     public final List<KvStateMachine> machines = new ArrayList<>();
     public final Queue<Fate> fates = new ConcurrentLinkedQueue<>();
     public volatile int level = 1;
+    public volatile long term = 7;
     public volatile long id = 0xBA15AL;
     /** Whether the status has a membership, from which clients learn the addresses. */
     volatile boolean listsMembers;
@@ -208,7 +209,7 @@ public final class FakeCluster implements AutoCloseable {
             @Override
             public Leadership leadership() {
                 final int now = leader;
-                return new Leadership(id, 7, now, now == NOBODY ? "" : advertised.get(now),
+                return new Leadership(id, term, now, now == NOBODY ? "" : advertised.get(now),
                     lagging.getOrDefault(id, level));
             }
 
@@ -303,7 +304,7 @@ public final class FakeCluster implements AutoCloseable {
         }
         final List<Membership.Member> members = IntStream.range(0, listsMembers ? machines.size() : 0)
             .mapToObj(member -> new Membership.Member(member, true, false, false, 0, "member-" + member)).toList();
-        return new RaftStatus(id, leader == id ? Role.LEADER : Role.FOLLOWER, 7, leader, applied, applied, applied,
+        return new RaftStatus(id, leader == id ? Role.LEADER : Role.FOLLOWER, term, leader, applied, applied, applied,
             applied, true, this.id, Durability.FORCED, Optional.empty(), 1,
             Collections.unmodifiableList(peers), 0, 0,
             RaftStatus.Snapshots.NONE, RaftStatus.StateCheck.NONE, RaftStatus.SlowApplies.NONE, List.of(),

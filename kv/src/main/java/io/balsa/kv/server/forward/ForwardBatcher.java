@@ -23,8 +23,7 @@ import io.balsa.kv.store.Caller;
  * out the answers. Rounds that come meanwhile go with the next shared batch.
  *
  * <p>Each call keeps its client's session and number, and a shared batch serves one user. Read-only rounds are sent
- * apart from those that write, so they wait for no commit. Retries are left to the client's pipeline, on a connection
- * of its own. For any thread.
+ * apart from those that write, so they wait for no commit. Retries are left to the client's pipeline. For any thread.
  */
 final class ForwardBatcher {
     /** The usual limit on senders for each {@link Kind}. More would shorten the wait, but send smaller batches. */

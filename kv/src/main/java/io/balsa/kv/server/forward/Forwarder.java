@@ -89,6 +89,12 @@ public final class Forwarder {
         return route;
     }
 
+    /** Returns the term of the leader, or 0 unless that is another member whose address is known. */
+    public long leaderTerm() {
+        final Leadership known = replica.leadership();
+        return known.leads() || known.address().isEmpty() ? 0 : known.term();
+    }
+
     /** Sends what waits on shared routes. A socket loop calls this after each turn. Does not wait. */
     public void dispatch() {
         batcher.dispatch();

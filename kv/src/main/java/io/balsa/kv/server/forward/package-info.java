@@ -15,8 +15,9 @@
  * <h2>Shared routes</h2>
  * A follower has two senders for each user's writes and two for its reads, and up to eight where the leader is slow to
  * answer. A sender writes all waiting rounds to one connection. Each write keeps its client's session and number, so
- * after a failure the client's pipeline repeats the write alone, and it is executed exactly once.
+ * after a failure the client's pipeline repeats the write, and it is executed exactly once.
  * <ul>
+ * <li>A retry takes a connection of its own, except the first one with each new leader.
  * <li>A batch takes a connection of its own if it holds a script, a blocking or searching command, over 64 requests, or
  * over 16 KiB, counting the replies that the follower's state predicts.
  * <li>Where the replies turn out longer, the sender drops those of reads, and the client's own connection repeats the

@@ -113,6 +113,8 @@ public final class Pipeline {
     private boolean begun;
     /** The shared route to which {@link #begin} gave this batch, and which counts its replies; or null. */
     private Route sharedRoute;
+    /** The batch gets one shared round with each leader after this term. Only {@link #begin} allows that. */
+    private long sharedTerm;
     /** Whether memory is reserved for the replies that this member's log will give to the batch. */
     private boolean hasRoom;
     /**
@@ -161,6 +163,7 @@ public final class Pipeline {
      */
     public void begin(List<Slot> slots) {
         start();
+        sharedTerm = router.forwarder().leaderTerm();
         if (!router.levels().passes(slots)) {
             return;
         }
@@ -252,6 +255,7 @@ public final class Pipeline {
         wasOutdated = false;
         scripts.beginBatch();
         hasRoom = false;
+        sharedTerm = Long.MAX_VALUE;
         next = 0;
         deadlineNs = clock.nowNs() + requestTimeoutNs;
         pauseNs = FIRST_PAUSE_NS;
@@ -364,6 +368,25 @@ public final class Pipeline {
     }
 
     /**
+     * Returns a shared route if this is the batch's first round with a new leader, and the batch may share one. All
+     * waiting clients retry at that moment, and a handshake for each would take longer than the election.
+     */
+    private Optional<Route> shareAfterElection(List<Slot> slots) {
+        final long term = router.forwarder().leaderTerm();
+        if (term <= sharedTerm || direct || router.servesHere(reads.needed())) {
+            return Optional.empty();
+        }
+        sharedTerm = term;
+        // The sender applies this deadline to other clients' calls too, so it is that of a new batch.
+        final Route route =
+            router.forwarder().shared(slots, caller, clock.toSystemNs(clock.nowNs() + requestTimeoutNs));
+        if (route != null) {
+            lastRound = LastRound.FINE;
+        }
+        return Optional.ofNullable(route);
+    }
+
+    /**
      * Submits the unanswered slots, unless {@link #begin} has done so, and awaits their results in order. The round
      * ends at the first slot that was not submitted or has to be retried. In the second case it briefly awaits the
      * later attempts, to mark the writes that may have been executed. It hands out the replies and updates the session.
@@ -377,7 +400,8 @@ public final class Pipeline {
         }
         final boolean underWay = begun && slots.get(next).attempt != null;
         begun = false;
-        final Optional<Route> chosen = underWay ? Optional.of(nonBlockingRoute) : chooseRoute();
+        final Optional<Route> preferred = underWay ? Optional.of(nonBlockingRoute) : shareAfterElection(slots);
+        final Optional<Route> chosen = preferred.isPresent() ? preferred : chooseRoute();
         if (chosen.isEmpty()) {
             updateSession(judge(slots.get(next), NO_LEADER), slots, next);
             return;
@@ -390,6 +414,9 @@ public final class Pipeline {
                 }
                 submit(route, slots, next);
                 route.flush();
+                if (preferred.isPresent()) {
+                    router.forwarder().dispatch(); // no socket loop does that for this thread
+                }
             }
             while (next < slots.size() && slots.get(next).attempt != null) {
                 final Slot slot = slots.get(next);

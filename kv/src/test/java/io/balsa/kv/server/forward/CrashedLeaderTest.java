@@ -1,5 +1,6 @@
 package io.balsa.kv.server.forward;
 
+import static io.balsa.kv.store.Commands.command;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertInstanceOf;
 import static org.junit.jupiter.api.Assertions.assertThrows;
@@ -8,15 +9,26 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.concurrent.FutureTask;
+import java.util.concurrent.locks.LockSupport;
 
 import io.balsa.harness.Poll;
 import io.balsa.kv.ManualClock;
+import io.balsa.kv.data.KvReply;
+import io.balsa.kv.resp.Call;
 import io.balsa.kv.resp.Connector;
 import io.balsa.kv.resp.HostPort;
 import io.balsa.kv.server.CuttingProxy;
 import io.balsa.kv.server.FakeNodes;
 import io.balsa.kv.server.Replica;
+import io.balsa.kv.server.pipeline.Pipeline;
+import io.balsa.kv.server.pipeline.Router;
+import io.balsa.kv.server.pipeline.SessionPool;
+import io.balsa.kv.server.route.Route;
+import io.balsa.kv.server.route.Slot;
+import io.balsa.kv.wire.OpCode;
 import io.balsa.raft.Leadership;
+import io.balsa.raft.spi.Levels;
 import io.balsa.raft.testkit.FreePorts;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
@@ -31,6 +43,7 @@ class CrashedLeaderTest {
     private final FakeNodes nodes = new FakeNodes(3, Poll.NEVER);
     private final Replica follower = nodes.cluster.member(1);
     private final Upstreams upstreams = new Upstreams(new PeerPorts(follower, Connector.PLAIN), clock);
+    private final Forwarder forwarder = new Forwarder(follower, nodes.cluster.machines.get(1), upstreams, 1 << 20);
     private final HostPort closed = HostPort.parse("127.0.0.1:" + FreePorts.neighbours(1));
     private final CuttingProxy successor = new CuttingProxy(nodes.servers.get(2).port());
 
@@ -41,6 +54,7 @@ class CrashedLeaderTest {
 
     @AfterEach
     void stop() throws IOException {
+        forwarder.close();
         upstreams.close();
         successor.close();
         nodes.close();
@@ -60,13 +74,11 @@ class CrashedLeaderTest {
 
     @Test
     void aRefusalStartsTheConnectionToTheOtherMember() {
-        final Forwarder forwarder = new Forwarder(follower, nodes.cluster.machines.get(1), upstreams, 1 << 20);
         assertInstanceOf(ClosedRoute.class, forwarder
             .route(follower.leadership(), null, Forwarder.LastRound.LOST, ManualClock.patientDeadlineNs())
             .orElseThrow());
         Poll.await("member 2 has a connection", () -> successor.accepted.availablePermits() > 0);
         nodes.cluster.lead(2);
-        forwarder.close();
     }
 
     @ParameterizedTest
@@ -88,6 +100,47 @@ class CrashedLeaderTest {
             successors.connect(new Leadership(1, term, 0, closed.toString(), 1));
         }
         assertEquals(2, tasks.size());
+    }
+
+    @Test
+    void waitingClientsShareTheirConnectionsToTheNewLeader() throws Exception {
+        nodes.cluster.level = Levels.SHARED_FORWARDING;
+        final Router router = new Router(follower, nodes.cluster.machines.get(1), forwarder);
+        final List<FutureTask<List<KvReply>>> clients = new ArrayList<>();
+        for (int client = 0; client < 20; client++) {
+            clients.add(appendAcrossCrash(router, "key" + client));
+        }
+        nodes.cluster.term = 8;
+        nodes.cluster.lead(2);
+        nodes.cluster.shutGate();
+        for (final FutureTask<List<KvReply>> client : clients) {
+            final Thread thread = Thread.ofVirtual().start(client);
+            Poll.await("the retry is on a shared route", () -> LockSupport.getBlocker(thread) instanceof ForwardedCall);
+        }
+        nodes.cluster.openGate();
+        for (final FutureTask<List<KvReply>> client : clients) {
+            assertEquals(List.of(new KvReply.Int(1), new KvReply.Int(2)), client.get());
+        }
+        assertTrue(successor.accepted.availablePermits() <= 9, "eight senders, and the early connection");
+    }
+
+    /** Appends once, and begins a second append that the closed port refuses. The returned task finishes that. */
+    private FutureTask<List<KvReply>> appendAcrossCrash(Router router, String key) throws IOException {
+        final Pipeline pipeline = new Pipeline(router, new SessionPool(1), Poll.NEVER.toNanos());
+        final Call append = new Call.Update(command(OpCode.APPEND, key, "x"));
+        final List<KvReply> replies = new ArrayList<>();
+        final Pipeline.Answers answers = (position, reply) -> replies.add(reply);
+        nodes.cluster.lead(1);
+        pipeline.run(List.of(Slot.of(append)), answers);
+        nodes.cluster.lead(0);
+        final List<Slot> batch = List.of(Slot.of(append));
+        pipeline.begin(batch);
+        forwarder.dispatch();
+        assertInstanceOf(Route.Result.Refused.class, batch.getFirst().attempt.await(ManualClock.patientDeadlineNs()));
+        return new FutureTask<>(() -> {
+            pipeline.run(batch, answers);
+            return replies;
+        });
     }
 
     private void retry(int peer, HostPort address) throws IOException {
