@@ -95,7 +95,7 @@ public final class Forwarder {
         return known.leads() || known.address().isEmpty() ? 0 : known.term();
     }
 
-    /** Sends what waits on shared routes. A socket loop calls this after each turn. Does not wait. */
+    /** Sends what waits on shared routes. Socket loops and retrying pipelines call this. Does not wait. */
     public void dispatch() {
         batcher.dispatch();
     }

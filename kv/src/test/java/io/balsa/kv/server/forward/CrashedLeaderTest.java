@@ -19,8 +19,10 @@ import io.balsa.kv.resp.Call;
 import io.balsa.kv.resp.Connector;
 import io.balsa.kv.resp.HostPort;
 import io.balsa.kv.server.CuttingProxy;
+import io.balsa.kv.server.FakeCluster;
 import io.balsa.kv.server.FakeNodes;
 import io.balsa.kv.server.Replica;
+import io.balsa.kv.server.RespSocket;
 import io.balsa.kv.server.pipeline.Pipeline;
 import io.balsa.kv.server.pipeline.Router;
 import io.balsa.kv.server.pipeline.SessionPool;
@@ -113,6 +115,7 @@ class CrashedLeaderTest {
         nodes.cluster.term = 8;
         nodes.cluster.lead(2);
         nodes.cluster.shutGate();
+        successor.accepted.drainPermits(); // the earlier leaders have polled member 2
         for (final FutureTask<List<KvReply>> client : clients) {
             final Thread thread = Thread.ofVirtual().start(client);
             Poll.await("the retry is on a shared route", () -> LockSupport.getBlocker(thread) instanceof ForwardedCall);
@@ -121,7 +124,24 @@ class CrashedLeaderTest {
         for (final FutureTask<List<KvReply>> client : clients) {
             assertEquals(List.of(new KvReply.Int(1), new KvReply.Int(2)), client.get());
         }
-        assertTrue(successor.accepted.availablePermits() <= 9, "eight senders, and the early connection");
+        assertTrue(successor.accepted.availablePermits() < clients.size(), "fewer connections than clients");
+    }
+
+    @Test
+    void aWriteThatTheOldLeaderCommittedIsNotExecutedAgain() throws IOException {
+        nodes.cluster.level = Levels.SHARED_FORWARDING;
+        nodes.cluster.advertise(0, nodes.address(0));
+        nodes.cluster.lead(0);
+        try (RespSocket client = nodes.client(1)) {
+            assertEquals(1L, client.ask("APPEND", "k", "a"));
+            final long before = nodes.cluster.applied();
+            nodes.cluster.fates.add(FakeCluster.Fate.COMMIT_IN_SILENCE);
+            client.add("APPEND", "k", "b").add("STRLEN", "k").send();
+            Poll.await("the old leader has committed the write", () -> nodes.cluster.applied() > before);
+            nodes.cluster.term = 8;
+            nodes.cluster.lead(2);
+            assertEquals(List.of(2L, 2L), client.read(2));
+        }
     }
 
     /** Appends once, and begins a second append that the closed port refuses. The returned task finishes that. */
