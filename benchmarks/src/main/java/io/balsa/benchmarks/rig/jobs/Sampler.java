@@ -53,12 +53,10 @@ public final class Sampler {
         board = new Board(setting);
         device = Device.under(setting.dir());
         final Command[] further = Command.some(groups, FURTHER_BYTES);
-        catchUp = new CatchUp(
-            () -> subject.appliedIndexes().map(group -> new long[][] {group}).orElseGet(() -> board.applied(groups)),
-            () -> {
-                caller.writeOnce(further, groups);
-                return further;
-            }, System::nanoTime);
+        catchUp = new CatchUp(() -> board.applied(subject, groups), () -> {
+            caller.writeOnce(further, groups);
+            return further;
+        }, System::nanoTime);
     }
 
     /** Finishes this turn's work, and returns at the start of the next turn. */

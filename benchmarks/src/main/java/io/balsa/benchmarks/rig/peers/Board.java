@@ -72,6 +72,11 @@ public final class Board {
             .mapToLong(id -> numbers.getLongVolatile(offset(group, id))).toArray()).toArray(long[][]::new);
     }
 
+    /** Returns the subject's own applied indexes where it has them, and otherwise the counts of the first groups. */
+    public long[][] applied(Subject subject, int groups) {
+        return subject.appliedIndexes().map(group -> new long[][] {group}).orElseGet(() -> applied(groups));
+    }
+
     /** Returns the time that paces snapshots. It stands still between samples. */
     public long clockNs(long nowNs) {
         final long clock = numbers.getLongVolatile(CLOCK);

@@ -2,6 +2,7 @@ package io.balsa.benchmarks.rig.scenarios;
 
 import java.io.IOException;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.Arrays;
 import java.util.Locale;
 import java.util.Map;
@@ -18,6 +19,7 @@ import io.balsa.benchmarks.rig.load.Command;
 import io.balsa.benchmarks.rig.load.Floors;
 import io.balsa.benchmarks.rig.load.Subject;
 import io.balsa.benchmarks.rig.load.Timeline;
+import io.balsa.benchmarks.rig.peers.Board;
 import io.balsa.benchmarks.rig.peers.Contender;
 import io.balsa.benchmarks.rig.peers.Layout;
 import io.balsa.benchmarks.rig.peers.Processes;
@@ -34,7 +36,8 @@ import org.HdrHistogram.Histogram;
  * and again; a line on standard output for each figure. {@link Rig} starts it.
  */
 final class Measure {
-    private static final int RECOVERY_SECONDS = 5;
+    /** Leaves a member that has just returned some time to compile, which takes the cores that all members share. */
+    private static final Duration REST_BEFORE_KILL = Duration.ofSeconds(3);
 
     private final Contender contender;
     private final Plan plan;
@@ -137,17 +140,16 @@ final class Measure {
         final Caller caller = new Caller(subject);
         start(subject, caller);
         final Caller.Operation write = caller.writes(Command.all(bytes));
-        for (int kill = 0; kill < plan.kills(); kill++) {
-            TimeUnit.SECONDS.sleep(RECOVERY_SECONDS);
-            caller.firstAnswer(write);
-            final int leader = subject.leader();
-            final long killNs = System.nanoTime();
-            processes.kill(leader);
-            final long firstNs = caller.firstAnswer(write);
-            print(Cell.of(Cell.circumstances(contender, plan, Cell.Kind.FAILOVER, bytes, 1),
-                (firstNs - killNs) / 1e6));
+        final Board board = new Board(setting);
+        final Failovers.Restart restart = id -> {
             TimeUnit.SECONDS.sleep(contender.secondsUntilRestart());
-            processes.start(leader);
+            processes.start(id);
+        };
+        final Failovers failovers = new Failovers(() -> board.applied(subject, 1), () -> caller.firstAnswer(write),
+            subject::leader, processes::kill, restart, System::nanoTime);
+        for (int kill = 0; kill < plan.kills(); kill++) {
+            print(Cell.of(Cell.circumstances(contender, plan, Cell.Kind.FAILOVER, bytes, 1),
+                failovers.next(REST_BEFORE_KILL).toNanos() / 1e6));
         }
         closeWithin(subject, 5);
     }
