@@ -1,11 +1,7 @@
 package io.balsa.benchmarks.rig.scenarios;
 
-import java.io.IOException;
 import java.time.Duration;
-import java.util.concurrent.Callable;
-import java.util.function.IntConsumer;
 import java.util.function.LongSupplier;
-import java.util.function.Supplier;
 
 import io.balsa.benchmarks.rig.load.CatchUp;
 
@@ -13,30 +9,50 @@ import io.balsa.benchmarks.rig.load.CatchUp;
  * Times how long a write waits after the leader is killed. Each kill waits for all members, since one during a member's
  * start would leave no majority, and would time the rest of that start.
  *
- * @param applied returns how far the members are, by group and member
- * @param write   retries until a write is answered, and returns the time of that answer
- * @param leader  returns the member that has answered last
- * @param kill    kills a member, and returns when it is gone
- * @param restart launches a member, and does not wait for it
- * @param clock   gives the time in nanoseconds
+ * @param group    the members and their caller
+ * @param downtime how long a killed member stays down
+ * @param clock    gives the time in nanoseconds
  */
-record Failovers(Supplier<long[][]> applied, LongSupplier write, Callable<Integer> leader, IntConsumer kill,
-                 Restart restart, LongSupplier clock) {
-    /** Launches a killed member again. */
-    interface Restart {
-        void launch(int id) throws IOException, InterruptedException;
+record Failovers(Group group, Duration downtime, LongSupplier clock) {
+    /** jgroups-raft resends missed entries only after a second without writes, and a new JVM needs time to compile. */
+    private static final Duration REST = Duration.ofSeconds(3);
+
+    /** Drives three members and their caller. */
+    interface Group {
+        /** Retries until a write is answered, and returns the time of that answer. */
+        long write();
+
+        /** Writes nothing for that time, and keeps the caller's session alive. */
+        void idle(Duration time) throws InterruptedException;
+
+        /** Returns how far each member has applied the log. */
+        long[] applied();
+
+        /** Returns the member that has answered last. */
+        int leader() throws Exception;
+
+        /** Returns when the member is gone. */
+        void kill(int id);
+
+        /** Launches the member, and does not wait for it. */
+        void start(int id) throws Exception;
     }
 
-    /** Kills the leader once the group has been complete for {@code rest}, and returns the caller's wait. */
-    Duration next(Duration rest) throws Exception {
-        new CatchUp(applied, write::getAsLong, clock).await();
-        Thread.sleep(rest);
-        write.getAsLong();
-        final int killed = leader.call();
+    /** Kills the leader, starts it again, and returns the caller's wait. Throws if a member has not returned. */
+    Duration next() throws Exception {
+        new CatchUp(() -> new long[][] {group.applied()}, this::restAndWrite, clock).await();
+        restAndWrite();
+        final int leader = group.leader();
         final long killNs = clock.getAsLong();
-        kill.accept(killed);
-        final Duration wait = Duration.ofNanos(write.getAsLong() - killNs);
-        restart.launch(killed);
+        group.kill(leader);
+        final Duration wait = Duration.ofNanos(group.write() - killNs);
+        group.idle(downtime);
+        group.start(leader);
         return wait;
+    }
+
+    private long restAndWrite() throws InterruptedException {
+        group.idle(REST);
+        return group.write();
     }
 }

@@ -36,9 +36,6 @@ import org.HdrHistogram.Histogram;
  * and again; a line on standard output for each figure. {@link Rig} starts it.
  */
 final class Measure {
-    /** Leaves a member that has just returned some time to compile, which takes the cores that all members share. */
-    private static final Duration REST_BEFORE_KILL = Duration.ofSeconds(3);
-
     private final Contender contender;
     private final Plan plan;
     private final Setting setting;
@@ -140,16 +137,12 @@ final class Measure {
         final Caller caller = new Caller(subject);
         start(subject, caller);
         final Caller.Operation write = caller.writes(Command.all(bytes));
-        final Board board = new Board(setting);
-        final Failovers.Restart restart = id -> {
-            TimeUnit.SECONDS.sleep(contender.secondsUntilRestart());
-            processes.start(id);
-        };
-        final Failovers failovers = new Failovers(() -> board.applied(subject, 1), () -> caller.firstAnswer(write),
-            subject::leader, processes::kill, restart, System::nanoTime);
+        final Failovers.Group group = new KilledProcesses(processes, subject, new Board(setting), caller, write);
+        final Failovers failovers =
+            new Failovers(group, Duration.ofSeconds(contender.secondsUntilRestart()), System::nanoTime);
         for (int kill = 0; kill < plan.kills(); kill++) {
             print(Cell.of(Cell.circumstances(contender, plan, Cell.Kind.FAILOVER, bytes, 1),
-                failovers.next(REST_BEFORE_KILL).toNanos() / 1e6));
+                failovers.next().toNanos() / 1e6));
         }
         closeWithin(subject, 5);
     }

@@ -8,54 +8,86 @@ import java.time.Duration;
 import java.util.Arrays;
 
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
-/** Runs a scripted group of three, whose write takes a second once a majority is up. */
+/** Kills the leaders of a scripted group, on that group's clock. */
 final class FailoversTest {
-    private static final Duration WRITE = Duration.ofSeconds(1);
+    private static final Duration WRITE = Duration.ofMillis(100);
 
-    private final long[] applied = new long[3];
-    private final long[] upAtNs = new long[3];
-    private long nowNs;
-    private long writes;
-    private int kills;
-
-    @Test
-    void aSlowStartDoesNotLengthenTheNextFailover() throws Exception {
-        final Failovers failovers = withStartsOf(Duration.ofSeconds(12));
+    @ParameterizedTest
+    @CsvSource({"1, 0", "12, 0", "12, 11"})
+    void neitherStartNorDowntimeLengthensAFailover(int startSeconds, int downSeconds) throws Exception {
+        final ScriptedGroup group = new ScriptedGroup(Duration.ofSeconds(startSeconds));
+        final Failovers failovers = new Failovers(group, Duration.ofSeconds(downSeconds), () -> group.nowNs);
 
         for (int kill = 0; kill < 4; kill++) {
-            assertEquals(WRITE, failovers.next(Duration.ZERO), "kill " + kill);
+            assertEquals(WRITE, failovers.next(), "kill " + kill);
         }
-        assertEquals(4, kills);
+        assertEquals(4, group.kills);
     }
 
     @Test
     void aMemberThatDoesNotReturnIsNamedAndNoOtherIsKilled() throws Exception {
-        final Failovers failovers = withStartsOf(Duration.ofDays(1));
-        failovers.next(Duration.ZERO);
+        final ScriptedGroup group = new ScriptedGroup(Duration.ofDays(1));
+        final Failovers failovers = new Failovers(group, Duration.ZERO, () -> group.nowNs);
+        failovers.next();
 
-        final String message =
-            assertThrows(IllegalStateException.class, () -> failovers.next(Duration.ZERO)).getMessage();
+        final String message = assertThrows(IllegalStateException.class, failovers::next).getMessage();
 
         assertTrue(message.startsWith("member 0 "), message);
-        assertEquals(1, kills);
+        assertEquals(1, group.kills);
     }
 
-    private Failovers withStartsOf(Duration start) {
-        return new Failovers(() -> new long[][] {applied.clone()}, this::write, () -> kills % applied.length,
-            this::kill, id -> upAtNs[id] = nowNs + start.toNanos(), () -> nowNs);
-    }
+    /** Answers once a majority is up. As in jgroups-raft, a member gets missed entries only from an idle leader. */
+    private static final class ScriptedGroup implements Failovers.Group {
+        private final Duration start;
+        private final long[] applied = new long[3];
+        private final long[] upAtNs = new long[3];
+        private long nowNs;
+        private long writes;
+        private int kills;
 
-    private void kill(int id) {
-        upAtNs[id] = Long.MAX_VALUE;
-        kills++;
-    }
+        ScriptedGroup(Duration start) {
+            this.start = start;
+        }
 
-    private long write() {
-        final long majorityAtNs = Arrays.stream(upAtNs).sorted().toArray()[1];
-        nowNs = Math.max(nowNs, majorityAtNs) + WRITE.toNanos();
-        writes++;
-        Arrays.setAll(applied, id -> upAtNs[id] <= nowNs ? writes : applied[id]);
-        return nowNs;
+        @Override
+        public long write() {
+            final long majorityAtNs = Arrays.stream(upAtNs).sorted().toArray()[1];
+            nowNs = Math.max(nowNs, majorityAtNs) + WRITE.toNanos();
+            writes++;
+            Arrays.setAll(applied, id -> upAtNs[id] <= nowNs && applied[id] == writes - 1 ? writes : applied[id]);
+            return nowNs;
+        }
+
+        @Override
+        public void idle(Duration time) {
+            nowNs += time.toNanos();
+            if (time.toSeconds() > 1) {
+                Arrays.setAll(applied, id -> upAtNs[id] <= nowNs ? writes : applied[id]);
+            }
+        }
+
+        @Override
+        public long[] applied() {
+            return applied.clone();
+        }
+
+        @Override
+        public int leader() {
+            return kills % applied.length;
+        }
+
+        @Override
+        public void kill(int id) {
+            upAtNs[id] = Long.MAX_VALUE;
+            kills++;
+        }
+
+        @Override
+        public void start(int id) {
+            upAtNs[id] = nowNs + start.toNanos();
+        }
     }
 }
