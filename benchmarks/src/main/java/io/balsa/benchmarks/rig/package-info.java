@@ -88,7 +88,8 @@
  * device, as on tmpfs, an overlay or btrfs, the column says "not available".
  * <li>A start lasts until the first write is answered. Except at the sockets, Balsa's group rises to the newest level
  * before that. A failover lasts from the kill until a later write is answered; the caller tries every 5 ms. The
- * next kill comes at least three seconds after the killed node has returned and applied that write.
+ * next kill comes at least three seconds after the killed node has returned and applied that write. The group is then idle
+ * for 0.3 s and a time that differs for each kill.
  * <li>At the sockets, each connection to the leader has one request under way, and one thread drives all of them. Idle
  * CPU is measured over eight seconds, from five seconds after the last request.
  * </ul>
@@ -251,7 +252,7 @@
  * <p>With memory durability Balsa and Ratis force after replying, and the others force nothing. As processes, Balsa,
  * jgroups-raft, SOFAJRaft and Ratis stand behind the same TCP {@code Gate}.
  *
- * <p>For failover, {@code --kill-timeouts default} leaves each system the timeouts of its other measurements.
+ * <p>For failover, {@code --kill-timeouts default} leaves each system its own timeouts.
  * Otherwise timeouts are 150 to 300 ms or the nearest that works: jgroups-raft has 300 for FD_ALL3 and 150 for
  * votes, Aeron Cluster 300, and etcd heartbeats of 30. All other runs use the default timeouts, except that Ratis
  * gets 1 to 2 s.

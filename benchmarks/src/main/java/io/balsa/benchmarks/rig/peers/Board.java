@@ -67,7 +67,7 @@ public final class Board {
     }
 
     /** Returns the counts of the first groups, by group and member. */
-    public long[][] applied(int groups) {
+    long[][] applied(int groups) {
         return IntStream.range(0, groups).mapToObj(group -> IntStream.range(0, Subject.NODES)
             .mapToLong(id -> numbers.getLongVolatile(offset(group, id))).toArray()).toArray(long[][]::new);
     }

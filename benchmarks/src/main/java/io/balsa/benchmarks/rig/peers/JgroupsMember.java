@@ -70,7 +70,7 @@ final class JgroupsMember implements Member {
         final String stack = String.format(Locale.ROOT, STACK, Ports.of(id, 0),
             Ports.forAll(member -> Ports.host(member) + '[' + Ports.of(member, 0) + ']', ","), name(id), home,
             setting.forced(), soon ? 300 : 40_000, soon ? 50 : 8_000, soon ? 150 : 1_500, soon ? 150 : 600, NEVER_CUT,
-            Boolean.getBoolean(Processes.KILLS_PROPERTY) ? "" : LOW_LATENCY, Ports.host(id));
+            setting.kills() == Setting.Kills.NONE ? LOW_LATENCY : "", Ports.host(id));
         final JChannel channel = new JChannel(new ByteArrayInputStream(stack.getBytes(StandardCharsets.UTF_8)));
         channel.setName(name(id));
         handle = new RaftHandle(channel, machine);

@@ -13,9 +13,6 @@ import io.balsa.harness.Launch;
 
 /** Nodes, each a process; they end with this one. */
 public final class Processes implements Nodes {
-    /** Tells the nodes' JVMs that their leaders will be killed. */
-    public static final String KILLS_PROPERTY = "rig.kills";
-
     private final IntFunction<List<String>> commands;
     private final Child[] running;
     private long deadCpuNs;

@@ -161,7 +161,8 @@ public final class RatisMember implements Member {
         RaftServerConfigKeys.Log.setSegmentSizeMax(properties, SizeInBytes.valueOf("8MB"));
         RaftServerConfigKeys.Log.setSegmentCacheNumMax(properties, 2);
         RaftServerConfigKeys.RetryCache.setExpiryTime(properties, TimeDuration.ONE_SECOND);
-        if (!setting.shortTimeouts()) { // with its default of 150 to 300 ms, a pause of the JVM starts an election
+        if (setting.kills() == Setting.Kills.NONE) {
+            // With its default of 150 to 300 ms, a pause of the JVM starts an election.
             Rpc.setTimeoutMin(properties, TimeDuration.ONE_SECOND);
             Rpc.setTimeoutMax(properties, TimeDuration.valueOf(2, TimeUnit.SECONDS));
             Rpc.setFirstElectionTimeoutMin(properties, Rpc.TIMEOUT_MIN_DEFAULT);

@@ -10,29 +10,41 @@ import java.util.function.LongConsumer;
  * @param dir           on the disk to be measured
  * @param memory        on a file system in memory
  * @param forced        every commit forced to disk on a majority before its answer
- * @param shortTimeouts elections after 150 to 300 ms, or as near to that as the system allows; else its defaults
+ * @param kills         whether leaders are killed, and with which timeouts
  * @param snapshots     whether a member can take snapshots, and keeps no log behind them; chosen at each of its starts
  * @param trimNs        the time between the snapshots of a node in a run that trims the logs; else 0
  * @param batchNs       the least time between the batches of Balsa's leader; 0 for none
  */
-public record Setting(Path dir, Path memory, boolean forced, boolean shortTimeouts, boolean snapshots, long trimNs,
+public record Setting(Path dir, Path memory, boolean forced, Kills kills, boolean snapshots, long trimNs,
                       long batchNs) {
     /** How many arguments it is. */
     static final int ARGUMENTS = 6;
 
+    /** Tells whether a run measures failover, since some tuning for speed would delay or prevent one. */
+    public enum Kills {
+        NONE,
+        DEFAULT_TIMEOUTS,
+        /** Elections begin after 150 to 300 ms, or as near to that as the system allows. */
+        SHORT_TIMEOUTS
+    }
+
     public static Setting parse(List<String> arguments) {
         return new Setting(Path.of(arguments.get(0)), Path.of(arguments.get(1)),
-            Boolean.parseBoolean(arguments.get(2)), Boolean.parseBoolean(arguments.get(3)), false,
+            Boolean.parseBoolean(arguments.get(2)), Kills.valueOf(arguments.get(3)), false,
             Long.parseLong(arguments.get(4)), Long.parseLong(arguments.get(5)));
     }
 
     public List<String> arguments() {
-        return List.of(dir.toString(), memory.toString(), String.valueOf(forced), String.valueOf(shortTimeouts),
+        return List.of(dir.toString(), memory.toString(), String.valueOf(forced), kills.name(),
             String.valueOf(trimNs), String.valueOf(batchNs));
     }
 
     Setting withSnapshots() {
-        return new Setting(dir, memory, forced, shortTimeouts, true, trimNs, batchNs);
+        return new Setting(dir, memory, forced, kills, true, trimNs, batchNs);
+    }
+
+    boolean shortTimeouts() {
+        return kills == Kills.SHORT_TIMEOUTS;
     }
 
     public boolean trims() {

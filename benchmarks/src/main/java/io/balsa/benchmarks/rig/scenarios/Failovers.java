@@ -6,8 +6,8 @@ import java.util.function.LongSupplier;
 import io.balsa.benchmarks.rig.load.CatchUp;
 
 /**
- * Times how long a write waits after the leader is killed. Each kill waits for all members, since one during a member's
- * start would leave no majority, and would time the rest of that start.
+ * Times how long a write waits after the leader is killed. Each kill waits for all members, since a kill during a
+ * member's start would leave no majority, and would time the rest of that start.
  *
  * @param group    the members and their caller
  * @param downtime how long a killed member stays down
@@ -16,6 +16,8 @@ import io.balsa.benchmarks.rig.load.CatchUp;
 record Failovers(Group group, Duration downtime, LongSupplier clock) {
     /** jgroups-raft resends missed entries only after a second without writes, and a new JVM needs time to compile. */
     private static final Duration REST = Duration.ofSeconds(3);
+    /** A write resets heartbeat timers. Steps of this length spread the kills over heartbeats of 30, 50 and 100 ms. */
+    private static final long STAGGER_MS = 37;
 
     /** Drives three members and their caller. */
     interface Group {
@@ -38,10 +40,14 @@ record Failovers(Group group, Duration downtime, LongSupplier clock) {
         void start(int id) throws Exception;
     }
 
-    /** Kills the leader, starts it again, and returns the caller's wait. Throws if a member has not returned. */
-    Duration next() throws Exception {
+    /**
+     * Waits for all members, kills the leader, and starts it again. Returns the caller's wait for the kill with this
+     * number, and throws if a member has not returned.
+     */
+    Duration time(int kill) throws Exception {
         new CatchUp(() -> new long[][] {group.applied()}, this::restAndWrite, clock).await();
         restAndWrite();
+        group.idle(Duration.ofMillis(kill * STAGGER_MS % 1000));
         final int leader = group.leader();
         final long killNs = clock.getAsLong();
         group.kill(leader);

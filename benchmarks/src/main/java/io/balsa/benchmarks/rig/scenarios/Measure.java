@@ -52,8 +52,10 @@ final class Measure {
         final Plan plan = Plan.parse(Arrays.asList(args).subList(2, args.length));
         final boolean kill = plan.kills() > 0;
         final Contender system = plan.systems().getFirst();
+        final Setting.Kills kills =
+            plan.shortTimeouts() ? Setting.Kills.SHORT_TIMEOUTS : Setting.Kills.DEFAULT_TIMEOUTS;
         final Setting setting = new Setting(Path.of(args[0]), Path.of(args[1]), plan.forced(),
-            kill && plan.shortTimeouts(), false, plan.trimNs(), system == Contender.BATCHED ? plan.batchNs() : 0);
+            kill ? kills : Setting.Kills.NONE, false, plan.trimNs(), system == Contender.BATCHED ? plan.batchNs() : 0);
         final Measure measure = new Measure(system, plan, setting);
         int status = 0;
         try {
@@ -137,12 +139,12 @@ final class Measure {
         final Caller caller = new Caller(subject);
         start(subject, caller);
         final Caller.Operation write = caller.writes(Command.all(bytes));
-        final Failovers.Group group = new KilledProcesses(processes, subject, new Board(setting), caller, write);
+        final Failovers.Group group = new ProcessGroup(processes, subject, new Board(setting), caller, write);
         final Failovers failovers =
             new Failovers(group, Duration.ofSeconds(contender.secondsUntilRestart()), System::nanoTime);
         for (int kill = 0; kill < plan.kills(); kill++) {
             print(Cell.of(Cell.circumstances(contender, plan, Cell.Kind.FAILOVER, bytes, 1),
-                failovers.next().toNanos() / 1e6));
+                failovers.time(kill).toNanos() / 1e6));
         }
         closeWithin(subject, 5);
     }

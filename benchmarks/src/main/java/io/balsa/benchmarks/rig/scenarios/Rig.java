@@ -22,7 +22,6 @@ import io.balsa.benchmarks.rig.peers.Contender;
 import io.balsa.benchmarks.rig.peers.Layout;
 import io.balsa.benchmarks.rig.peers.OwnNetwork;
 import io.balsa.benchmarks.rig.peers.Ports;
-import io.balsa.benchmarks.rig.peers.Processes;
 import io.balsa.benchmarks.rig.plan.Build;
 import io.balsa.benchmarks.rig.plan.Plan;
 import io.balsa.benchmarks.rig.reports.Attempts;
@@ -106,8 +105,9 @@ public final class Rig {
         final boolean hosts = plan.layout() == Layout.HOSTS;
         final int starts = hosts ? 1 : plan.repeats();
         final long parts = hosts ? plan.hosts().links().size() : 1;
-        final long limitNs = TimeUnit.MINUTES.toNanos(parts * MAX_JOB_MINUTES) + plan.warmCapNs(Layout.PROCESSES)
-            + 2L * plan.rates().size() * plan.rateNs() + TimeUnit.MINUTES.toNanos(plan.kills());
+        // A series of kills is a single turn, so each kill adds a minute.
+        final long limitNs = TimeUnit.MINUTES.toNanos(parts * MAX_JOB_MINUTES + plan.kills())
+            + plan.warmCapNs(Layout.PROCESSES) + 2L * plan.rates().size() * plan.rateNs();
         final List<Cell> cells = new ArrayList<>();
         for (int repeat = 1; repeat <= starts; repeat++) {
             final List<List<Job>> sets = runner.shuffled(sets(repeat == 1));
@@ -211,8 +211,6 @@ public final class Rig {
         if (narrowed.kills() == 0) {
             // A heap's first use costs page faults, which no warm-up of a few seconds gets past.
             options.add("-XX:+AlwaysPreTouch");
-        } else {
-            options.add("-D" + Processes.KILLS_PROPERTY + "=true");
         }
         if (!narrowed.rates().isEmpty()) {
             options.add(Safepoints.option(memory));

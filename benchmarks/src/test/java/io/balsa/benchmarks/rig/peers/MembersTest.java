@@ -42,14 +42,15 @@ final class MembersTest {
 
     @Test
     void aSettingReachesANodeProcess() {
-        final Setting setting = new Setting(Path.of("disk"), Path.of("memory"), true, false, false, TRIM_NS, 7);
+        final Setting setting =
+            new Setting(Path.of("disk"), Path.of("memory"), true, Setting.Kills.DEFAULT_TIMEOUTS, false, TRIM_NS, 7);
         assertEquals(setting, Setting.parse(setting.arguments()));
         assertEquals(Setting.ARGUMENTS, setting.arguments().size());
     }
 
     @Test
     void snapshotsFallDueByMeasuredTimeAlone(@TempDir Path dir) {
-        final Setting setting = new Setting(dir, dir, true, false, false, 600, 0);
+        final Setting setting = new Setting(dir, dir, true, Setting.Kills.NONE, false, 600, 0);
         final Board ofCaller = new Board(setting);
         final Board ofNode = new Board(setting);
         ofCaller.stopClock(1_200);
@@ -65,7 +66,7 @@ final class MembersTest {
     @EnumSource(names = {"STREAM", "JGROUPS"})
     void aStoppedFollowerFailsTheSampleThatTheOthersAnswer(Contender system, @TempDir Path dir) throws Exception {
         OwnPorts.claim();
-        final Setting setting = new Setting(dir, dir, true, false, false, 0, 0);
+        final Setting setting = new Setting(dir, dir, true, Setting.Kills.NONE, false, 0, 0);
         try (MembersInJvm group = new MembersInJvm(system, setting)) {
             final Board board = new Board(setting);
             final Caller caller = new Caller(group);
@@ -89,7 +90,7 @@ final class MembersTest {
     @Tag("system")
     void thePeerIsNotCalledBeforeItsLastMemberHasJoined(@TempDir Path dir) throws Exception {
         OwnPorts.claim();
-        final Setting setting = new Setting(dir, dir, true, false, false, 0, 0);
+        final Setting setting = new Setting(dir, dir, true, Setting.Kills.NONE, false, 0, 0);
         final Gate answers = new Gate(false);
         try (JgroupsMember first = new JgroupsMember(0, setting, answers);
              JgroupsMember second = new JgroupsMember(1, setting, answers)) {
@@ -138,7 +139,7 @@ final class MembersTest {
     @Test
     @Tag("system")
     void aFailedSnapshotFailsTheRun(@TempDir Path dir) throws Exception {
-        final Setting setting = new Setting(dir, dir, true, false, false, TRIM_NS, 0);
+        final Setting setting = new Setting(dir, dir, true, Setting.Kills.NONE, false, TRIM_NS, 0);
         SnapshotRequests.make(setting, TRIM_NS);
         SnapshotRequests.requireServed(setting);
         SnapshotRequests.follow(0, setting, () -> {
@@ -153,7 +154,7 @@ final class MembersTest {
     void aTypedStreamIsAnsweredWhileEveryMemberTakesSnapshots(@TempDir Path disk, @TempDir Path memory)
         throws Exception {
         OwnPorts.claim();
-        final Setting setting = new Setting(disk, memory, true, false, false, TRIM_NS, 0);
+        final Setting setting = new Setting(disk, memory, true, Setting.Kills.NONE, false, TRIM_NS, 0);
         try (Subject subject = Contender.STREAM.subject(Layout.JVM, setting)) {
             final Caller caller = new Caller(subject);
             subject.start(caller);

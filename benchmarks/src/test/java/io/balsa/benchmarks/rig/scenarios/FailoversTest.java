@@ -6,6 +6,8 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import java.time.Duration;
 import java.util.Arrays;
+import java.util.HashSet;
+import java.util.Set;
 
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -22,18 +24,20 @@ final class FailoversTest {
         final Failovers failovers = new Failovers(group, Duration.ofSeconds(downSeconds), () -> group.nowNs);
 
         for (int kill = 0; kill < 4; kill++) {
-            assertEquals(WRITE, failovers.next(), "kill " + kill);
+            assertEquals(WRITE, failovers.time(kill), "kill " + kill);
+            assertEquals(WRITE.plusSeconds(downSeconds), group.downFor);
+            assertTrue(group.completeFor.toSeconds() >= 3, "complete for " + group.completeFor);
         }
-        assertEquals(4, group.kills);
+        assertEquals(4, group.heartbeatPhases.size());
     }
 
     @Test
     void aMemberThatDoesNotReturnIsNamedAndNoOtherIsKilled() throws Exception {
         final ScriptedGroup group = new ScriptedGroup(Duration.ofDays(1));
         final Failovers failovers = new Failovers(group, Duration.ZERO, () -> group.nowNs);
-        failovers.next();
+        failovers.time(0);
 
-        final String message = assertThrows(IllegalStateException.class, failovers::next).getMessage();
+        final String message = assertThrows(IllegalStateException.class, () -> failovers.time(1)).getMessage();
 
         assertTrue(message.startsWith("member 0 "), message);
         assertEquals(1, group.kills);
@@ -44,7 +48,12 @@ final class FailoversTest {
         private final Duration start;
         private final long[] applied = new long[3];
         private final long[] upAtNs = new long[3];
+        private final Set<Long> heartbeatPhases = new HashSet<>();
+        private Duration completeFor = Duration.ZERO;
+        private Duration downFor = Duration.ZERO;
         private long nowNs;
+        private long writtenAtNs;
+        private long killedAtNs;
         private long writes;
         private int kills;
 
@@ -56,6 +65,7 @@ final class FailoversTest {
         public long write() {
             final long majorityAtNs = Arrays.stream(upAtNs).sorted().toArray()[1];
             nowNs = Math.max(nowNs, majorityAtNs) + WRITE.toNanos();
+            writtenAtNs = nowNs;
             writes++;
             Arrays.setAll(applied, id -> upAtNs[id] <= nowNs && applied[id] == writes - 1 ? writes : applied[id]);
             return nowNs;
@@ -81,12 +91,16 @@ final class FailoversTest {
 
         @Override
         public void kill(int id) {
+            heartbeatPhases.add(Duration.ofNanos(nowNs - writtenAtNs).toMillis() % 50);
+            completeFor = Duration.ofNanos(nowNs - Arrays.stream(upAtNs).max().orElseThrow());
+            killedAtNs = nowNs;
             upAtNs[id] = Long.MAX_VALUE;
             kills++;
         }
 
         @Override
         public void start(int id) {
+            downFor = Duration.ofNanos(nowNs - killedAtNs);
             upAtNs[id] = nowNs + start.toNanos();
         }
     }

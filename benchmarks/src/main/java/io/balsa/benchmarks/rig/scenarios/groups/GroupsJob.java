@@ -57,7 +57,7 @@ public final class GroupsJob {
         int status = 1;
         try {
             GroupsPlan.parse(List.of(args).subList(3, args.length)).measure(Contender.named(args[2]),
-                new Setting(Path.of(args[0]), Path.of(args[1]), true, false, false, 0, 0),
+                new Setting(Path.of(args[0]), Path.of(args[1]), true, Setting.Kills.NONE, false, 0, 0),
                 cell -> System.out.println(cell.line()));
             status = 0;
         } catch (Exception | Error e) {

@@ -9,9 +9,9 @@ import io.balsa.benchmarks.rig.peers.Board;
 import io.balsa.benchmarks.rig.peers.Processes;
 
 /** Lets {@link Failovers} drive a system whose members are processes. */
-record KilledProcesses(Processes processes, Subject subject, Board board, Caller caller, Caller.Operation operation)
+record ProcessGroup(Processes processes, Subject subject, Board board, Caller caller, Caller.Operation operation)
     implements Failovers.Group {
-    private static final Duration BETWEEN_POLLS = Duration.ofMillis(50);
+    private static final Duration BETWEEN_POLLS = Duration.ofMillis(5);
 
     @Override
     public long write() {
