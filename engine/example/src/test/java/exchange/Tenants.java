@@ -30,7 +30,7 @@ record Tenants(int id, BalsaHost host) {
         return TypedNode.start(member, new Tally());
     }
 
-    ChangeOutcome admit(TypedNode<Add, Long> node, int returned) { // at a founder; repeat it until it is Done
+    ChangeOutcome admit(TypedNode<Add, Long> node, int returned) { // at a founder; retry until it is Done
         return node.raft().change(Change.add(returned, host.hosts().get(returned)), Duration.ofMinutes(1));
     }
 

@@ -88,8 +88,8 @@
  * device, as on tmpfs, an overlay or btrfs, the column says "not available".
  * <li>A start lasts until the first write is answered. Except at the sockets, Balsa's group rises to the newest level
  * before that. A failover lasts from the kill until a later write is answered; the caller tries every 5 ms. The
- * next kill comes at least three seconds after the killed node has returned and applied that write. The group is then idle
- * for 0.3 s and a time that differs for each kill.
+ * next kill comes at least three seconds after the killed node has returned and applied that write. It follows a
+ * further write by 0.3 to 1.3 s, which differs from kill to kill.
  * <li>At the sockets, each connection to the leader has one request under way, and one thread drives all of them. Idle
  * CPU is measured over eight seconds, from five seconds after the last request.
  * </ul>
