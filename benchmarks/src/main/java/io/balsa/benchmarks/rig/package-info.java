@@ -231,7 +231,8 @@
  * or what the kernel grants; terms of 8 MiB; {@code fc=min}, without which a follower can drop out under a flood.
  * Backing off and a dedicated archive are slower on two cores; with a core for each agent, spinning
  * may be faster. In one JVM node 0 is the appointed leader and the caller uses IPC; between processes it uses UDP.
- * <li>SOFAJRaft 1.4.1, {@code Node.apply} and {@code readIndex}: RocksDB log, {@code sync} and {@code syncMeta},
+ * <li>SOFAJRaft 1.4.1, {@code Node.apply} and {@code readIndex}: timers shared by the members of a JVM,
+ * RocksDB log, {@code sync} and {@code syncMeta},
  * pipelined replication, Netty 4.2. The segment log and a larger {@code applyBatch} gain nothing up to 1 KiB.
  * <li>Ratis 3.3.0, {@code submitClientRequestAsync} of the group's division: Netty, which is faster than gRPC here;
  * synchronous flush with {@code force.sync.num} 1,024; no log entries for the commit index; segments of 8 MB, two of

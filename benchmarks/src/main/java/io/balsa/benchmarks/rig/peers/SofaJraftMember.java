@@ -82,10 +82,6 @@ public final class SofaJraftMember implements Member {
         home.toFile().mkdirs();
         final NodeOptions options = options(home, setting);
         options.setSharedTimerPool(true);
-        options.setSharedElectionTimer(true);
-        options.setSharedVoteTimer(true);
-        options.setSharedStepDownTimer(true);
-        options.setSharedSnapshotTimer(true);
         // The member with the shorter timeout wins the first election.
         options.setElectionTimeoutMs(GroupHost.PEER_TIMEOUT_MS * (id == GroupHost.leaderOf(group) ? 1 : 4));
         options.getRaftOptions().setDisruptorBufferSize(HOSTED_RING_SLOTS);
@@ -117,6 +113,11 @@ public final class SofaJraftMember implements Member {
         options.setLogUri(home.resolve("log").toString());
         options.setRaftMetaUri(home.resolve("meta").toString());
         options.setDisableCli(true);
+        // Each timer's thread wakes every millisecond, also while another system is measured.
+        options.setSharedElectionTimer(true);
+        options.setSharedVoteTimer(true);
+        options.setSharedStepDownTimer(true);
+        options.setSharedSnapshotTimer(true);
         if (Ports.ON_HOSTS) { // the segment log differs from RocksDB alone only for entries of 4 KiB or more
             options.setServiceFactory(new SegmentLog());
         }
