@@ -59,6 +59,7 @@ class MixedVersionsIT {
     private static final String[] EAGER = {"--election-timeout", "300ms", "--heartbeat", "50ms"};
     private static final String[] PATIENT = {"--election-timeout", "3s", "--heartbeat", "50ms"};
     private static final String[] SHORT_LOG = {"--log-segment", "16MiB", "--snapshot-every", "0", "--keep-log", "0"};
+    private static final String LAST_RELEASE = "e4ef2f68";
     private static final int NO_HISTORY = 69;
     private static final int KEYS = 20;
     private static final int PIPELINE = 64;
@@ -134,6 +135,11 @@ class MixedVersionsIT {
         }
     }
 
+    @Test
+    void theLastReleasesLinksAnswer() throws Exception {
+        assertLinksAnswerEachOther(LAST_RELEASE);
+    }
+
     @ParameterizedTest
     @ValueSource(strings = {"fcb8a450", "25bf9b79"})
     @DisplayName("former links, also those that connect back, and today's links answer each other")
@@ -141,7 +147,7 @@ class MixedVersionsIT {
         assertLinksAnswerEachOther(commit);
     }
 
-    /** Stands apart so that {@code .ci/run} builds only two former versions. */
+    /** Stands apart so that {@code .ci/run} builds only three former versions. */
     @ParameterizedTest
     @ValueSource(strings = {"5df88623", "b8e52cdb"})
     void theLinksOfOlderReleasesAnswerToo(String commit) throws Exception {
@@ -205,8 +211,15 @@ class MixedVersionsIT {
     @ParameterizedTest(name = "with a cluster key: {0}")
     @ValueSource(booleans = {false, true})
     @DisplayName("25bf9b79 and today's version exchange large values, snapshots, leadership and directories")
-    void theLastReleaseServesInOneGroup(boolean sealed) throws Exception {
+    void levelNineServesInOneGroup(boolean sealed) throws Exception {
         assertServesTogetherAndUpgraded("25bf9b79", 9, sealed);
+    }
+
+    @ParameterizedTest(name = "with a cluster key: {0}")
+    @ValueSource(booleans = {false, true})
+    @DisplayName("the last release and today's version exchange large values, snapshots, leadership and directories")
+    void theLastReleaseServesInOneGroup(boolean sealed) throws Exception {
+        assertServesTogetherAndUpgraded(LAST_RELEASE, 9, sealed);
     }
 
     private void assertServesTogetherAndUpgraded(String commit, int level, boolean sealed) throws Exception {
@@ -226,7 +239,7 @@ class MixedVersionsIT {
     }
 
     @ParameterizedTest
-    @CsvSource({"5df88623, 8", "b8e52cdb, 8", "25bf9b79, 9"})
+    @CsvSource({"5df88623, 8", "b8e52cdb, 8", "25bf9b79, 9", "e4ef2f68, 9"})
     @DisplayName("at its level, a release finds all data in directories in which today's version was killed under load")
     void aKilledGroupReturnsToARelease(String commit, int level) throws Exception {
         assertKilledGroupReturns(commit, level);

@@ -18,11 +18,11 @@ import org.junit.jupiter.api.Test;
 class SentMessagesTest {
     private final List<String> recorded = new ArrayList<>();
     private final List<SentMessage> samples =
-        Stream.of(SentMessages.all(), LevelEightMessages.all(), PortListMessages.all()).flatMap(List::stream)
-            .toList();
+        Stream.of(SentMessages.all(), LevelEightMessages.all(), PortListMessages.all(), PollMessages.all())
+            .flatMap(List::stream).toList();
 
     SentMessagesTest() throws IOException {
-        for (final String commit : List.of("fcb8a450", "5df88623", "b8e52cdb")) {
+        for (final String commit : List.of("fcb8a450", "5df88623", "b8e52cdb", "e4ef2f68")) {
             recorded.addAll(Files.readAllLines(Path.of("src/test/resources", commit, "messages.txt")));
         }
     }
