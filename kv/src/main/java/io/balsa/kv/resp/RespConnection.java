@@ -74,14 +74,6 @@ public final class RespConnection implements AutoCloseable {
         }
     }
 
-    /**
-     * Connects without TLS as the default user, and switches to direct mode. Use a {@code Connector} for TLS or a
-     * login.
-     */
-    public static RespConnection open(HostPort address, long deadlineNs) throws IOException {
-        return Connector.PLAIN.open(address, deadlineNs);
-    }
-
     /** Returns the encoded public key of the node; empty without TLS. */
     byte[] serverKey() {
         return serverKey;

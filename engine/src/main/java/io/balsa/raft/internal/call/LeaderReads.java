@@ -86,10 +86,6 @@ final class LeaderReads {
         refuse(Outcome.Reason.STOPPED, Outcome.Rejected.NO_LEADER);
     }
 
-    boolean isIdle() {
-        return head == tail;
-    }
-
     private void refuse(Outcome.Reason reason, int leaderHint) {
         while (head != tail) {
             callers.notReadable(slot[(int) head++ & mask], reason, leaderHint);

@@ -276,10 +276,6 @@ public class Proposals<R> {
         }
     }
 
-    boolean isIdle() {
-        return head == tail && !isWaitedFor();
-    }
-
     /**
      * Returns whether all commands from before {@link #refuseCommands} are answered. Before that call, only the
      * appended commands count. While its last result is true, {@code drain} rejects all commands, such as one whose

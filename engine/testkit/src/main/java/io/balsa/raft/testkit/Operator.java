@@ -31,7 +31,6 @@ final class Operator<R> {
     private final JointEntries jointEntries = new JointEntries();
     private Change last = Change.cancel();
     private boolean stopped;
-    private long asked;
     private long done;
     /** The index of the newest configuration that an answer has reported. */
     private long toldIndex;
@@ -139,11 +138,6 @@ final class Operator<R> {
                 });
             }
         }
-    }
-
-    /** Returns how many changes were requested. */
-    long asked() {
-        return asked;
     }
 
     /** Returns how many changes were answered as done. */
@@ -258,7 +252,6 @@ final class Operator<R> {
     @SuppressWarnings("FutureReturnValueIgnored")
     void ask(SimNode<R> node, Change change) {
         node.process().ifPresent(process -> {
-            asked++;
             underWay++;
             final long askedNs = world.schedule().now();
             final long toldBefore = toldIndex;

@@ -30,10 +30,6 @@ public final class PacedFile implements AutoCloseable {
         this.stopped = stopped;
     }
 
-    FileChannel channel() {
-        return channel;
-    }
-
     long position() {
         return position;
     }

@@ -98,8 +98,4 @@ final class OpenCalls implements Call.Owner {
     public boolean isClosed() {
         return closeReason != null;
     }
-
-    Optional<String> closeReason() {
-        return Optional.ofNullable(closeReason);
-    }
 }

@@ -106,11 +106,6 @@ public final class Requester {
         return calls.takeTombstone();
     }
 
-    /** Returns why no request is sent any more; empty before {@link #end}. */
-    public Optional<String> ended() {
-        return calls.closeReason();
-    }
-
     /** Ends all requests, and those that follow, for this reason. */
     public void end(String why) {
         if (!calls.isClosed()) {
