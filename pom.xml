@@ -62,8 +62,8 @@
     <archunit.version>1.5.0</archunit.version>
     <pitest.version>1.30.0</pitest.version>
     <pitest-junit5.version>1.2.3</pitest-junit5.version>
-    <!-- Error Prone runs with -Plint, or when -Derrorprone.options gives it options. -->
-    <errorprone>${errorprone.plugin} -XepDisableWarningsInGeneratedCode -XepExcludedPaths:.*/generated-sources/.*</errorprone>
+    <!-- Error Prone runs with -Plint, or when -Derrorprone.options gives it options. properties.bsh chooses its files. -->
+    <errorprone>-XepDisableWarningsInGeneratedCode ${errorprone.taste} ${errorprone.options} ${errorprone.places}</errorprone>
     <!-- checks that ask for another taste than this code has; InvalidBlockTag refuses @hidden on a type -->
     <errorprone.taste>-Xep:AddressSelection:OFF -Xep:ArrayRecordComponent:OFF -Xep:IdentityHashMapUsage:OFF -Xep:ImmutableEnumChecker:OFF -Xep:InlineMeSuggester:OFF -Xep:InvalidBlockTag:OFF -Xep:JdkObsolete:OFF -Xep:NonApiType:OFF -Xep:OperatorPrecedence:OFF -Xep:ReferenceEquality:OFF -Xep:StringSplitter:OFF</errorprone.taste>
     <errorprone.options/>
@@ -75,15 +75,18 @@
     <!-- What Agrona and Chronicle need of the JDK. The manifests of the runnable jars repeat it; see JvmFlagsTest. -->
     <jvm.flags>"@${ci.folder}/../engine/node/bin/jvm.args"</jvm.flags>
 
+    <!-- With assertions on, this class of Chronicle walks all its instances for each new one, and every log adds some. -->
+    <test.assertions>-ea -da:net.openhft.chronicle.core.threads.CleaningThreadLocal</test.assertions>
+
     <!-- Which tests run: by default those that need no real time, and a proof of each real part. -->
     <test.groups/>
-    <!-- how many JVMs of a module run its test classes side by side -->
+    <!-- how many JVMs of a module run its test classes side by side, in the profiles whose tests wait -->
     <test.forks>1</test.forks>
-    <!-- 1 in the profiles of long runs, so no module may set it -->
-    <test.fork.count>${test.forks}</test.fork.count>
+    <!-- Those profiles set it, so no module may. Elsewhere a second JVM would only load and compile all code again. -->
+    <test.fork.count>1</test.fork.count>
     <!-- most tests end before the optimising compiler has done its work; a module that needs it empties this -->
     <test.compiler>-XX:TieredStopAtLevel=1</test.compiler>
-    <!-- emptied by the profiles that play many seeds, for which the optimising compiler pays -->
+    <!-- emptied for named tests and planted bugs, which can play so many seeds that the optimising compiler pays -->
     <test.simulator.compiler>-XX:TieredStopAtLevel=1</test.simulator.compiler>
     <!-- emptied by the profiles of long runs, so no module may set it -->
     <test.jvm>-XX:+UseSerialGC ${test.compiler}</test.jvm>
@@ -443,7 +446,7 @@
             <configuration>
               <compilerArgs combine.children="append">
                 <!-- classes that say which values may be null are held to it -->
-                <arg>${errorprone} ${errorprone.taste} ${errorprone.options} ${errorprone.places} -Xep:NullAway:ERROR -XepOpt:NullAway:OnlyNullMarked=true -XepOpt:NullAway:JSpecifyMode=true</arg>
+                <arg>${errorprone.main} ${errorprone} -Xep:NullAway:ERROR -XepOpt:NullAway:OnlyNullMarked=true -XepOpt:NullAway:JSpecifyMode=true</arg>
               </compilerArgs>
             </configuration>
           </execution>
@@ -451,7 +454,7 @@
             <id>default-testCompile</id>
             <configuration>
               <compilerArgs combine.children="append">
-                <arg>${errorprone} ${errorprone.taste} ${errorprone.options} ${errorprone.places} -Xep:NullAway:OFF</arg>
+                <arg>${errorprone.tests} ${errorprone} -Xep:NullAway:OFF</arg>
               </compilerArgs>
             </configuration>
           </execution>
@@ -540,7 +543,7 @@
         <artifactId>maven-surefire-plugin</artifactId>
         <version>${surefire.version}</version>
         <configuration>
-          <argLine>${jvm.flags} ${test.jvm} -ea -Xmx1g</argLine>
+          <argLine>${jvm.flags} ${test.jvm} ${test.assertions} -Xmx1g</argLine>
           <forkCount>${test.fork.count}</forkCount>
           <groups>${test.groups}</groups>
           <excludedGroups>${test.excluded}</excludedGroups>
@@ -562,7 +565,7 @@
         <artifactId>maven-failsafe-plugin</artifactId>
         <version>${surefire.version}</version>
         <configuration>
-          <argLine>${jvm.flags} ${test.jvm} -ea -Xmx1g</argLine>
+          <argLine>${jvm.flags} ${test.jvm} ${test.assertions} -Xmx1g</argLine>
           <groups>${test.groups}</groups>
           <excludedGroups>${test.excluded}</excludedGroups>
           <statelessTestsetInfoReporter><disable>${test.brief}</disable></statelessTestsetInfoReporter>
@@ -649,7 +652,7 @@
       </build>
     </profile>
     <profile>
-      <!-- Error Prone and NullAway, and the style of committed sources too: -Plint test-compile; verify adds doclint -->
+      <!-- Error Prone, NullAway, signatures, and the style of committed sources: -Plint test-compile; verify adds doclint -->
       <id>lint</id>
       <properties>
         <lint>true</lint>
@@ -699,7 +702,7 @@
       <!-- the tests in real time and the slow ones, which "mvn verify" leaves out: -Psystem verify -->
       <id>system</id>
       <properties>
-        <test.simulator.compiler/>
+        <test.fork.count>${test.forks}</test.fork.count>
         <test.groups>system,slow</test.groups>
         <test.excluded>${test.long}</test.excluded>
       </properties>
@@ -708,7 +711,7 @@
       <!-- the slow tests alone: -Pslow verify -->
       <id>slow</id>
       <properties>
-        <test.simulator.compiler/>
+        <test.fork.count>${test.forks}</test.fork.count>
         <test.groups>slow</test.groups>
         <test.excluded>${test.long}</test.excluded>
       </properties>
@@ -718,7 +721,6 @@
       <id>soak</id>
       <properties>
         <test.jvm/>
-        <test.fork.count>1</test.fork.count>
         <test.groups>soak</test.groups>
         <test.brief>false</test.brief>
         <test.excluded/>
@@ -731,6 +733,7 @@
         <test.jvm>-XX:+UseSerialGC -XX:-OmitStackTraceInFastThrow -Dfuzz.times=${fuzz.times} -Dfuzz.seconds=${fuzz.seconds} -Djunit.jupiter.execution.timeout.mode=disabled</test.jvm>
         <!-- the fuzzers have a limit for each input; a day for each module ends a hang outside them -->
         <test.seconds>86400</test.seconds>
+        <test.fork.count>${test.forks}</test.fork.count>
         <test.groups>fuzz</test.groups>
         <test.excluded>slow,${test.long}</test.excluded>
         <fuzz.times>100</fuzz.times>
@@ -745,6 +748,7 @@
       <id>mutants</id>
       <properties>
         <test.simulator.compiler/>
+        <test.fork.count>${test.forks}</test.fork.count>
         <test.groups>mutants</test.groups>
         <test.excluded/>
       </properties>
@@ -753,6 +757,7 @@
       <!-- the tests of real processes that the build leaves out: -Pprocesses verify -->
       <id>processes</id>
       <properties>
+        <test.fork.count>${test.forks}</test.fork.count>
         <test.groups>processes</test.groups>
         <test.excluded/>
       </properties>
@@ -786,7 +791,6 @@
       <id>labs</id>
       <properties>
         <test.jvm/>
-        <test.fork.count>1</test.fork.count>
         <test.groups>labs</test.groups>
         <test.brief>false</test.brief>
         <test.excluded/>
@@ -797,7 +801,6 @@
       <id>real</id>
       <properties>
         <test.jvm/>
-        <test.fork.count>1</test.fork.count>
         <test.groups>real</test.groups>
         <test.brief>false</test.brief>
         <test.excluded/>

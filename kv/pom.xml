@@ -17,6 +17,9 @@
     <!-- The longest tests are in the packages store and server. They begin first, so that no fork ends alone. -->
     <surefire.runOrder>reversealphabetical</surefire.runOrder>
     <signatures.packages>-PackageWithoutSubpackages io.balsa.kv</signatures.packages>
+    <!-- Only the optimising compiler uses the processor's SHA instructions; without it a password takes seconds. The
+         directives keep it away from all other code, where it would take a third of the tests' CPU time. -->
+    <test.digests.compiler>-XX:+UnlockDiagnosticVMOptions -XX:CompilerDirectivesFile=src/test/compilers.json -XX:-DisplayVMOutput</test.digests.compiler>
     <main.class>io.balsa.kv.cli.Main</main.class>
     <sbe.schema>src/main/sbe/kv.xml</sbe.schema>
   </properties>
@@ -75,17 +78,17 @@
       </dependencies>
     </profile>
     <profile>
-      <!-- Only the optimising compiler uses the processor's SHA instructions; without it a password takes seconds. -->
+      <!-- the slow tests have passwords -->
       <id>slow</id>
       <properties>
-        <test.compiler/>
+        <test.compiler>${test.digests.compiler}</test.compiler>
       </properties>
     </profile>
     <profile>
       <!-- includes the slow tests, with their passwords -->
       <id>system</id>
       <properties>
-        <test.compiler/>
+        <test.compiler>${test.digests.compiler}</test.compiler>
       </properties>
     </profile>
     <profile>

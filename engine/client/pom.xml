@@ -13,6 +13,8 @@
   <description>A client of a Raft group that is no member of it, and the port at which members serve it.</description>
   <properties>
     <module.name>io.balsa.client</module.name>
+    <!-- some test classes compute and some wait for elections -->
+    <test.forks>2</test.forks>
     <sbe.schema>src/main/sbe/client.xml</sbe.schema>
     <signatures.packages>-PackageWithoutSubpackages io.balsa.client</signatures.packages>
   </properties>

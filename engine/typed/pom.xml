@@ -13,6 +13,8 @@
   <description>State machines whose commands, replies and snapshots are records.</description>
   <properties>
     <module.name>io.balsa.typed</module.name>
+    <!-- the tests in real time mostly wait for elections, and the store waits for them -->
+    <test.forks>3</test.forks>
     <jackson.version>2.22.3</jackson.version>
   </properties>
 
