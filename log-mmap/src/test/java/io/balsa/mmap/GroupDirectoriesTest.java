@@ -108,6 +108,7 @@ class GroupDirectoriesTest {
 
     @ParameterizedTest
     @ValueSource(booleans = {false, true})
+    @Tag("slow")
     void aPowerCutAtEachStepLeavesTheGroupWholeOrGone(boolean hasLinks) throws IOException {
         for (final String name : hasLinks ? List.of("g", "g/log", "g/snapshots") : List.<String>of()) {
             linkToVolume(name);
@@ -143,6 +144,7 @@ class GroupDirectoriesTest {
     }
 
     @Test
+    @Tag("slow")
     void aDeletionThatFailsAtAnyStepCanBeRepeated() throws IOException {
         found(OLD);
         final StepDisk counter = new StepDisk();

@@ -91,6 +91,7 @@ final class MapOnlyTest {
     }
 
     @Test
+    @Tag("slow")
     void outputsOfMoreMapsAreRefused() throws Exception {
         MapReduce.run(over(new WordCount().define(Map.of()), "a", "b"));
         final Job fewer = over(new WordCount().define(Map.of()), "c");

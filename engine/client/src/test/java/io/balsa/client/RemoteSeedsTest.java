@@ -37,11 +37,13 @@ class RemoteSeedsTest {
     }
 
     @Test
+    @Tag("slow")
     void waitingQueriesGetEachEventOnceAndInOrder() throws InterruptedException {
         Seeds.playOrReplay(remote(EventRegisters::new), 3);
     }
 
     @Test
+    @Tag("slow")
     void callersHaveSeveralNamedCommandsUnderWay() throws InterruptedException {
         Seeds.play(remote(), 30_000_000, Long.getLong("seeds", 3), line -> {});
     }

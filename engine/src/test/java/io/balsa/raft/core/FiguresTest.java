@@ -15,6 +15,7 @@ import java.util.TreeMap;
 import java.util.stream.LongStream;
 
 import org.junit.jupiter.api.DisplayName;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.Arguments;
@@ -111,6 +112,7 @@ class FiguresTest {
 
     @Test
     @DisplayName("T-30: of five, two that strayed for 10,000 entries in 30 terms are led back with one refusal each")
+    @Tag("slow")
     void thirtyTermsOfTenThousandEntriesTakeOneRefusal() {
         final long[] kept = thirtyTerms(100, 32);
         final long[] astray = thirtyTerms(100, 2);

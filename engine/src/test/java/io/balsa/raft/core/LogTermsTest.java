@@ -10,6 +10,7 @@ import java.util.List;
 import java.util.SplittableRandom;
 
 import org.junit.jupiter.api.DisplayName;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 class LogTermsTest {
@@ -103,6 +104,7 @@ class LogTermsTest {
 
     @Test
     @DisplayName("agrees with a plain list also where its front goes, and where all of it does")
+    @Tag("slow")
     void agreesWithAPlainListThatLosesItsFront() {
         for (int seed = 0; seed < 300; seed++) {
             final SplittableRandom random = new SplittableRandom(seed);

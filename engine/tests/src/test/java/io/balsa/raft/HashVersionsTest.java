@@ -18,6 +18,7 @@ import io.balsa.raft.spi.Levels;
 import io.balsa.raft.spi.StateHash;
 import io.balsa.raft.spi.StateMachine;
 import org.agrona.DirectBuffer;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -125,6 +126,7 @@ class HashVersionsTest {
 
     @ParameterizedTest
     @ValueSource(ints = {Levels.SESSIONS, Levels.HASH_VERSIONS})
+    @Tag("slow")
     void aHashIsAddedChangedAndRemoved(int level) {
         found(level);
         roll(1, 0);

@@ -24,6 +24,7 @@ import io.balsa.raft.internal.host.Visits;
 import io.balsa.raft.spi.Membership;
 import io.balsa.raft.spi.RaftLog;
 import org.agrona.concurrent.UnsafeBuffer;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Runs three hosts in virtual time, in which each visit and each appended entry costs its host a set time. */
@@ -251,6 +252,7 @@ class HostLoadTest {
     }
 
     @Test
+    @Tag("slow")
     void aHostWithASlowDiskLosesItsBusyLeadersAndGetsNoOthersUntilItIsQuick() {
         startSpread(9);
         final List<Member> busy = leadersAtFirstHost();
@@ -285,6 +287,7 @@ class HostLoadTest {
     }
 
     @Test
+    @Tag("slow")
     void theSpreadGivesNothingToMembersThatWait() {
         startSpread(9);
         final List<Member> waiting = hosts.getFirst().loop.members();
@@ -313,6 +316,7 @@ class HostLoadTest {
     }
 
     @Test
+    @Tag("slow")
     void starvedHostsKeepTheirLeadersAndReplaceTheDeadOnes() {
         start(300, 1);
         hosts.forEach(host -> host.entryNs = 5 * MILLISECOND); // one command in each group takes 1.5 timeouts
@@ -365,6 +369,7 @@ class HostLoadTest {
     }
 
     @Test
+    @Tag("slow")
     void leadersWithoutAMajorityLeaveTheWindowToAHealthyGroup() {
         start(150, 8, 30);
         for (final Host host : hosts.subList(1, 3)) {
@@ -380,6 +385,7 @@ class HostLoadTest {
     }
 
     @Test
+    @Tag("slow")
     void aQuickHostHoldsCommandsBackForStarvedFollowers() {
         start(300, 5);
         hosts.stream().skip(1).forEach(host -> host.entryNs = 5 * MILLISECOND);

@@ -5,6 +5,7 @@ import java.util.stream.LongStream;
 
 import io.balsa.raft.testkit.LinkTrial;
 import io.balsa.raft.testkit.SimLink;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -63,6 +64,7 @@ class LinkTrialTest {
 
     @ParameterizedTest(name = "{0} Mbit/s, {1} ms")
     @CsvSource({"10, 80, 2", "100, 20, 8", "1000, 80, 64"})
+    @Tag("slow")
     void aSnapshotCrossesOnceAndFillsThePath(int megabits, int roundTripMs, int megabytes) {
         three(SimLink.of(megabits, 64, roundTripMs), megabytes * MB).bringBack(1, 10_000, 0);
     }
@@ -85,6 +87,7 @@ class LinkTrialTest {
     }
 
     @Test
+    @Tag("slow")
     void everyDrawnLinkIsFilledWithoutWaste() {
         final Long only = Long.getLong("seed");
         (only == null ? LongStream.rangeClosed(1, Long.getLong("seeds", 6)) : LongStream.of(only))

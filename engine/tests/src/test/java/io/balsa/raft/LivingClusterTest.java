@@ -148,6 +148,7 @@ class LivingClusterTest {
     }
 
     @Test
+    @Tag("slow")
     void aSeedIsOneRunFrameByFrame() {
         for (final long seed : List.of(1L, 2L, 3L)) {
             assertEquals(simulation.run(seed), simulation.run(seed));

@@ -132,6 +132,7 @@ class MemoryQuorumTest {
     @ParameterizedTest(name = "{0} servers, seed {1}")
     @CsvSource({"3, 1", "3, 2", "5, 3", "5, 4"})
     @DisplayName("a minority crashes again and again and loses its tail each time: nothing acknowledged goes with it")
+    @Tag("slow")
     void aMinorityLosesItsTailAgainAndAgain(int servers, long seed) {
         play(servers, seed, () -> {
             int leader = leaderAfter(0);
@@ -216,6 +217,7 @@ class MemoryQuorumTest {
     @ParameterizedTest(name = "{0} servers, seed {1}")
     @CsvSource({"3, 1", "3, 2", "5, 3", "5, 4"})
     @DisplayName("where all lose their power at once, no quorum forms, and each says what to do")
+    @Tag("slow")
     void aPowerCutOfAllIsToldAndNotGlossedOver(int servers, long seed) {
         play(servers, seed, () -> {
             commit(leaderAfter(0));
@@ -234,6 +236,7 @@ class MemoryQuorumTest {
     @ParameterizedTest(name = "{0} servers, seed {1}")
     @CsvSource({"3, 1", "3, 2", "3, 3", "5, 4", "5, 5", "5, 6"})
     @DisplayName("told to recover, all of them, they go on with the longest log: what one disk kept is kept")
+    @Tag("slow")
     void anUnsafeRecoveryKeepsWhatAnyDiskKept(int servers, long seed) {
         play(servers, seed, () -> {
             final int keeper = (int) seed % servers;

@@ -17,6 +17,7 @@ import io.balsa.raft.spi.Levels;
 import io.balsa.raft.spi.StateMachine;
 import io.balsa.raft.spi.Timed;
 import org.agrona.DirectBuffer;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -150,6 +151,7 @@ class MonotonicTimeTest {
     }
 
     @Test
+    @Tag("slow")
     void aSlowClockAndAnAbsentMemberShortenNoLease() {
         wrongMs[3] = -HOUR;
         startAll(Levels.MONOTONIC_TIME);

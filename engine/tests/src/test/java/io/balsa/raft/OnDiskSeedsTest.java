@@ -39,6 +39,7 @@ class OnDiskSeedsTest {
     }
 
     @Test
+    @Tag("slow")
     void aRestoreWaitsForTheViewThatIsBeingWritten() throws InterruptedException {
         Seeds.playOrReplay(withSlowViews(), 8);
     }

@@ -22,6 +22,7 @@ import io.balsa.raft.SubmitOutcome.Unknown;
 import io.balsa.raft.spi.Codec;
 import io.balsa.raft.spi.Levels;
 import io.balsa.raft.spi.StateMachine;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -84,6 +85,7 @@ class OverloadTest {
 
     @ParameterizedTest
     @ValueSource(ints = {2, 10})
+    @Tag("slow")
     void theGroupKeepsItsRateAndIsFreeSoonAfterTheLoad(int times) {
         start(Levels.newest());
         final long term = group.agent(1).status().term();
@@ -104,6 +106,7 @@ class OverloadTest {
     }
 
     @Test
+    @Tag("slow")
     void aBurstOfPatientCallersIsAppliedWhole() {
         start(Levels.newest());
         final List<CompletableFuture<SubmitOutcome<Long>>> first = burst(2, 5_000, PATIENT);
@@ -128,6 +131,7 @@ class OverloadTest {
     }
 
     @Test
+    @Tag("slow")
     void callersThatLeaveAtOnceCannotFillTheLog() {
         start(Levels.newest());
         for (int ms = 0; ms < 1_000; ms++) {
@@ -223,6 +227,7 @@ class OverloadTest {
     }
 
     @Test
+    @Tag("slow")
     void aBacklogAtAllMembersEndsAHandOverAndCostsNoReply() {
         start(Levels.newest());
         final CompletableFuture<Optional<String>> handOver = group.agent(1).handOver(2);
@@ -265,6 +270,7 @@ class OverloadTest {
     }
 
     @Test
+    @Tag("slow")
     void aFollowerThatCatchesUpAfterARestartIsNotOverloaded() {
         group = groupOf(1 << 10, 1 << 16); // the log arrives step by step
         start(Levels.newest());

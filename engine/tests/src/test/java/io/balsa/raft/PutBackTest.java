@@ -12,6 +12,7 @@ import io.balsa.raft.core.Role;
 import io.balsa.raft.testkit.SimDisk;
 import io.balsa.raft.testkit.SimLab;
 import org.junit.jupiter.api.DisplayName;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
@@ -108,6 +109,7 @@ class PutBackTest {
     @ParameterizedTest(name = "seed {0}")
     @ValueSource(longs = {1, 2, 3, 4, 5, 6, 7, 8})
     @DisplayName("it forgot whom it voted for and what it helped to commit: told so, it does neither again")
+    @Tag("slow")
     void itForgotItsVoteAndItsEntries(long seed) {
         play(seed, () -> {
             final int outsider = leaderOf(ALL, 0);
@@ -148,6 +150,7 @@ class PutBackTest {
     @ParameterizedTest(name = "seed {0}")
     @ValueSource(longs = {1, 2, 3, 4, 5, 6, 7, 8})
     @DisplayName("the one it voted for tells it so, in time: it does not vote a second time in that term")
+    @Tag("slow")
     void itDoesNotVoteASecondTime(long seed) {
         play(seed, () -> {
             final int oldLeader = leaderOf(ALL, 0);

@@ -24,6 +24,7 @@ class SessionSeedsTest {
     }
 
     @Test
+    @Tag("slow")
     void callersHaveSeveralNamedCommandsUnderWay() throws InterruptedException {
         Seeds.play(of(Registers::new), 30_000_000, Long.getLong("seeds", 6), line -> {});
     }

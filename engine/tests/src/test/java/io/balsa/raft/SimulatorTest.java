@@ -59,6 +59,7 @@ class SimulatorTest {
         "776, a leader without a majority must not serve reads",
         "3094, the same once more, soon after the start",
     })
+    @Tag("slow")
     void rareSeed(long seed, String finding) {
         assertEquals(seed, simulation.run(seed).seed(), finding);
     }

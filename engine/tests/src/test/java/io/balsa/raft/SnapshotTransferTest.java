@@ -12,6 +12,7 @@ import io.balsa.raft.core.Role;
 import io.balsa.raft.internal.snapshot.SnapshotSender;
 import io.balsa.raft.spi.Transport;
 import org.junit.jupiter.api.DisplayName;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Node 3 was away, and what it lacks is gone from the logs: it is sent a snapshot, whatever happens on the way. */
@@ -139,6 +140,7 @@ class SnapshotTransferTest {
 
     @Test
     @DisplayName("no more is under way than the follower keeps room for while its disk writes nothing")
+    @Tag("slow")
     void noMoreThanAWindow() {
         nodeThreeIsBehind(2 * SnapshotSender.WINDOW, 64L << 20);
         group.network.heal();
@@ -213,6 +215,7 @@ class SnapshotTransferTest {
 
     @Test
     @DisplayName("a follower gets one snapshot, and the log behind it, however much is written meanwhile")
+    @Tag("slow")
     void notOneSnapshotAfterTheOther() {
         nodeThreeIsBehind(MEGABYTE, 1 << 20, 50, 10_000);
         group.network.heal();

@@ -10,6 +10,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.stream.IntStream;
 
 import org.junit.jupiter.api.DisplayName;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Members freeze at the same entry and write one after the other. */
@@ -86,6 +87,7 @@ class SnapshotTurnsTest {
 
     @Test
     @DisplayName("a view that waits is released when a newer snapshot is installed")
+    @Tag("slow")
     void anInstallReleasesTheView() {
         start(0, COMMANDS_BETWEEN);
         group.runsFor(20_000);
@@ -102,6 +104,7 @@ class SnapshotTurnsTest {
 
     @Test
     @DisplayName("a member whose write takes three quarters of the way between two freezes regains the common entry")
+    @Tag("slow")
     void aSlowWriterWaitsLess() {
         start(0, COMMANDS_BETWEEN);
         writesSlowlyUnderLoad(4); // its first write is not timed yet, and ends too late
@@ -157,6 +160,7 @@ class SnapshotTurnsTest {
 
     @Test
     @DisplayName("a request ends a failure, also if nothing was applied since a snapshot was installed")
+    @Tag("slow")
     void aRequestEndsAFailureInAnIdleGroup() {
         start(0, COMMANDS_BETWEEN);
         group.runsFor(20_000);

@@ -20,6 +20,7 @@ import io.balsa.raft.spi.Levels;
 import io.balsa.raft.spi.RaftLog;
 import io.balsa.raft.spi.StateMachine;
 import org.agrona.DirectBuffer;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
@@ -222,6 +223,7 @@ class StalledLeaderTest {
 
     @ParameterizedTest
     @EnumSource(Durability.class)
+    @Tag("slow")
     void disksThatAreAllSlowMoveNothing(Durability counted) {
         durability = counted;
         for (final long millis : new long[] {500, 2_000, 7_000}) {
@@ -383,6 +385,7 @@ class StalledLeaderTest {
     }
 
     @Test
+    @Tag("slow")
     void tenMinutesOfLongReadsAtTheLeaderMoveItLessAndLess() {
         start();
         submitEveryMs = 1_000;

@@ -35,6 +35,7 @@ import io.balsa.raft.wire.ForwardRefusalEncoder;
 import io.balsa.raft.wire.ForwardRunEncoder;
 import io.balsa.raft.wire.MessageHeaderEncoder;
 import org.agrona.concurrent.UnsafeBuffer;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -455,6 +456,7 @@ class SubmitTest {
 
     @ParameterizedTest
     @CsvSource({"1, false", "1, true", "2, false", "2, true", "3, false"})
+    @Tag("slow")
     void aRunThatASnapshotMayCoverNeverMovesToANewSession(int leader, boolean splits) {
         final List<CompletableFuture<SubmitOutcome<Long>>> run = runAppliedBehindItsBack(LONG);
         openSession();
@@ -468,6 +470,7 @@ class SubmitTest {
 
     @ParameterizedTest
     @CsvSource({"1, false", "1, true", "2, false", "2, true", "3, false"})
+    @Tag("slow")
     void eachCommandOfARepeatedRunGetsItsFirstReply(int leader, boolean splits) {
         final List<CompletableFuture<SubmitOutcome<Long>>> run = runAppliedBehindItsBack(LONG);
         catchUpBySnapshot();

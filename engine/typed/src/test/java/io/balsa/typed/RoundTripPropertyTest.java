@@ -42,6 +42,7 @@ class RoundTripPropertyTest {
     private int refused;
 
     @Test
+    @Tag("slow")
     void everyComponentComesBackOrIsNamed(@TempDir Path dir) throws Exception {
         checkRecords(9, dir);
     }

@@ -9,10 +9,12 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Random;
 
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 class ListValueTest {
     @Test
+    @Tag("slow")
     void splicesActAsOnAnArrayAndKeepTheTreeLow() {
         final Random random = new Random(1);
         final List<byte[]> model = new ArrayList<>();

@@ -119,6 +119,7 @@ class ScriptsLabTest {
     }
 
     @Test
+    @Tag("slow")
     void soAreThoseOfAGroupBelowTheLevel() {
         play(4, Levels.STORE_TYPES);
     }

@@ -29,6 +29,7 @@ import io.balsa.raft.testkit.LabGroup;
 import io.balsa.raft.testkit.ParallelSeeds;
 import io.balsa.raft.testkit.SimLab;
 import org.junit.jupiter.api.DisplayName;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -110,6 +111,7 @@ class ExactlyOnceTest {
 
     @Test
     @DisplayName("ten thousand clients over restarts: no id is given twice")
+    @Tag("slow")
     void noIdIsGivenTwice() throws InterruptedException {
         play(AS_SHIPPED, 1, store -> {
             final Set<KvReply> ids = new HashSet<>();

@@ -25,6 +25,7 @@ import io.balsa.kv.data.KvReply;
 import io.balsa.kv.wire.OpCode;
 import org.agrona.DirectBuffer;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -59,6 +60,7 @@ final class CountedWorkTest {
     }
 
     @Test
+    @Tag("slow")
     void thePatternsOfAMarkedEntryShareItsSteps() {
         execute(call("SET " + "a".repeat(65_000) + " 1"));
         final List<String> lines = new ArrayList<>(List.of("SET x 1"));
@@ -181,6 +183,7 @@ final class CountedWorkTest {
     }
 
     @Test
+    @Tag("slow")
     void everyCommandCountsAlikeAtAMemberThatHasRestoredASnapshot() throws IOException {
         final RandomWords source = new RandomWords(new Random(1));
         final Set<String> missing = new TreeSet<>(CommandTable.all().stream().map(CommandSpec::name).toList());

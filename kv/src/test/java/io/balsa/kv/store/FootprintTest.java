@@ -9,6 +9,7 @@ import io.balsa.kv.command.CommandTable;
 import io.balsa.kv.command.RandomWords;
 import io.balsa.kv.data.ElementTable;
 import io.balsa.kv.wire.OpCode;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -16,6 +17,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 final class FootprintTest {
     /** A command that grows the state unannounced passes the gate of a full store, and stops every member. */
     @Test
+    @Tag("slow")
     void noCommandGrowsTheStateByMoreThanItsEstimate() {
         final RandomWords source = new RandomWords(new Random(1));
         KvView view = KvView.EMPTY.at(new Moment(1_800_000_000_000L, 0));

@@ -6,6 +6,7 @@ import static org.junit.jupiter.api.Assertions.assertIterableEquals;
 import java.io.IOException;
 import java.io.InputStream;
 
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
@@ -13,6 +14,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 class RecordedLayoutsTest {
     @ParameterizedTest
     @ValueSource(booleans = {false, true})
+    @Tag("slow")
     void repliesStatesAndSnapshotsAreThoseOf98f7ee6(boolean restores) throws IOException {
         try (InputStream recorded = getClass().getResourceAsStream("/98f7ee6/layouts.txt")) {
             assertIterableEquals(new String(recorded.readAllBytes(), US_ASCII).lines().toList(),

@@ -56,6 +56,7 @@ class JobSimulationTest {
     }
 
     @Test
+    @Tag("slow")
     void oneBadWorkerFailsNoJob() {
         for (final long seed : serviceSeeds()) {
             final SplittableRandom random = new SplittableRandom(seed);
@@ -77,6 +78,7 @@ class JobSimulationTest {
     }
 
     @Test
+    @Tag("slow")
     void aJobThatFailsEverywhereEndsSoon() {
         for (final long seed : serviceSeeds()) {
             final SplittableRandom random = new SplittableRandom(seed);

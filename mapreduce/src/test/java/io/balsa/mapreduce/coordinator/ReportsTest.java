@@ -34,6 +34,7 @@ import io.balsa.mapreduce.wire.Request;
 import io.balsa.mapreduce.wire.RequestCodec;
 import io.balsa.mapreduce.wire.TaskKind;
 import io.balsa.raft.spi.Levels;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** What workers report has a budget: past it a job fails, and the service goes on. */
@@ -95,6 +96,7 @@ final class ReportsTest {
     }
 
     @Test
+    @Tag("slow")
     void aJobKeepsItsNamesOnceInTheHeapAndInASnapshot() throws IOException {
         submit(JOB, 100, Play.commands(Map.of()).withHadoopRules(""));
         final JobStatus status = run(JOB, id -> counting(id, LONG, 120));
@@ -146,6 +148,7 @@ final class ReportsTest {
     }
 
     @Test
+    @Tag("slow")
     void countersThatOutgrowTheHeapFailTheirJobAndLeaveRoomForOthers() {
         submit(1, 200, Play.spec(1, false));
         submit(2, 200, Play.spec(1, false));
@@ -209,6 +212,7 @@ final class ReportsTest {
     }
 
     @Test
+    @Tag("slow")
     void aStoredJobWithMoreCountersThanAMessageHoldsIsPublishedWithAWarning() {
         submit(JOB, 1, Play.commands(Map.of()));
         replica.propose(counting(claim(), "n", 70_000), answer -> {});

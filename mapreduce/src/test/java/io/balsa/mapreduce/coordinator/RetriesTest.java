@@ -14,6 +14,7 @@ import io.balsa.mapreduce.wire.JobStatus;
 import io.balsa.mapreduce.wire.Request;
 import io.balsa.mapreduce.wire.TaskKind;
 import io.balsa.mapreduce.wire.WorkerStatus;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Which worker retries a task, and what the status says meanwhile. */
@@ -143,6 +144,7 @@ final class RetriesTest {
     }
 
     @Test
+    @Tag("slow")
     void theFailuresThatWaitHaveABound() {
         busyWith(JOB, 1_000);
         service.join(16, 0, FAILS);

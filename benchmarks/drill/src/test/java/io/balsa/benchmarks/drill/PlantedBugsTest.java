@@ -14,6 +14,7 @@ import java.util.function.Consumer;
 import java.util.function.Function;
 
 import io.balsa.raft.testkit.linearizability.KeyValue;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
@@ -86,6 +87,7 @@ final class PlantedBugsTest {
 
     @ParameterizedTest
     @EnumSource(names = {"NONE", "LOST"})
+    @Tag("slow")
     void manyConcurrentAppendsWithoutAReadAreDecided(Bug bug) throws Exception {
         final Rounds.Round round = rounds.current();
         final StringBuilder value = new StringBuilder();

@@ -140,6 +140,7 @@ class AllServicesSeedsTest {
     }
 
     @Test
+    @Tag("slow")
     void aStreamNeverGetsTheExpiredSessionOfAnEarlierCall() {
         assertReached(Milestone.IDLE_STREAM_RENEWED, 6_703_920, 6_704_595);
     }
@@ -155,6 +156,7 @@ class AllServicesSeedsTest {
     }
 
     @Test
+    @Tag("slow")
     void theFeedDeliversBetweenSlowCalls() {
         assertReached(Milestone.TURN_OF_FEED, 35, 50, 55, 60);
     }
@@ -165,6 +167,7 @@ class AllServicesSeedsTest {
     }
 
     @Test
+    @Tag("slow")
     void aRemoteQueryRunsOnce() {
         assertReached(Milestone.QUERY_RUN_ONCE, 15, 95, 115);
     }

@@ -9,6 +9,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Queue;
 
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Windows of streams whose callers wait for room, before a group that takes one command after the other. */
@@ -76,11 +77,13 @@ class StreamWindowTest {
     }
 
     @Test
+    @Tag("slow")
     void underOverloadTheGroupKeepsItsRateAndHasNoBacklogASecondLater() {
         assertOverloadIsBorne(SECOND);
     }
 
     @Test
+    @Tag("slow")
     void longTimeoutsLeaveNoLongerBacklog() {
         assertOverloadIsBorne(30 * SECOND);
     }

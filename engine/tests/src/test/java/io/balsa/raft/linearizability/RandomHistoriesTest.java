@@ -24,6 +24,7 @@ import io.balsa.raft.testkit.linearizability.Operation;
 import io.balsa.raft.testkit.linearizability.Register;
 import io.balsa.raft.testkit.linearizability.Verdict;
 import io.balsa.raft.testkit.linearizability.Window;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /**
@@ -36,6 +37,7 @@ final class RandomHistoriesTest {
     private static final KeyValue STORE = new KeyValue();
 
     @Test
+    @Tag("slow")
     void aRegistersHistoriesAreAcceptedAndFalsifiedOnesJudgedAsByTryingAllOrders() {
         int rejected = 0;
         for (int seed = 0; seed < HISTORIES; seed++) {
@@ -69,6 +71,7 @@ final class RandomHistoriesTest {
     }
 
     @Test
+    @Tag("slow")
     void fiftyClientsOnTenKeysStayFarWithinTheBudget() {
         final History<KeyValue.Request, String> history = store(new SplittableRandom(50), 50, 5_000, 10, 1_000_000);
         final Verdict.Linearizable verdict = assertInstanceOf(Verdict.Linearizable.class,

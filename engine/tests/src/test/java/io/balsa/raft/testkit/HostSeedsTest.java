@@ -49,6 +49,7 @@ class HostSeedsTest {
     }
 
     @Test
+    @Tag("slow")
     void groupsAndHostsComeAndGo() throws InterruptedException {
         if (Long.getLong("seed") == null) {
             play(HostRun.FIRST_TURNOVER_SEED, USUAL_SEEDS);
@@ -56,6 +57,7 @@ class HostSeedsTest {
     }
 
     @Test
+    @Tag("slow")
     void aReplayIsTheSameRun() {
         LongStream.of(1, HostRun.FIRST_TURNOVER_SEED).forEach(seed -> assertEquals(
             new HostRun(seed, false).play().fingerprints(), new HostRun(seed, true).play().fingerprints()));
@@ -67,11 +69,13 @@ class HostSeedsTest {
     }
 
     @Test
+    @Tag("slow")
     void aRestartedGroupMovesNoOtherLeader() {
         LongStream.of(10, 15, 37, 89, 158).forEach(seed -> new HostRun(seed, false).play());
     }
 
     @Test
+    @Tag("slow")
     void theSpreadRestsBesideASpareHost() {
         LongStream.of(2, 5, 7, 13, 36, 43, 44).forEach(seed -> new HostRun(seed, false).play());
     }
@@ -102,6 +106,7 @@ class HostSeedsTest {
     }
 
     @Test
+    @Tag("slow")
     void aLateMoveWakesTheHostsThatRest() {
         LongStream.of(3_006_771, 3_008_621, 3_008_735).forEach(seed -> new HostRun(seed, false).play());
     }
@@ -112,6 +117,7 @@ class HostSeedsTest {
     }
 
     @Test
+    @Tag("slow")
     void anIdleMemberShrinksQueuesThatHoldAFrame() {
         LongStream.of(5_000_052, 5_000_059, 5_000_078, 5_000_080, 5_000_105, 5_000_181)
             .forEach(seed -> new HostRun(seed, false).play());

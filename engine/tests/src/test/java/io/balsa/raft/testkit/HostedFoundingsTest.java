@@ -37,6 +37,7 @@ import io.balsa.raft.wire.MessageHeaderDecoder;
 import io.balsa.raft.wire.SnapshotResultDecoder;
 import io.balsa.raft.wire.VoteDecoder;
 import org.agrona.DirectBuffer;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
@@ -246,6 +247,7 @@ class HostedFoundingsTest {
 
     @ParameterizedTest
     @MethodSource("seeds")
+    @Tag("slow")
     void foundingsStayApartWhileTheyCompeteForAllHosts(int seed) {
         random = new SplittableRandom(seed);
         network.setRule((from, to, buffer, offset, length) -> random.nextInt(20) == 0 ? SimNetwork.Rule.LOST

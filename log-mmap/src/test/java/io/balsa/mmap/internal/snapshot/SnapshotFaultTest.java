@@ -152,6 +152,7 @@ class SnapshotFaultTest {
     }
 
     @Test
+    @Tag("slow")
     void anOpeningThatFailsAtAnyCallCanBeDoneAgain() throws IOException {
         final Path untidy = Directories.copy(former, temp.resolve("untidy"));
         final Path received = SnapshotDirectory.list(SnapshotDirectory.of(temp.resolve("other"))).getFirst();
@@ -220,6 +221,7 @@ class SnapshotFaultTest {
     }
 
     @Test
+    @Tag("slow")
     void aProcessThatDiesWhileItReceivesLeavesTheFormerSnapshotOrTheNextOne() {
         dieBeforeEveryCall(this::receive);
     }

@@ -25,6 +25,7 @@ import io.balsa.mapreduce.Job;
 import io.balsa.mapreduce.JobSpec;
 import io.balsa.mapreduce.samples.WordCount;
 import org.apache.commons.compress.compressors.bzip2.BZip2CompressorOutputStream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -99,6 +100,7 @@ final class InputKindsTest {
 
     @ParameterizedTest
     @EnumSource
+    @Tag("slow")
     void aPackedFileThatIsCutOffIsRefusedByName(Packing packing) throws Exception {
         final StringBuilder text = new StringBuilder();
         for (int i = 0; i < 30_000; i++) {
@@ -141,6 +143,7 @@ final class InputKindsTest {
     @ParameterizedTest
     @CsvSource({"UTF-16LE,fffe,", "UTF-16BE,feff,", "UTF-32LE,fffe0000,", "UTF-32BE,0000feff,", "UTF-8,efbbbf,",
         "UTF-16LE,,UTF-16LE", "UTF-16LE,,UTF-16", "UTF-16LE,fffe,windows-1252", "GB18030,,GB18030"})
+    @Tag("slow")
     void textIsReadInItsEncodingHoweverItIsCut(String charset, String mark, String encoding) throws Exception {
         final byte[] first = HexFormat.of().parseHex(mark == null ? "" : mark);
         final byte[] contents = both(first, TEXT.getBytes(Charset.forName(charset)));

@@ -72,6 +72,7 @@ final class InputPlanTest {
     }
 
     @Test
+    @Tag("slow")
     void seventyThousandFilesShareAFewMapsInTheOrderOfTheirNames() {
         final InputPlan plan = plan(wordCount().splitBytes(1 << 30), 70_000);
         assertEquals(65, plan.maps().size());

@@ -6,6 +6,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.balsa.aeron.internal.flow.Bottleneck.Shape;
 import io.balsa.aeron.internal.flow.ModelPath.Sender;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -19,6 +20,7 @@ class CongestionTest {
     @CsvSource({"10, 2, 64, 0", "10, 20, 16, 0", "10, 20, 64, 1", "10, 20, 4096, 0", "10, 80, 64, 0", "100, 2, 128, 0",
         "100, 20, 256, 0", "100, 80, 256, 0", "100, 80, 1000, 1", "1000, 0.2, 256, 0", "1000, 2, 256, 1",
         "1000, 80, 256, 0", "1000, 80, 10000, 0"})
+    @Tag("slow")
     void twoSendersFillAPathAndShareItWithLittleWaste(int megabits, double roundTripMs, int queueKib, double loss) {
         final ModelPath path = new ModelPath(new Shape(megabits, roundTripMs, queueKib, loss));
         final Sender first = path.add(CongestionWindow.BULK_FLOOR);
@@ -49,6 +51,7 @@ class CongestionTest {
     }
 
     @Test
+    @Tag("slow")
     void aHeartbeatPassesADeepBufferThatBulkWouldFill() {
         final ModelPath path = new ModelPath(new Shape(10, 20, 4096, 0));
         final Sender control = path.add(CongestionWindow.CONTROL_FLOOR);
@@ -123,6 +126,7 @@ class CongestionTest {
     }
 
     @Test
+    @Tag("slow")
     void theWindowFollowsAPathThatChanges() {
         final ModelPath path = new ModelPath(new Shape(1_000, 2, 1_000, 0));
         final Sender sender = endless(path);

@@ -118,6 +118,7 @@ class GatesTest {
     }
 
     @Test
+    @Tag("slow")
     void aKeyThatHasRefusedTooManyTagsIsReplaced() {
         pair.exchange("a");
         pair.send("b");
