@@ -59,7 +59,6 @@ class MixedVersionsIT {
     private static final String[] EAGER = {"--election-timeout", "300ms", "--heartbeat", "50ms"};
     private static final String[] PATIENT = {"--election-timeout", "3s", "--heartbeat", "50ms"};
     private static final String[] SHORT_LOG = {"--log-segment", "16MiB", "--snapshot-every", "0", "--keep-log", "0"};
-    private static final String LAST_RELEASE = "e4ef2f68";
     private static final int NO_HISTORY = 69;
     private static final int KEYS = 20;
     private static final int PIPELINE = 64;
@@ -73,6 +72,10 @@ class MixedVersionsIT {
     private final SortedMap<String, String> expected = new TreeMap<>();
     private String session;
     private int sequence;
+
+    private static String lastRelease() throws IOException {
+        return Files.readString(Path.of("../.ci/signatures/newest")).strip();
+    }
 
     private void buildTheFormerVersion(String commit) throws IOException, InterruptedException {
         final Path built = Path.of(System.getProperty("balsa.versions", "target"), commit).toAbsolutePath();
@@ -137,7 +140,7 @@ class MixedVersionsIT {
 
     @Test
     void theLastReleasesLinksAnswer() throws Exception {
-        assertLinksAnswerEachOther(LAST_RELEASE);
+        assertLinksAnswerEachOther(lastRelease());
     }
 
     @ParameterizedTest
@@ -219,7 +222,7 @@ class MixedVersionsIT {
     @ValueSource(booleans = {false, true})
     @DisplayName("the last release and today's version exchange large values, snapshots, leadership and directories")
     void theLastReleaseServesInOneGroup(boolean sealed) throws Exception {
-        assertServesTogetherAndUpgraded(LAST_RELEASE, 9, sealed);
+        assertServesTogetherAndUpgraded(lastRelease(), 9, sealed);
     }
 
     private void assertServesTogetherAndUpgraded(String commit, int level, boolean sealed) throws Exception {
