@@ -15,6 +15,8 @@
     <module.name>io.balsa.client</module.name>
     <!-- some test classes compute and some wait for elections -->
     <test.forks>2</test.forks>
+    <!-- RedeployTest shows that a closed application is unloaded even with all of Chronicle's assertions on. -->
+    <test.assertions>-ea</test.assertions>
     <sbe.schema>src/main/sbe/client.xml</sbe.schema>
     <signatures.packages>-PackageWithoutSubpackages io.balsa.client</signatures.packages>
   </properties>

@@ -18,8 +18,6 @@ import io.balsa.harness.Poll;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
-import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.ValueSource;
 
 /** Chronicle's start leaves an embedder's JVM as it was, and an application that has closed its log can be unloaded. */
 @Tag("system")
@@ -39,12 +37,10 @@ class ChronicleRuntimeTest {
             run(List.of("-Dsystem.properties=" + above), Properties.class));
     }
 
-    /** Only with assertions on does Chronicle keep the threads that have ended. */
-    @ParameterizedTest
-    @ValueSource(strings = {"-da", "-ea"})
-    void anApplicationBelowBalsaIsUnloadedWhileChronicleRunsOn(String assertions) throws Exception {
+    @Test
+    void anApplicationBelowBalsaIsUnloadedWhileChronicleRunsOn() throws Exception {
         assertEquals(List.of("unloaded: true", "threads: [background~resource~releaser, disk~space~checker]"),
-            run(List.of(NO_SOFT_REFERENCES, assertions), Server.class));
+            run(List.of(NO_SOFT_REFERENCES), Server.class));
     }
 
     @Test
