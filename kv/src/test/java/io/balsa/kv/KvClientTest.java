@@ -269,19 +269,17 @@ class KvClientTest {
              RespSocket other = nodes.client(0);
              KvClient client = clock.client(List.of(proxy.address()), Poll.NEVER)) {
             client.set(bytes("k"), bytes(""));
-            proxy.repliesToLose.set(1_000_000);
-            final Thread expiry = Thread.ofVirtual().start(() -> {
-                proxy.lost.acquireUninterruptibly(2); // parks, since the servers need the processor
+            proxy.repliesToLose.set(1);
+            // A retry between the two new sessions would renew the client's session, and expire the first of them.
+            proxy.beforeCut = () -> {
                 try {
                     other.ask("BALSA.OPEN");
                     other.ask("BALSA.OPEN");
                 } catch (IOException e) {
                     throw new UncheckedIOException(e);
                 }
-                proxy.repliesToLose.set(0);
-            });
+            };
             assertThrows(KvException.Unknown.class, () -> client.append(bytes("k"), bytes("x")));
-            expiry.join();
             assertEquals("x", client.get(bytes("k")).map(Commands::text).orElseThrow(), "it ran once, not again");
         }
     }

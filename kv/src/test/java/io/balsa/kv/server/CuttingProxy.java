@@ -27,6 +27,9 @@ public final class CuttingProxy implements AutoCloseable {
     public final AtomicInteger repliesToLose = new AtomicInteger();
     /** Has a permit for each reply that was lost. */
     public final Semaphore lost = new Semaphore(0);
+    /** Runs when a reply is lost, while its client still waits on the open connection. */
+    public volatile Runnable beforeCut = () -> {
+    };
     /** Has a permit for each connection that was accepted. */
     public final Semaphore accepted = new Semaphore(0);
     public final AtomicInteger receiptsAsked = new AtomicInteger();
@@ -101,6 +104,7 @@ public final class CuttingProxy implements AutoCloseable {
                     unanswered.incrementAndGet();
                 } else if (!request && !isReceipt && unanswered.getAndSet(0) > 0
                     && repliesToLose.getAndUpdate(CuttingProxy::less) > 0) {
+                    beforeCut.run();
                     lost.release();
                     return;
                 }
