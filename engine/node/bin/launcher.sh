@@ -196,11 +196,13 @@ choose_common_options() {
   fi
 }
 
-# Sets "collector" to the option $1, or to nothing where the user's options $2 or the environment choose a collector: the
-# JVM refuses two.
+# Sets "collector" to the option $1, or to nothing where the user's options $2, the environment or their files choose a
+# collector, since the JVM refuses two, or turn that one off.
 choose_collector() {
-  case "$inherited $2" in
-    *-XX:+Use*GC*) collector= ;;
+  gather_options "$2"
+  case $given in
+    *-XX:+UseSerialGC* | *-XX:+UseParallelGC* | *-XX:+UseG1GC* | *-XX:+UseZGC* | *-XX:+UseShenandoahGC*) collector= ;;
+    *-XX:+UseEpsilonGC* | *"-XX:-${1#-XX:+}"*) collector= ;;
     *) collector=$1 ;;
   esac
 }

@@ -103,8 +103,9 @@ public final class OpenNode implements AutoCloseable {
         if (startedOrClosed) {
             throw new IllegalStateException("node " + config.nodeId() + " was started or closed before; open it again");
         }
-        startedOrClosed = true;
         final String name = storage.groupName() + "-" + config.nodeId();
+        SerialCollector.warnOnce(name);
+        startedOrClosed = true;
         final RaftNode<R> node;
         try {
             node = host.isPresent() ? host.get().start(config, followsSnapshotLength, storage, members(), machine)

@@ -87,7 +87,7 @@ class ModulePathTest {
     }
 
     private String run(String modulePath, List<String> flags) throws IOException, InterruptedException {
-        return Launch.of(Jvm.JAVA, Jvm.QUICK_START).with(flags).with("-p",
+        return Launch.of(Jvm.JAVA, Jvm.QUICK_START, "-Xmx256m").with(flags).with("-p",
             modulePath + File.pathSeparator + temp.resolve("shop"), "-m", "shop/shop.Main", temp.resolve("data")).run()
             .output();
     }

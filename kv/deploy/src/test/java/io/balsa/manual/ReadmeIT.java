@@ -42,9 +42,9 @@ final class ReadmeIT {
     private static final List<String> LINES = Page.of(Page.ROOT.resolve("README.md")).section("Run it").shell().lines()
         .map(line -> line.replaceFirst(" +#.*", "")).toList();
     private static final String LOG_LINE = "[-\\d]+ [:.\\d]+ [A-Z]+ io\\.balsa\\.[\\w.]+ development-0: .*";
-    /** Matches what a node rightly says of a busy machine, or of a temporary folder in memory. */
+    /** Matches what a node rightly says of a busy or small machine, or of a temporary folder in memory. */
     private static final String MACHINE_WARNING = ".* WARNING .*(slow call of the state machine"
-        + "|the state machine has taken|a completion has kept the loop|, which is memory: ).*";
+        + "|the state machine has taken|a completion has kept the loop|, which is memory: |the serial collector).*";
     /** Keeps the leader on a busy machine. A new cluster waits this long for its first election. */
     private static final Duration ELECTION_TIMEOUT = Poll.PATIENCE.dividedBy(30);
     private static final List<Child> STARTED = new CopyOnWriteArrayList<>();

@@ -3,6 +3,8 @@ package io.balsa.kv.store;
 import java.lang.management.ManagementFactory;
 import java.lang.management.MemoryType;
 
+import io.balsa.kv.data.HeapCost;
+
 /**
  * Says how much of the heap the state may take. The rest is for requests and replies in flight, snapshots, and the
  * garbage collector.
@@ -15,6 +17,9 @@ public record HeapShare(long growth, long capacity) {
     private static final long EMPTY_NODE_BYTES = 16 << 20;
     /** The smallest allowance is enough to rewrite the longest string. */
     private static final long MIN_ALLOWANCE = 3 << 20;
+    /** The size that the launcher gives G1's regions on a small machine. */
+    private static final long LARGE_REGION_BYTES = 8 << 20;
+    private static final int ENOUGH_REGIONS = 256;
 
     public static final HeapShare UNLIMITED = new HeapShare(Long.MAX_VALUE, Long.MAX_VALUE);
 
@@ -24,7 +29,15 @@ public record HeapShare(long growth, long capacity) {
         final long old = ManagementFactory.getMemoryPoolMXBeans().stream()
             .filter(pool -> pool.getType() == MemoryType.HEAP).mapToLong(pool -> pool.getUsage().getMax()).max()
             .orElse(heap);
-        return of(heap, old <= 0 ? heap : Math.min(heap, old));
+        return of(heap, Math.min(old <= 0 ? heap : old, usableInRegions(heap, HeapCost.HERE.regionBytes())));
+    }
+
+    /**
+     * Returns how much of a heap lasting objects may fill. Long values leave gaps in large regions, and G1 needs some
+     * empty ones. So a heap of few such regions counts as much as the serial collector's old generation.
+     */
+    static long usableInRegions(long heap, long regionBytes) {
+        return regionBytes >= LARGE_REGION_BYTES && heap / regionBytes < ENOUGH_REGIONS ? heap / 3 * 2 : heap;
     }
 
     /**

@@ -35,6 +35,7 @@ final class LauncherTest {
     private static final Path CHECKOUT = Path.of("..").toAbsolutePath().normalize();
     private static final String BALSA = "kv/bin/balsa";
     private static final String JAR = "kv/target/kv-1-all.jar";
+    private static final String G1 = "-XX:+UseG1GC";
     private static final List<String> TOOLS =
         List.of("cat", "cksum", "cut", "date", "dirname", "find", "flock", "grep", "head",
             "mkdir", "mv", "perl", "readlink", "rm", "sed", "sh", "tail", "tr");
@@ -234,11 +235,38 @@ final class LauncherTest {
     void theCollectorThatAUserChoosesIsTheOnlyOne(String launcher, String product, String options) throws Exception {
         make(product);
         makeJdk("a", "21");
-        for (final String command : List.of("status", "run", "coordinator", "get")) {
+        for (final String command : List.of("status", "run", "coordinator", "get", "node")) {
             final Said said = run(launcher, Map.of(options, "-XX:+UseZGC"), command);
             assertEquals(List.of("-XX:+UseZGC"), said.out.stream().filter(word -> word.endsWith("GC")).toList());
             assertEquals(1, run(launcher, Map.of(), command).out.stream().filter(word -> word.endsWith("GC")).count());
         }
+    }
+
+    @ParameterizedTest
+    @CsvSource({BALSA + ",node,BALSA_OPTS", BALSA + ",cluster,BALSA_OPTS", BALSA + ",backup,BALSA_OPTS",
+        "mapreduce/bin/mr,coordinator,MR_OPTS"})
+    void aMemberGetsG1UnlessItsUserChoosesACollector(String launcher, String command, String options) throws Exception {
+        make(JAR);
+        make("mapreduce/target/mapreduce-1-all.jar");
+        makeJdk("a", "21");
+        Files.writeString(dir.resolve("chosen"), "-XX:+UseZGC\n");
+        final String noChoice = "-XX:+UseTransparentHugePages -XX:MaxGCPauseMillis=50";
+        assertTrue(run(launcher, Map.of(), command).out.contains(G1));
+        assertTrue(run(launcher, Map.of(options, noChoice), command).out.contains(G1));
+        assertFalse(run(launcher, Map.of(options, "@chosen"), command).out.contains(G1));
+        assertFalse(run(launcher, Map.of("JAVA_TOOL_OPTIONS", "-XX:+UseSerialGC"), command).out.contains(G1));
+        assertFalse(run(launcher, Map.of("JAVA_TOOL_OPTIONS", "-XX:-UseG1GC"), command).out.contains(G1));
+    }
+
+    @ParameterizedTest
+    @CsvSource({"1, -Xmx1g, true", "2, -Xmx1g, false", "1, -Xmx64m, false", "1, -XX:G1HeapRegionSize=2m, false",
+        "1, -XX:+UseZGC, false"})
+    void aStoreGetsLargeRegionsWhereTheJvmWouldBeSerial(int processors, String option, boolean large) throws Exception {
+        make(JAR);
+        script(makeJdk("a", "21"), "case $* in *ProcessorCount=1*PrintCommandLineFlags*) echo -XX:+UseSerialGC ;; esac",
+            "printf '%s\\n' \"$@\"");
+        final Said said = run(BALSA, Map.of("BALSA_OPTS", option + " -XX:ActiveProcessorCount=" + processors), "node");
+        assertEquals(large, said.out.contains("-XX:G1HeapRegionSize=8m"), said.out::toString);
     }
 
     @Test

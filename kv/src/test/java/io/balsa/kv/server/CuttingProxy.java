@@ -28,8 +28,7 @@ public final class CuttingProxy implements AutoCloseable {
     /** Has a permit for each reply that was lost. */
     public final Semaphore lost = new Semaphore(0);
     /** Runs when a reply is lost, while its client still waits on the open connection. */
-    public volatile Runnable beforeCut = () -> {
-    };
+    public volatile Runnable beforeCut = () -> {};
     /** Has a permit for each connection that was accepted. */
     public final Semaphore accepted = new Semaphore(0);
     public final AtomicInteger receiptsAsked = new AtomicInteger();

@@ -13,11 +13,14 @@ import java.io.IOException;
 import java.io.OutputStream;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
+import java.util.stream.IntStream;
 
+import io.balsa.harness.Jvm;
 import io.balsa.kv.data.KvReply;
 import io.balsa.kv.wire.OpCode;
 import io.balsa.raft.spi.StateMachine;
 import io.balsa.raft.spi.StorageException;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** A state stays within its share of the heap, whatever is restored, replaced or written down. */
@@ -67,6 +70,36 @@ final class HeapShareTest {
         assertEquals(new HeapShare(160 * mib, 208 * mib), HeapShare.of(256 * mib, 256 * mib));
         assertEquals(new HeapShare(138 * mib, 154 * mib), HeapShare.of(256 * mib, 170 * mib), "old objects apart");
         assertEquals(new HeapShare(12 * mib, 16 * mib), HeapShare.of(48 * mib, 32 * mib), "a node takes some itself");
+    }
+
+    @Test
+    void fewLargeRegionsHoldAsMuchAsTheSerialCollector() {
+        final long mib = 1 << 20;
+        assertEquals(256 * mib, HeapShare.usableInRegions(384 * mib, 8 * mib));
+        assertEquals(384 * mib, HeapShare.usableInRegions(384 * mib, mib), "G1's own size");
+        assertEquals(16_384 * mib, HeapShare.usableInRegions(16_384 * mib, 8 * mib), "G1's own size for that heap");
+    }
+
+    @Test
+    @Tag("system")
+    void theLongestValuesOfAFullStoreUnderTheSerialCollectorFitIntoLargeRegions() throws Exception {
+        Jvm.withFlags(FullUnderSerial.class, "-Xmx256m", "-XX:+UseG1GC", "-XX:G1HeapRegionSize=8m").run().expect(0);
+    }
+
+    /** Stores as much as that collector admits in 256 MiB, and replaces it all while a snapshot keeps it alive. */
+    static final class FullUnderSerial {
+        private FullUnderSerial() {
+        }
+
+        public static void main(String[] args) {
+            final Writer full = new Writer(new KvStateMachine(Sessions.Bounds.DEFAULT, HeapShare.ofThisJvm()));
+            final int values = 138;
+            assertEquals(values, full.machine.share().growth() >> 20);
+            IntStream.range(0, values).forEach(i -> full.set("k" + i, 1 << 20));
+            final StateMachine.View snapshot = full.machine.freeze().orElseThrow();
+            IntStream.range(0, values).forEach(i -> full.set("k" + i, 1 << 20));
+            assertFalse(snapshot.canWait());
+        }
     }
 
     @Test
