@@ -22,6 +22,7 @@ import io.balsa.mmap.internal.directory.VoteFile;
 import io.balsa.mmap.internal.directory.WatchedDisk;
 import io.balsa.mmap.internal.disk.ChronicleVersions;
 import io.balsa.mmap.internal.disk.Disk;
+import io.balsa.mmap.internal.disk.FileSpace;
 import io.balsa.mmap.internal.disk.JvmFlags;
 import io.balsa.mmap.internal.disk.Platform;
 import io.balsa.mmap.internal.disk.RealDisk;
@@ -305,8 +306,8 @@ public final class MmapStorage implements Storage {
         try {
             lock = DirectoryLock.acquire(dir, disk);
             SegmentFiles.makeNamesPlain(dir, disk);
-            final SpareSpace spare =
-                pools.isPresent() ? new SpareSpace(disk, config.tailBytes()) : new SpareSpace(disk);
+            final SpareSpace spare = new SpareSpace(disk,
+                pools.isPresent() ? config.tailBytes() : Math.max(config.tailBytes(), SpareSpace.SINGLE_TAIL_BYTES));
             votes = VoteFile.open(dir, spare);
             VolumeMarkers.update(dir, disk);
             Housekeeping.writeFilesAnew(dir, votes.slot(), spare);
@@ -316,6 +317,7 @@ public final class MmapStorage implements Storage {
             snapshots = SnapshotFiles.open(dir, votes.identity().clusterId(), config.snapshotPace(), disk);
             final Path logDirectory = SegmentFiles.logDirectory(dir);
             disk.createDirectories(logDirectory);
+            FileSpace.warnWithoutNativeCalls();
             final WriterChoice choice = WriterChoice.of(config.writer(), logDirectory, disk);
             final long reserveBytes = STATE_RESERVE_BYTES
                 + (Mounts.shareSpace(logDirectory, DataFolder.SNAPSHOTS.of(dir)) ? 2L * config.segmentBytes() : 0);

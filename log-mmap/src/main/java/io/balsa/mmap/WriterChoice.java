@@ -36,7 +36,7 @@ public record WriterChoice(Writer writer, String reason) {
             return new WriterChoice(Writer.CALLS, type + " is not known to reserve space for mapped pages");
         }
         if (!FileSpace.canAllocate()) {
-            return new WriterChoice(Writer.CALLS, "Chronicle's native library did not load, and segments are sparse");
+            return new WriterChoice(Writer.CALLS, "the native calls that prepare mapped pages are missing");
         }
         if (!canMapPages.getAsBoolean()) {
             return new WriterChoice(Writer.CALLS,

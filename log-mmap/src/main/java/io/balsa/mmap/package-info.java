@@ -118,8 +118,8 @@
  * that the page cache still holds. After {@code kill -9} it rewrites only the last batch.
  * <li>One durable record says what may be missing, so every crash point of a compaction is the same case. Punching out
  * the oldest file's front keeps the overhead at two segments.
- * <li>Copy-on-write file systems need space for every write. They get no zeros ahead of the records, and a spare file
- * of up to 8 MiB is deleted when a vote or an accepted entry finds no space.
+ * <li>Copy-on-write file systems need space for every write. They get sparse segments and no zeros ahead of the
+ * records, and a spare file of up to 17 MiB is deleted when a vote or an accepted entry finds no space.
  * <li>Free space is checked before a segment is allocated: a failing allocation would briefly take the space that a
  * snapshot needs.
  * <li>The log's length is in the vote file because, after a rollback, a rebuild would refuse an unknown file.

@@ -104,7 +104,10 @@ public interface Disk {
         throw new IOException(file + ": cannot be allocated again on this disk");
     }
 
-    /** Makes {@code file} occupy {@code bytes} bytes, so that writing to them cannot fail for lack of space. */
+    /**
+     * Makes {@code file} occupy {@code bytes} bytes, so that writing to them cannot fail for lack of space. Where the
+     * system cannot promise that, it only checks that they are free.
+     */
     void preallocate(Path file, long bytes) throws IOException;
 
     /**
@@ -124,11 +127,16 @@ public interface Disk {
      * briefly take all free space, also from work that could make room.
      */
     default void preallocateIfRoom(Path file, long bytes) throws IOException {
+        requireFree(file, bytes);
+        preallocate(file, bytes);
+    }
+
+    /** Throws unless {@code bytes} are free for {@code file}, which need not exist. */
+    default void requireFree(Path file, long bytes) throws IOException {
         final long usable = usableBytes(file);
         if (usable < bytes) {
             throw new IOException(file + ": cannot allocate " + bytes + " bytes, " + usable + " are free");
         }
-        preallocate(file, bytes);
     }
 
     /** Opens {@code file}. If that creates the file, only its owner has access. */

@@ -8,8 +8,10 @@ import java.nio.file.LinkOption;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.util.Set;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.stream.Stream;
 
+import io.balsa.raft.spi.GuardedLogger;
 import org.agrona.BitUtil;
 
 /** Allocates and frees the disk space of files, for which the JDK has no calls. */
@@ -22,6 +24,8 @@ public final class FileSpace {
     private static final int UNSHARE_RANGE = 0x40;
     private static final Path MAPPINGS = Path.of("/proc/self/maps");
     private static final Set<String> RESERVING = Set.of("ext4", "xfs", "tmpfs");
+    private static final System.Logger LOGGER = GuardedLogger.of(FileSpace.class);
+    private static final AtomicBoolean WARNED = new AtomicBoolean();
 
     private FileSpace() {
     }
@@ -29,6 +33,21 @@ public final class FileSpace {
     /** Tells whether {@code fallocate} can be called, which needs Linux and Chronicle's native library. */
     public static boolean canAllocate() {
         return Platform.CURRENT == Platform.LINUX && ChronicleLibrary.hasNativePart();
+    }
+
+    /** Tells whether this is Linux without Chronicle's native library, so that an allocation writes zeros. */
+    public static boolean lacksNativeCalls() {
+        return Platform.CURRENT == Platform.LINUX && !ChronicleLibrary.hasNativePart();
+    }
+
+    /** Warns once in a process that {@linkplain #lacksNativeCalls lacks the native calls}. */
+    public static void warnWithoutNativeCalls() {
+        if (lacksNativeCalls() && !WARNED.getAndSet(true)) {
+            LOGGER.log(System.Logger.Level.WARNING, "Chronicle's native library did not load: the log uses the writer "
+                + "'calls', reuses no segments, frees only whole ones, and on ext4 and XFS writes each twice; set "
+                + "java.io.tmpdir (now " + System.getProperty("java.io.tmpdir") + ") to a folder that is writable and "
+                + "not mounted noexec");
+        }
     }
 
     /** Returns whether this type of file system is known to reserve the space of a file that was allocated. */
@@ -50,7 +69,7 @@ public final class FileSpace {
      * space is not free.
      */
     static void allocate(Path file, long bytes) throws IOException {
-        if (ChronicleLibrary.fallocate(file, 0, 0, bytes) && Files.size(file) >= bytes) {
+        if (canAllocate() && ChronicleLibrary.fallocate(file, 0, 0, bytes) && Files.size(file) >= bytes) {
             return;
         }
         // The library tries several calls and keeps the error of the last, which is not the one that matters.
@@ -58,7 +77,7 @@ public final class FileSpace {
         if (free < bytes) {
             throw new IOException(file + ": cannot allocate " + bytes + " bytes, " + free + " are free");
         }
-        // The C library or the file system lacks the call. Zeros take the space as surely.
+        // The native library, the C library or the file system lacks the call. Zeros take the space as surely.
         try (RandomAccessFile zeroed = new RandomAccessFile(file.toFile(), "rw")) {
             final byte[] page = new byte[PAGE];
             for (long at = 0; at < bytes; at += PAGE) {
@@ -113,11 +132,11 @@ public final class FileSpace {
         }
     }
 
-    /** Makes an empty file a sparse one of {@code bytes} bytes. Throws unless twice as many are free. */
-    static void reserveByFreeSpace(Path file, long bytes) throws IOException {
+    /** Makes an empty file a sparse one of {@code bytes} bytes. Throws unless {@code needed} bytes are free. */
+    static void makeSparse(Path file, long bytes, long needed) throws IOException {
         final long free = freeSpace(file);
-        if (free < 2 * bytes) {
-            throw new IOException(file + ": " + free + " bytes free, " + 2 * bytes + " needed");
+        if (free < needed) {
+            throw new IOException(file + ": " + free + " bytes free, " + needed + " needed");
         }
         try (RandomAccessFile sparse = new RandomAccessFile(file.toFile(), "rw")) {
             sparse.setLength(bytes);

@@ -48,17 +48,20 @@ public class RealDisk implements Disk {
     }
 
     /**
-     * Replaces {@code file} with a new file of {@code bytes} bytes. Without native allocation, which needs Linux, the
-     * file is sparse, and the call throws unless twice as many bytes are free.
+     * Replaces {@code file} with a new file of {@code bytes} bytes. On systems other than Linux the file is sparse, and
+     * the call throws unless twice as many bytes are free.
+     *
+     * <p>It is sparse too on a file system that copies on write, where {@link SpareSpace} keeps the room. Btrfs frees
+     * an extent only as a whole, so an allocated segment would keep all its space after a start has cut it short.
      */
     @Override
     public void preallocate(Path file, long bytes) throws IOException {
         Files.deleteIfExists(file);
         OwnerOnly.createFile(file);
-        if (linux && FileSpace.canAllocate()) {
+        if (linux && writesInPlace(file.toAbsolutePath().getParent())) {
             FileSpace.allocate(file, bytes);
         } else {
-            FileSpace.reserveByFreeSpace(file, bytes);
+            FileSpace.makeSparse(file, bytes, linux ? bytes : 2 * bytes);
         }
     }
 

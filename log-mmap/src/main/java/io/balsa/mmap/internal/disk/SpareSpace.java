@@ -23,12 +23,15 @@ public final class SpareSpace extends ForwardingDisk {
     private static final System.Logger LOGGER = GuardedLogger.of(SpareSpace.class);
     /** The name of the spare file, in the directory of a run (see {@code SegmentFiles}). */
     public static final String NAME = "spare";
-    private static final int MAX_FILE_BYTES = 8 << 20;
+    /** A single member's reserve is made for at least this many bytes of unwritten records. */
+    public static final int SINGLE_TAIL_BYTES = 7 << 20;
+    /** The default tail. The reserve must stay well below {@link #MARGIN}. */
+    private static final int MAX_TAIL_BYTES = 16 << 20;
     private static final int WRITE_BYTES = 256 << 10;
     /** More than Chronicle Queue writes through its mappings when it begins, changes or leaves a segment. */
     private static final long ROOM = 1 << 20;
     /** The bytes that must be free beyond a new segment, or before the spare file is created again. */
-    private static final long MARGIN = 4L * MAX_FILE_BYTES;
+    private static final long MARGIN = 32 << 20;
 
     private final long fileBytes;
     /** Whether {@code keep} has found a copy-on-write file system, and has created the spare file there. */
@@ -38,13 +41,13 @@ public final class SpareSpace extends ForwardingDisk {
     private Path file;
 
     public SpareSpace(Disk disk) {
-        this(disk, MAX_FILE_BYTES);
+        this(disk, SINGLE_TAIL_BYTES);
     }
 
-    /** Limits the reserve to what a log with at most {@code tailBytes} of unwritten records needs. */
+    /** Sizes the reserve by what a log with at most {@code tailBytes} of unwritten records needs. */
     public SpareSpace(Disk disk, int tailBytes) {
         super(disk);
-        fileBytes = Math.min(MAX_FILE_BYTES, tailBytes + ROOM);
+        fileBytes = Math.min(MAX_TAIL_BYTES, tailBytes) + ROOM;
     }
 
     /** Sets the callback that wakes the thread which calls {@link #renew}, once the reserve is spent. */

@@ -8,6 +8,7 @@ import java.nio.file.StandardOpenOption;
 import java.util.function.BooleanSupplier;
 
 import io.balsa.mmap.internal.disk.Disk;
+import io.balsa.mmap.internal.disk.FileSpace;
 import io.balsa.mmap.snapshot.Pace;
 import io.balsa.raft.shared.FileFailures;
 import io.balsa.raft.spi.SnapshotStore.Receiving;
@@ -59,7 +60,13 @@ final class IncomingSnapshot implements Receiving {
         final Path file = SnapshotDirectory.receiving(directory, snapshot);
         try {
             files.requireReserve(file, snapshot.length());
-            disk.preallocateIfRoom(file, snapshot.length());
+            if (FileSpace.lacksNativeCalls()) {
+                // Gigabytes of zeros at full speed would hold up the log's forces.
+                disk.requireFree(file, snapshot.length());
+                disk.preallocate(file, 0);
+            } else {
+                disk.preallocateIfRoom(file, snapshot.length());
+            }
             final FileChannel channel = disk.open(file, StandardOpenOption.WRITE);
             return new IncomingSnapshot(files, file, snapshot,
                 new PacedFile(channel, disk, new Hurried(pace), stopped), lock);

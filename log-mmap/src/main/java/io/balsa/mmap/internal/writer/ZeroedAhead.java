@@ -88,8 +88,8 @@ public final class ZeroedAhead implements AutoCloseable {
     /**
      * Creates the zeroing for one log.
      *
-     * @param inPlace whether the file system writes over what a file holds; else zeros would take the space that was
-     *                allocated for records
+     * @param inPlace whether the file system writes over what a file holds; else zeros would take the space that
+     *                records need
      * @param clock   in nanoseconds, to see how fast the log grows and how long a step takes
      */
     public ZeroedAhead(Disk disk, Progress progress, int segmentBytes, boolean inPlace, LongSupplier clock) {

@@ -3,21 +3,26 @@ package io.balsa.mmap.internal.disk;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
+import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.MappedByteBuffer;
 import java.nio.channels.FileChannel;
+import java.nio.file.Files;
 import java.nio.file.OpenOption;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 
+import io.balsa.harness.Jvm;
+import io.balsa.harness.Launch;
 import io.balsa.mmap.ChildJvm;
 import io.balsa.mmap.Directories;
 import io.balsa.mmap.MmapStorage;
 import io.balsa.mmap.Seams;
+import io.balsa.raft.spi.GuardedLogger;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -104,6 +109,49 @@ class PlatformTest {
             assertTrue(storage.log().compact(25, 0));
         }
         Directories.use(dir, storage -> assertEquals(30, storage.log().lastIndex()));
+    }
+
+    @Test
+    void aSegmentIsSparseWhereTheFileSystemCopiesOnWrite() throws Exception {
+        final Disk btrfs = new RealDisk(Platform.LINUX) {
+            @Override
+            public String fileSystem(Path directory) {
+                return "btrfs";
+            }
+        };
+        final Path segment = temp.resolve("segment");
+        btrfs.preallocate(segment, 8 << 20);
+        assertEquals(8 << 20, Files.size(segment));
+        assertTrue(takenBytes(segment) < 1 << 20);
+    }
+
+    @Test
+    void withoutNativeCallsTheLogTakesItsSpaceAndWarnsOnce() throws Exception {
+        assumeTrue(FileSpace.canAllocate() && FileSpace.isReservedOn(RealDisk.REAL.fileSystem(temp)),
+            "needs Linux, and a file system that reserves space");
+        final Path dir = Directories.formatted(temp.resolve("node"));
+        final List<String> lines = Jvm.withFlags(TwoStarts.class, "-Djffi.extract.dir=/dev/null/nowhere").with(dir)
+            .run().expect(0).lines();
+        assertEquals(1, lines.stream().filter(line -> line.contains("set java.io.tmpdir")).count(), lines::toString);
+        assertTrue(takenBytes(Directories.segments(dir).getLast()) >= Directories.SMALL.segmentBytes());
+    }
+
+    static final class TwoStarts {
+        private TwoStarts() {
+        }
+
+        public static void main(String[] args) {
+            for (int start = 0; start < 2; start++) {
+                try (MmapStorage storage = MmapStorage.open(Path.of(args[0]), Directories.SMALL)) {
+                    Directories.appendDurably(storage.log(), 1, 1, 100);
+                }
+            }
+            GuardedLogger.flush();
+        }
+    }
+
+    private static long takenBytes(Path file) throws Exception {
+        return Long.parseLong(Launch.of("du", "-k", file).run().expect(0).output().split("\t", -1)[0]) << 10;
     }
 
     @Test

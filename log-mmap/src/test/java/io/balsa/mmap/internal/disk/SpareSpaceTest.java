@@ -6,6 +6,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import java.io.IOException;
 import java.nio.channels.FileChannel;
+import java.nio.file.Files;
 import java.nio.file.OpenOption;
 import java.nio.file.Path;
 import java.util.List;
@@ -73,6 +74,16 @@ class SpareSpaceTest {
             storage.votes().persist(7, 1);
             assertEquals(7, storage.votes().currentTerm());
             awaitRoom(storage.log(), Room.DISK_FULL);
+        }
+    }
+
+    @Test
+    @Tag("system")
+    void theReserveHoldsAllThatTheDefaultLogMayHaveAccepted() throws IOException {
+        try (MmapStorage storage = Seams.open(dir, MmapConfig.defaults(), disk)) {
+            Directories.appendDurably(storage.log(), 1, 1, LENGTH);
+            final Path spare = Directories.segments(dir).getFirst().resolveSibling(SpareSpace.NAME);
+            assertTrue(Files.size(spare) > MmapConfig.defaults().tailBytes());
         }
     }
 
