@@ -1,7 +1,7 @@
 package io.balsa.mapreduce.streaming;
 
 import java.util.Optional;
-import java.util.function.Supplier;
+import java.util.function.IntFunction;
 
 import io.balsa.mapreduce.JobSpec;
 import io.balsa.mapreduce.hadoop.Setting;
@@ -14,10 +14,10 @@ import io.balsa.mapreduce.task.CounterLimit;
  * @param reporterPrefix begins the lines of counters and status
  * @param mayFail        whether a status other than 0 is a success
  * @param maxCounters    how many counters one command may report
- * @param scriptWithCrLf finds a side file that explains why the shell could not start the command
+ * @param flawOfScript   finds a flaw in a side file that explains an exit status
  */
 record CommandRules(boolean hadoop, long timeoutMs, String reporterPrefix, boolean mayFail, int maxCounters,
-                    Supplier<Optional<String>> scriptWithCrLf) {
+                    IntFunction<Optional<String>> flawOfScript) {
     private static final String REPORTER = "reporter:";
     private static final int FORMER_COUNTERS = 120;
     private static final int NOT_EXECUTABLE = 126;
@@ -26,12 +26,12 @@ record CommandRules(boolean hadoop, long timeoutMs, String reporterPrefix, boole
     /**
      * Returns the rules of {@code spec}; {@code jobsOwn} is false for a built-in command, such as the combiner's sort.
      */
-    static CommandRules of(JobSpec spec, boolean jobsOwn, Supplier<Optional<String>> scriptWithCrLf) {
+    static CommandRules of(JobSpec spec, boolean jobsOwn, IntFunction<Optional<String>> flawOfScript) {
         final boolean heeds = jobsOwn && spec.followsHadoop();
         return new CommandRules(spec.followsHadoop(), spec.taskTimeoutMs(),
             heeds ? Setting.REPORTER_PREFIX.in(spec.options()).orElse(REPORTER) : REPORTER,
             heeds && Setting.EXIT_IS_FAILURE.in(spec.options()).orElse("").strip().equalsIgnoreCase("false"),
-            spec.followsHadoop() ? CounterLimit.of(spec).most() : FORMER_COUNTERS, scriptWithCrLf);
+            spec.followsHadoop() ? CounterLimit.of(spec).most() : FORMER_COUNTERS, flawOfScript);
     }
 
     /** Tells whether exit {@code status} is a success. As on Hadoop, a program that cannot be started always fails. */
@@ -39,10 +39,9 @@ record CommandRules(boolean hadoop, long timeoutMs, String reporterPrefix, boole
         return status == 0 || (mayFail && !isFailedStart(status));
     }
 
-    /** Returns a suffix for the error message if CR LF in a script's #! line explains {@code status}, or else empty. */
+    /** Returns a suffix for the error message if a script's #! line explains {@code status}, or else empty. */
     Optional<String> explain(int status) {
-        return (isFailedStart(status) ? scriptWithCrLf.get() : Optional.<String>empty())
-            .map(script -> ": the #! line of " + script + " ends with CR LF; save the script with Unix line ends");
+        return flawOfScript.apply(status).map(flaw -> ": " + flaw);
     }
 
     /** Returns the error message for a command that exceeds {@link #maxCounters}. */
@@ -52,7 +51,7 @@ record CommandRules(boolean hadoop, long timeoutMs, String reporterPrefix, boole
             + (canRise ? ", or raise -D " + Setting.COUNTERS.presentName() : "");
     }
 
-    private static boolean isFailedStart(int status) {
+    static boolean isFailedStart(int status) {
         return status == NOT_EXECUTABLE || status == NOT_FOUND;
     }
 }

@@ -116,7 +116,7 @@ public final class Commands implements AutoCloseable {
         variables.addTo(shell.environment(), folders, own);
         shell.environment().putAll(more);
         final Command started = new Command(name, shell, warden, context, control,
-            CommandRules.of(spec, jobsOwn, () -> sideFiles.scriptWithCrLf(command)), output);
+            CommandRules.of(spec, jobsOwn, status -> sideFiles.flawOfScript(command, status)), output);
         running.add(started);
         return started;
     }

@@ -20,6 +20,10 @@ import io.balsa.raft.shared.FileFailures;
 /** The side files as commands meet them: programs that win over the system's, and copies that all tasks share. */
 public final class SideFiles {
     private static final Pattern ALIAS = Pattern.compile("\\w[\\w.+-]*");
+    private static final Pattern BEFORE_PROGRAM = Pattern.compile("^\\s*((exec|env|\\w+=\\S*)\\s+)*(\\./)?");
+    /** The bytes of a byte order mark and #!, in UTF-8, UTF-16LE and UTF-16BE. */
+    private static final Pattern MARKED_SCRIPT =
+        Pattern.compile("\\xef\\xbb\\xbf#!|\\xff\\xfe#\\x00!|\\xfe\\xff\\x00#\\x00!");
     private static final int MAX_FIRST_LINE_LENGTH = 256;
 
     private final JobSpec spec;
@@ -66,9 +70,29 @@ public final class SideFiles {
         return "'" + word.replace("'", "'\\''") + "'";
     }
 
-    /** Returns a script of the command whose first line names its interpreter with a CR at the end. */
-    Optional<String> scriptWithCrLf(String command) {
-        return namedIn(command).filter(name -> firstLine(name).matches("#!.*\r")).findFirst();
+    /**
+     * Returns what is wrong with the #! line of a script, if that explains the failure of the command. After a byte
+     * order mark the shell runs the script itself, so any status may follow.
+     */
+    Optional<String> flawOfScript(String command, int status) {
+        final Optional<String> marked = scriptWithMark(command).map(name -> name + " has a byte order mark before its "
+            + "#! line; save the script as UTF-8 without the mark");
+        return marked.isPresent() || !CommandRules.isFailedStart(status) ? marked
+            : namedIn(command).filter(name -> firstLine(name).matches("#!.*\r")).findFirst()
+                .map(name -> "the #! line of " + name + " ends with CR LF; save the script with Unix line ends");
+    }
+
+    /**
+     * Returns a script that the command starts by its name, and whose #! follows a byte order mark. An interpreter that
+     * gets the script as an argument may well accept the mark.
+     */
+    private Optional<String> scriptWithMark(String command) {
+        return namedIn(command).filter(name -> Stream.of(command.split("[|;&(\n]")).map(SideFiles::program)
+            .anyMatch(name::equals)).filter(name -> MARKED_SCRIPT.matcher(firstLine(name)).lookingAt()).findFirst();
+    }
+
+    private static String program(String stage) {
+        return firstWord(BEFORE_PROGRAM.matcher(stage).replaceFirst(""));
     }
 
     private Stream<String> namedIn(String command) {

@@ -199,6 +199,19 @@ final class SurroundingsTest {
         }
     }
 
+    @ParameterizedTest
+    @ValueSource(strings = {"./marked.py", "marked.py -v", "cat | A=1 ./marked.py"})
+    void aScriptWithAByteOrderMarkIsNamed(String command) throws Exception {
+        assertFails("marked.py has a byte order mark before its #! line",
+            job(command, "a\n").file(sideFile("marked.py", "\ufeff#!/usr/bin/env python3\nprint(1)\n")));
+    }
+
+    @Test
+    void theMarkIsNotBlamedWhereAnInterpreterIsNamed() throws Exception {
+        assertFails("status 3: its own fault", job("sh marked.sh", "a\n")
+            .file(sideFile("marked.sh", "\ufeff#!/bin/sh\necho its own fault >&2\nexit 3\n")));
+    }
+
     @Test
     void aJobMayAcceptAnyStatusOfAProgramThatHasStarted() throws Exception {
         assertEquals("a\n", output(job("cat; exit 3", "a\n").option(MAY_FAIL, "false")));
