@@ -207,11 +207,11 @@
  * <li>A further member's cost is the growth from one group to all, after nine commands in each and a full collection.
  * Resident memory includes spare heap, compiled code, and the touched pages of logs and network buffers.
  * <li>Under load, each leader has one {@code submitAsync} under way. The rate and the failures are sums of all hosts.
- * Elections are new terms, so they include hand-overs.
+ * <li>Transfers are the terms that a leader asked for, as in balancing. Elections are all other new terms.
  * <li>After the kill, both other hosts submit a command to every group, and the last answer counts.
  * <li>A disturbance is caused at its group's leader. Meanwhile, and for a second more, each host writes one quiet group
  * and reads another, with pauses of 5 ms. The reads wait for no disk, which all hosts share here. The flood offers
- * commands of 1 KiB as fast as they are taken. Elections are the new terms of all groups that are never disturbed.
+ * commands of 1 KiB as fast as they are taken. New terms count in all groups that are never disturbed.
  * </ul>
  *
  * <h2>The peers</h2>

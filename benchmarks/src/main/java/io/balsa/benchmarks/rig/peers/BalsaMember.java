@@ -158,11 +158,15 @@ public final class BalsaMember implements Member {
     }
 
     @Override
-    public void close() {
+    public void reportNewTerms() {
         final long term = node.status().term();
-        if (term > 1 && !Ports.ON_HOSTS) { // between hosts, the report counts elections
+        if (term > 1) {
             System.err.println("Balsa: ended in term " + term);
         }
+    }
+
+    @Override
+    public void close() {
         node.close();
     }
 

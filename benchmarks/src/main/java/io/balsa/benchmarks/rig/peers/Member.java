@@ -49,6 +49,10 @@ public interface Member extends AutoCloseable {
         throw new UnsupportedOperationException("no snapshots here");
     }
 
+    /** Says on stderr if the group has had more than its first election. */
+    default void reportNewTerms() {
+    }
+
     @Override
     void close();
 }

@@ -77,6 +77,12 @@ final class MembersInJvm implements Subject {
 
     @Override
     public void close() {
+        close(members);
+    }
+
+    /** Reads all terms first, since the others begin an election as soon as the leader is closed. */
+    static void close(List<Member> members) {
+        members.forEach(Member::reportNewTerms);
         members.forEach(Member::close);
     }
 }

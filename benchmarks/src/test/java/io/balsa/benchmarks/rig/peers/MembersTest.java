@@ -12,9 +12,11 @@ import java.io.DataInputStream;
 import java.io.DataOutputStream;
 import java.io.IOException;
 import java.io.UncheckedIOException;
+import java.lang.reflect.Proxy;
 import java.nio.ByteBuffer;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
@@ -46,6 +48,15 @@ final class MembersTest {
             new Setting(Path.of("disk"), Path.of("memory"), true, Setting.Kills.DEFAULT_TIMEOUTS, false, TRIM_NS, 7);
         assertEquals(setting, Setting.parse(setting.arguments()));
         assertEquals(Setting.ARGUMENTS, setting.arguments().size());
+    }
+
+    @Test
+    void allTermsAreReadBeforeTheFirstMemberIsClosed() {
+        final List<String> calls = new ArrayList<>();
+        final Member member = (Member) Proxy.newProxyInstance(Member.class.getClassLoader(),
+            new Class<?>[] {Member.class}, (proxy, method, arguments) -> calls.add(method.getName()));
+        MembersInJvm.close(List.of(member, member));
+        assertEquals(List.of("reportNewTerms", "reportNewTerms", "close", "close"), calls);
     }
 
     @Test

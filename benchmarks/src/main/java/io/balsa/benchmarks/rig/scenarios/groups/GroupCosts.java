@@ -147,12 +147,13 @@ final class GroupCosts implements AutoCloseable {
         tell("an idle host: Java threads", spread(after, "javaThreads").greatest());
         tell("an idle host: all threads", spread(after, "threads").greatest());
         sharedMemory("an idle host");
-        tell("elections while idle", mostGrowth(before, after, "terms"));
+        tell("elections while idle", elections(before, after, "terms", "transfers"));
+        tell("transfers while idle", allGrowth(before, after, "transfers"));
         tell("leaders of a host, fewest", spread(after, "leaders").least());
         tell("leaders of a host, most", spread(after, "leaders").greatest());
     }
 
-    /** Goes on with uneven leaders too. Their counts then show that some of the new terms are hand-overs. */
+    /** Goes on with uneven leaders too. Their counts then explain the transfers. */
     private void load(String when, double seconds) throws InterruptedException {
         EvenLeaders.awaitAtMost(SETTLE_SECONDS, plan.groups, this::leaders);
         final Results before = askAll(Request.COUNT);
@@ -161,7 +162,8 @@ final class GroupCosts implements AutoCloseable {
         final Results after = askAll(Request.COUNT);
         final Spread leaders = spread(before, "leaders");
         tell(when + ": difference of the hosts' leaders before", leaders.greatest() - leaders.least());
-        tell(when + ": elections", mostGrowth(before, after, "terms"));
+        tell(when + ": elections", elections(before, after, "terms", "transfers"));
+        tell(when + ": transfers", allGrowth(before, after, "transfers"));
         tell(when + ": commands a second", sum(loads, "perSecond"));
         tell(when + ": p99, ms", spread(loads, "p99Ms").greatest());
         tell(when + ": failed commands", sum(loads, "failed"));
@@ -206,7 +208,9 @@ final class GroupCosts implements AutoCloseable {
         final Results after = askAll(Request.COUNT);
         cells.accept(Cell.of(Map.of("disturbance", disturbance.words()), Map.of(
             "write", spread(delays, "write").greatest(), "writeP50", spread(delays, "writeP50").greatest(),
-            "read", spread(delays, "read").greatest(), "elections", mostGrowth(before, after, "quietTerms"),
+            "read", spread(delays, "read").greatest(),
+            "elections", elections(before, after, "quietTerms", "quietTransfers"),
+            "transfers", allGrowth(before, after, "quietTransfers"),
             "gcMs", mostGrowth(before, after, "gcMs"))));
     }
 
@@ -240,6 +244,15 @@ final class GroupCosts implements AutoCloseable {
 
     private static double sum(Results answers, String name) {
         return DoubleStream.of(answers.values(any -> true, name)).sum();
+    }
+
+    /** Every host sees a new term, but only the successor's counts a transfer. The hosts are read a moment apart. */
+    private double elections(Results before, Results after, String terms, String transfers) {
+        return Math.max(0, mostGrowth(before, after, terms) - allGrowth(before, after, transfers));
+    }
+
+    private static double allGrowth(Results before, Results after, String name) {
+        return sum(after, name) - sum(before, name);
     }
 
     private double mostGrowth(Results before, Results after, String name) {

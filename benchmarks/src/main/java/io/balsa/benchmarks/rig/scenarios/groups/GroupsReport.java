@@ -67,6 +67,7 @@ public final class GroupsReport {
             .spread("longest write, ms", "%,.1f", figure.apply("write"))
             .spread("p50 of writes, ms", "%,.1f", figure.apply("writeP50"))
             .spread("elections in quiet groups", "%,.0f", figure.apply("elections"))
+            .spread("transfers in quiet groups", "%,.0f", figure.apply("transfers"))
             .spread("garbage collection, ms", "%,.0f", figure.apply("gcMs"))
             .print(out, rows(results, "disturbance"));
     }

@@ -55,6 +55,7 @@ final class HostProcess {
     private final IntFunction<BalsaNode> members;
     private final List<RaftNode<Long>> nodes = new ArrayList<>();
     private final Map<String, Future<Histogram>> probes = new HashMap<>();
+    private final Map<Integer, Transfers> transfers = new HashMap<>();
     private volatile boolean isProbing;
 
     /** Begins a line, which goes on with the arguments named here. */
@@ -67,7 +68,7 @@ final class HostProcess {
         WRITE,
         /** Runs a {@link LeaderLoad}: the seconds. */
         LOAD,
-        /** Tells the leaderships, terms, threads and times. */
+        /** Tells the leaderships, terms, transfers, threads and times. */
         COUNT,
         /** Collects the garbage, and tells the memory, the descriptors and the mappings. */
         WEIGH,
@@ -165,10 +166,14 @@ final class HostProcess {
             final Leadership leadership = nodes.get(group).leadership();
             figures.merge("leaders", leadership.leads() ? 1.0 : 0.0, Double::sum);
             figures.merge("terms", (double) leadership.term(), Double::sum);
+            final double transferred =
+                transfers.computeIfAbsent(group, any -> new Transfers()).of(nodes.get(group), leadership.term());
+            figures.merge("transfers", transferred, Double::sum);
             if (group < FIRST_QUIET) {
                 figures.put(GroupHost.name(group), (double) leadership.leaderId());
             } else {
                 figures.merge("quietTerms", (double) leadership.term(), Double::sum);
+                figures.merge("quietTransfers", transferred, Double::sum);
             }
         }
         figures.put("javaThreads", (double) ManagementFactory.getThreadMXBean().getThreadCount());

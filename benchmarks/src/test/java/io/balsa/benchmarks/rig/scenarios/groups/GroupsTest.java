@@ -1,5 +1,6 @@
 package io.balsa.benchmarks.rig.scenarios.groups;
 
+import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
@@ -39,6 +40,15 @@ final class GroupsTest {
     void aPeerThatFailedLeavesNoRatio() {
         final String table = table(rate("balsa", 500), rate("balsa", 700), rate("balsa", 600), rate("ratis", 200));
         assertTrue(table.contains("| Balsa | **600** (500-700) |  |"), table);
+    }
+
+    @Test
+    void aCampaignAfterATimeoutOrAHintIsNoTransfer() {
+        final Transfers transfers = new Transfers();
+        assertEquals(0, transfers.update(1, 3, 0), "two timeouts led to no campaign");
+        assertEquals(1, transfers.update(2, 3, 0));
+        assertEquals(1, transfers.update(3, 4, 0));
+        assertEquals(1, transfers.update(4, 4, 1));
     }
 
     private static Cell rate(String system, double perSecond) {
