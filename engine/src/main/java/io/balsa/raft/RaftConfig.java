@@ -71,7 +71,7 @@ import org.jspecify.annotations.NullMarked;
  *                          {@link io.balsa.raft.spi.Storage.Standing#VOTE_LOST} and regains the vote from its peers.
  *                          Every other storage is left as it is. {@code BalsaNode.rebuild} sets it
  * @param handOverWhenStalled whether a leader hands over by itself when its own disk or state machine holds callers up,
- *                          and a majority without it keeps up; true by default
+ *                          and others keep up; true by default
  * @param crashHints        whether followers campaign before their election timeout when the leader's host reports
  *                          that its port is closed; true by default
  */

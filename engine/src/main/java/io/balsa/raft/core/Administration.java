@@ -89,6 +89,14 @@ public final class Administration {
         return state.is(Role.LEADER) && leadership.isHeardSince(sinceNs);
     }
 
+    /**
+     * Returns whether this server has told a successor to campaign at or after {@code sinceNs}. That successor may do
+     * so even after the transfer was given up.
+     */
+    public boolean hasCalledSuccessorSince(long sinceNs) {
+        return leadership.hasCalledSuccessorSince(sinceNs);
+    }
+
     /** Returns the id of the target of the leadership transfer under way, or -1 if there is none. */
     public int successor() {
         return state.is(Role.LEADER) ? leadership.successor() : RaftState.NOBODY;

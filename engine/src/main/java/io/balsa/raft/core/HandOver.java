@@ -4,14 +4,20 @@ package io.balsa.raft.core;
  * Transfers leadership with only a short pause for callers (thesis §3.10). Commands go on until the successor keeps
  * pace ({@code CatchUp.isClose}) and has applied what was committed when the transfer began. Then they are refused, for
  * an election timeout at most, until the successor has the whole log and this server has committed and applied all of
- * it. The successor is then told to campaign. If it fails to win within another timeout, this leader takes commands
- * again. A hand-over ends with the leadership.
+ * it. The successor is then told to campaign. If it fails to win within another timeout, plus the time that its disk
+ * needs for a vote, this leader takes commands again. A hand-over ends with the leadership.
+ *
+ * <p>A leader that may choose takes the {@linkplain Successors best} voter. Once a lesser one could take over, the best
+ * has two more heartbeat intervals to get that far.
  *
  * <p>The wait for this server's state machine only lets its callers have their replies. So the successor is also called
  * at the end of that timeout, if this machine has been half a timeout behind the successor's. Where both are slow,
  * the transfer is abandoned: it would cost those callers their replies, and help nobody.
  */
 final class HandOver {
+    /** A follower learns a commit from one heartbeat, and reports it as applied in its answer to the next. */
+    private static final int HEARTBEATS_FOR_BEST = 2;
+
     /**
      * The phases of a transfer. While {@code WAITING} for the successor to keep pace, the leader accepts commands. It
      * refuses them while {@code DRAINING} the log, and after TimeoutNow was {@code SENT}.
@@ -25,21 +31,25 @@ final class HandOver {
     private final Rows rows;
     private final Peers peers;
     private final Electorate electorate;
+    private final Successors successors;
     private final CatchUp catchUp;
     private final Lease lease;
     private final Effects effects;
     private final long timeoutNs;
     private final long heartbeatNs;
+    private final long stallNs;
     private Step step = Step.NONE;
     /** The {@linkplain Rows row} of the successor. */
     private int target;
     /** Whether this leader chooses {@code target}, and may choose again while it waits. */
     private boolean choosesTarget;
-    /** Whether the transfer ends if {@code target} declines it. */
+    /** Whether the transfer ends if {@code target} is passed over. */
     private boolean isOffer;
     private long begunNs;
     /** What was committed when the hand-over began. */
     private long neededIndex;
+    /** When a leader that chooses stops waiting for the best voter, and takes any that can take over. */
+    private long settlesNs;
     /** When the present step times out. */
     private long deadlineNs;
     /** The successor's applied index at {@code sampledNs}. The next sample is taken once it is applied here too. */
@@ -49,19 +59,23 @@ final class HandOver {
     private boolean hasLagged;
     /** When TimeoutNow is next sent. */
     private long repeatNs;
+    /** When TimeoutNow was last sent, in any transfer. */
+    private long calledNs = Long.MIN_VALUE;
 
-    HandOver(RaftState state, LogTerms log, Rows rows, Peers peers, Electorate electorate, CatchUp catchUp,
-             Lease lease, Effects effects, Settings settings) {
+    HandOver(RaftState state, LogTerms log, Rows rows, Peers peers, Electorate electorate, Successors successors,
+             CatchUp catchUp, Lease lease, Effects effects, Settings settings) {
         this.lease = lease;
         this.state = state;
         this.log = log;
         this.rows = rows;
         this.peers = peers;
         this.electorate = electorate;
+        this.successors = successors;
         this.catchUp = catchUp;
         this.effects = effects;
         timeoutNs = settings.electionTimeoutNs();
         heartbeatNs = settings.heartbeatNs();
+        stallNs = settings.diskStallNs();
     }
 
     /** Abandons any transfer that is left from an earlier term. */
@@ -82,17 +96,18 @@ final class HandOver {
             isOffer = false;
             begunNs = nowNs;
             neededIndex = state.commitIndex;
-            target = choosesTarget ? bestSuccessorRow(nowNs) : rows.rowOf(server);
+            target = choosesTarget ? bestOf(candidateRows(nowNs), nowNs) : rows.rowOf(server);
             if (target < 0 || !mayLead(target)) {
                 return false;
             }
             step = Step.WAITING;
             deadlineNs = nowNs + timeoutNs;
+            settlesNs = deadlineNs;
         }
         return server == RaftState.NOBODY || server == rows.id(target);
     }
 
-    /** Works as {@link #begin}, but the transfer ends if {@code server} {@linkplain Stalls#declinesOffers declines}. */
+    /** Works as {@link #begin}, but ends the transfer if {@code server} is {@linkplain Successors#isPassedOver unfit}. */
     boolean offer(int server, long nowNs) {
         final boolean isNew = step == Step.NONE;
         final boolean isUnderWay = begin(server, nowNs);
@@ -101,28 +116,56 @@ final class HandOver {
     }
 
     /**
-     * Returns the row of the best successor, or -1. It need only have been heard within an election timeout, since a
+     * Returns the mask of the voters to choose from. They need only have been heard within an election timeout, since a
      * shorter time would leave nobody after a pause of the leader.
      */
-    private int bestSuccessorRow(long nowNs) {
-        int best = -1;
+    private long candidateRows(long nowNs) {
+        long candidates = 0;
         for (long rest = electorate.others(); rest != 0; rest &= rest - 1) {
             final int row = Long.numberOfTrailingZeros(rest);
-            if (mayLead(row) && nowNs - peers.heardNs[row] < timeoutNs && !peers.full[row]
-                && (best < 0 || isBetter(row, best))) {
-                best = row;
-            }
+            candidates |= mayLead(row) && nowNs - peers.heardNs[row] < timeoutNs && !peers.full[row] ? 1L << row : 0;
+        }
+        return candidates;
+    }
+
+    /** Returns the row of the best voter in the mask {@code candidates}, or -1 if it is empty. */
+    private int bestOf(long candidates, long nowNs) {
+        int best = -1;
+        for (long rest = candidates; rest != 0; rest &= rest - 1) {
+            final int row = Long.numberOfTrailingZeros(rest);
+            best = best < 0 || isBetter(row, best, nowNs) ? row : best;
         }
         return best;
     }
 
-    private boolean isBetter(int row, int other) {
-        return canServe(row) == canServe(other) ? peers.matchIndex[row] > peers.matchIndex[other] : canServe(row);
+    private boolean isBetter(int row, int other, long nowNs) {
+        final int order = successors.compare(row, other);
+        if (order != 0) {
+            return order > 0;
+        }
+        final boolean isAble = canTakeOver(row, nowNs);
+        return isAble == canTakeOver(other, nowNs) ? peers.matchIndex[row] > peers.matchIndex[other] : isAble;
     }
 
-    private boolean canServe(int row) {
+    private void chooseAgain(long nowNs) {
+        final long candidates = candidateRows(nowNs);
+        long able = 0;
+        for (long rest = candidates; rest != 0; rest &= rest - 1) {
+            final int row = Long.numberOfTrailingZeros(rest);
+            catchUp.follow(row, nowNs);
+            able |= canTakeOver(row, nowNs) ? 1L << row : 0;
+        }
+        if (able != 0) {
+            settlesNs = Math.min(settlesNs, nowNs + HEARTBEATS_FOR_BEST * heartbeatNs);
+        }
+        if (candidates != 0) {
+            target = bestOf(able != 0 && nowNs >= settlesNs ? able : candidates, nowNs);
+        }
+    }
+
+    private boolean canTakeOver(int row, long nowNs) {
         return peers.heardNs[row] > begunNs && !peers.full[row] && peers.matchIndex[row] >= neededIndex
-            && peers.appliedIndex[row] >= neededIndex;
+            && peers.appliedIndex[row] >= neededIndex && catchUp.isClose(row, nowNs);
     }
 
     private boolean mayLead(int row) {
@@ -150,24 +193,11 @@ final class HandOver {
         if (step == Step.DRAINING && nowNs - deadlineNs >= 0 && isDrained() && hasLagged) {
             beginCalling(nowNs);
         }
+        if (step == Step.WAITING) {
+            awaitSuccessor(nowNs);
+        }
         if (nowNs - deadlineNs >= 0 || !mayLead(target)) {
             step = Step.NONE;
-            return;
-        }
-        if (step == Step.WAITING && isOffer && peers.declinesOffers[target]) {
-            step = Step.NONE;
-            return;
-        }
-        if (step == Step.WAITING && choosesTarget && !canServe(target)) {
-            final int other = bestSuccessorRow(nowNs);
-            target = other >= 0 && canServe(other) ? other : target;
-        }
-        catchUp.follow(target, nowNs);
-        if (step == Step.WAITING && canServe(target) && catchUp.isClose(target, nowNs)) {
-            step = Step.DRAINING;
-            deadlineNs = nowNs + timeoutNs;
-            sampledIndex = 0;
-            hasLagged = false;
         }
         if (step == Step.DRAINING) {
             compareMachines(nowNs);
@@ -177,9 +207,30 @@ final class HandOver {
         }
         if (step == Step.SENT && nowNs - repeatNs >= 0) { // it may be lost on the way
             repeatNs = nowNs + heartbeatNs + peers.roundTripNs[target];
+            calledNs = nowNs;
             lease.onTimeoutNow();
             effects.sendTimeoutNow(rows.id(target), state.currentTerm, log.lastIndex(), log.lastTerm());
         }
+    }
+
+    private void awaitSuccessor(long nowNs) {
+        if (choosesTarget) {
+            chooseAgain(nowNs);
+        } else {
+            catchUp.follow(target, nowNs);
+        }
+        if (isOffer && successors.isPassedOver(target)) {
+            step = Step.NONE;
+        } else if (canTakeOver(target, nowNs)) {
+            step = Step.DRAINING;
+            deadlineNs = nowNs + timeoutNs;
+            sampledIndex = 0;
+            hasLagged = false;
+        }
+    }
+
+    boolean hasCalledSince(long sinceNs) {
+        return calledNs >= sinceNs;
     }
 
     private boolean isDrained() {
@@ -196,7 +247,8 @@ final class HandOver {
 
     private void beginCalling(long nowNs) {
         step = Step.SENT;
-        deadlineNs = nowNs + timeoutNs;
+        // Commands that came before the successor's request for votes would outdate its log, and cost a second term.
+        deadlineNs = nowNs + timeoutNs + Math.min(peers.diskLagNs[target], stallNs);
         repeatNs = nowNs;
     }
 }

@@ -40,9 +40,10 @@ final class Leadership {
         reconfiguration = new Reconfiguration(state, log, rows, peers, electorate, group, rounds, catchUp, effects,
             settings);
         lease = new Lease(state, log, rows, peers, electorate, group, rounds, effects);
-        handOver = new HandOver(state, log, rows, peers, electorate, catchUp, lease, effects, settings);
-        priorities = new Priorities(state, rows, peers, group, catchUp, settings.electionTimeoutNs());
         stalls = new Stalls(state, log, peers, electorate, ownDisk, settings);
+        final Successors successors = new Successors(rows, peers, group, stalls);
+        handOver = new HandOver(state, log, rows, peers, electorate, successors, catchUp, lease, effects, settings);
+        priorities = new Priorities(state, rows, peers, group, successors, catchUp, settings.electionTimeoutNs());
         resignation = new Resignation(stalls, handOver, replication, effects, settings);
     }
 
@@ -50,8 +51,8 @@ final class Leadership {
         peers.resetForNewTerm(log.lastIndex(), nowNs, nowNs - settings.electionTimeoutNs());
         rounds.resetForNewTerm(nowNs);
         ownDisk.lead(nowNs);
-        resignation.lead();
         firstIndexOfTerm = log.lastIndex() + 1;
+        resignation.lead(firstIndexOfTerm);
         reconfiguration.begin(firstIndexOfTerm);
         lease.begin(firstIndexOfTerm);
         priorities.begin();
@@ -153,6 +154,10 @@ final class Leadership {
     /** Returns the id of the target of the leadership transfer under way, or {@link RaftState#NOBODY}. */
     int successor() {
         return handOver.target();
+    }
+
+    boolean hasCalledSuccessorSince(long sinceNs) {
+        return handOver.hasCalledSince(sinceNs);
     }
 
     /** Appends a configuration. Returns its index or a negative code; see {@link Reconfiguration#change}. */

@@ -6,9 +6,6 @@ package io.balsa.raft.core;
  * or is full while others have room, since it then accepts no commands.
  */
 final class OwnDisk {
-    /** Election timeouts that others are given to campaign before a server whose disk is full or stuck. */
-    private static final int HANDICAP = 4;
-
     private final LogTerms log;
     private final Peers peers;
     private final Electorate electorate;
@@ -75,12 +72,8 @@ final class OwnDisk {
         }
     }
 
-    /**
-     * Returns the extra delay before this server campaigns, which is 0 unless its disk is full or stuck and there are
-     * other voters. It still campaigns in the end, since a leader that only serves reads is better than none.
-     */
-    long handicapNs(long nowNs) {
-        return electorate.others() != 0 && (full || isStuck(nowNs)) ? HANDICAP * electionTimeoutNs : 0;
+    boolean isFullOrStuck(long nowNs) {
+        return full || isStuck(nowNs);
     }
 
     /**

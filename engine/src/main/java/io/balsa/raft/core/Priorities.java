@@ -18,6 +18,7 @@ final class Priorities implements Rows.Table {
     private final Rows rows;
     private final Peers peers;
     private final Group group;
+    private final Successors successors;
     private final CatchUp catchUp;
     private final long firstWaitNs;
     private final long[] readySinceNs = new long[Rows.MAX];
@@ -29,11 +30,13 @@ final class Priorities implements Rows.Table {
     private long followedTerm;
     private long followedSinceNs;
 
-    Priorities(RaftState state, Rows rows, Peers peers, Group group, CatchUp catchUp, long timeoutNs) {
+    Priorities(RaftState state, Rows rows, Peers peers, Group group, Successors successors, CatchUp catchUp,
+               long timeoutNs) {
         this.state = state;
         this.rows = rows;
         this.peers = peers;
         this.group = group;
+        this.successors = successors;
         this.catchUp = catchUp;
         firstWaitNs = FIRST_WAIT_TIMEOUTS * timeoutNs;
         rows.register(this);
@@ -64,17 +67,15 @@ final class Priorities implements Rows.Table {
         for (long rest = watchedRows; rest != 0; rest &= rest - 1) {
             final int row = Long.numberOfTrailingZeros(rest);
             catchUp.follow(row, nowNs);
-            final boolean isReady = peers.ready[row] && peers.counts[row] && catchUp.isClose(row, nowNs);
+            final boolean isReady = peers.ready[row] && peers.counts[row] && catchUp.isClose(row, nowNs)
+                && !successors.isPassedOver(row);
             readySinceNs[row] = isReady ? Math.min(readySinceNs[row], nowNs) : NOT_READY;
-            if (readySinceNs[row] <= nowNs - waitNs[row] && (best < 0 || priorityOf(row) > priorityOf(best))) {
+            if (readySinceNs[row] <= nowNs - waitNs[row]
+                && (best < 0 || successors.priorityOf(row) > successors.priorityOf(best))) {
                 best = row;
             }
         }
         return best;
-    }
-
-    private int priorityOf(int row) {
-        return group.newest().priorityOf(rows.id(row));
     }
 
     /**

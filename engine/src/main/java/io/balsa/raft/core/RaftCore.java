@@ -40,8 +40,6 @@ public final class RaftCore {
     private final Belonging belonging;
     private final VotePromise promise;
     private final Readiness readiness;
-    /** Is sampled with the crash hints, whereas {@code readiness} is sampled only under a priority. */
-    private final Readiness earlyReadiness;
 
     /**
      * Creates a follower in a group whose members are fixed: this server and the peers in {@code settings}. The other
@@ -98,9 +96,8 @@ public final class RaftCore {
             new Leadership(state, log, rows, peers, electorate, group, commitment, ownDisk, effects, settings);
         roles =
             new Roles(state, effects, election, rights, group, follower, leadership, promise, settings.preVote());
-        readiness = new Readiness(state, ownDisk, effects, settings.electionTimeoutNs());
+        readiness = new Readiness(state, electorate, ownDisk, effects, settings.electionTimeoutNs());
         early = new EarlyPreVote(state, log, rows, electorate, group, election, rights, promise, effects, settings);
-        earlyReadiness = new Readiness(state, ownDisk, effects, settings.electionTimeoutNs());
         voting = new Voting(state, log, effects, election, rights, roles, promise, early, settings.preVote());
         invariants = new Invariants(state, log, peers);
         administration = new Administration(state, leadership, invariants);
@@ -126,7 +123,7 @@ public final class RaftCore {
 
     /**
      * Ends a cycle. A leader replicates or steps down. Any other server acknowledges entries, and campaigns if it may
-     * lead and its election timeout has elapsed. A full or stuck disk delays the campaign if there are other voters. A
+     * lead and its election timeout has elapsed. A server that is not {@linkplain Readiness ready} campaigns later. A
      * follower that cannot campaign forgets a silent leader. A leader or candidate that was told of its removal steps
      * down, unless its own log shows that removal as committed. In that case a leader tries to hand over before it
      * steps down.
@@ -134,6 +131,7 @@ public final class RaftCore {
     public void onTime(long nowNs) {
         begin();
         ownDisk.poll(nowNs);
+        readiness.poll(nowNs);
         rights.poll();
         if (group.wasRemoved() && !state.is(Role.FOLLOWER) && (electorate.namesSelf() || !group.isCommitted())) {
             roles.stepDown(nowNs); // a leader that has committed its own removal hands over first
@@ -147,7 +145,7 @@ public final class RaftCore {
             if (state.leaderId != RaftState.NOBODY) {
                 follower.acknowledge();
             }
-            if (mayLead() && election.isDue(nowNs - ownDisk.handicapNs(nowNs))) {
+            if (mayLead() && election.isDue(nowNs - readiness.handicapNs(nowNs))) {
                 roles.campaign(nowNs);
             }
             early.poll(nowNs);
@@ -170,7 +168,7 @@ public final class RaftCore {
 
     /** Returns when this server will campaign, or {@code Long.MAX_VALUE} if it may not lead. */
     private long campaignsNs(long nowNs) {
-        return mayLead() ? Math.max(election.deadlineNs() + ownDisk.handicapNs(nowNs), promise.endNs())
+        return mayLead() ? Math.max(election.deadlineNs() + readiness.handicapNs(nowNs), promise.endNs())
             : Long.MAX_VALUE;
     }
 
@@ -239,10 +237,10 @@ public final class RaftCore {
 
     /**
      * Returns whether this server has a priority above 0, a working disk and a state machine that keeps up, and takes
-     * offers. Call it in every cycle, since it also samples the state machine's progress.
+     * offers.
      */
     public boolean isReadyToLead(long nowNs) {
-        return group.hasPriority() && readiness.pollReady(nowNs) && !stalls().declinesOffers(nowNs);
+        return group.hasPriority() && readiness.isReady(nowNs) && !stalls().declinesOffers(nowNs);
     }
 
     /**
@@ -253,7 +251,7 @@ public final class RaftCore {
      * @param clusterId a number that all members share, which decides between equally good candidates
      */
     public void onPeersDown(long peerRows, long clusterId, long nowNs) {
-        final boolean isReady = earlyReadiness.pollReady(nowNs) && !stalls().declinesOffers(nowNs);
+        final boolean isReady = readiness.isReady(nowNs) && !stalls().declinesOffers(nowNs);
         early.onPeersDown(peerRows, clusterId, isReady, nowNs);
     }
 

@@ -26,8 +26,8 @@ final class Resignation {
         this.settings = settings;
     }
 
-    void lead() {
-        stalls.lead();
+    void lead(long firstIndexOfTerm) {
+        stalls.lead(firstIndexOfTerm);
         reason = Stall.NONE;
     }
 

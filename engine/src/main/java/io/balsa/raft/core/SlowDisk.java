@@ -72,6 +72,11 @@ final class SlowDisk {
         return own.ns() / MUCH_SLOWER >= othersNs;
     }
 
+    /** Returns whether a disk with {@code lagNs} is slow, and much slower than one with {@code otherNs}. */
+    boolean isMuchSlower(long lagNs, long otherNs) {
+        return lagNs >= slowNs && lagNs / MUCH_SLOWER >= otherNs;
+    }
+
     boolean holdsCallersUp() {
         return spellNs >= stallNs && sinceRefusalNs == 0;
     }

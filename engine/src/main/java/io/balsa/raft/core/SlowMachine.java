@@ -6,6 +6,8 @@ package io.balsa.raft.core;
  * {@code stallNs}, or as long as the majority took if that is longer, since the command may be slow everywhere. A
  * leader that still lacks the entry is then judged by its pace in the lap: under overload the slowest of nearly equal
  * machines falls ever further behind, and another leader would be no better.
+ *
+ * <p>{@link Stalls} has a second instance, in which the quickest voter alone stands for the majority.
  */
 final class SlowMachine {
     private static final int MUCH_SLOWER = 2;
@@ -28,6 +30,8 @@ final class SlowMachine {
     /** Whether the leader's backlog dates from a snapshot. It is excused while it shrinks. */
     private boolean followsSnapshot;
     private boolean holdsCallersUp;
+    /** Whether the leader applied nothing in the last whole lap, or since. */
+    private boolean standsStill;
 
     SlowMachine(long stallNs) {
         this.stallNs = stallNs;
@@ -35,6 +39,7 @@ final class SlowMachine {
 
     /** Forgets what an earlier leadership has found. */
     void lead() {
+        followsSnapshot = false;
         sample(0);
     }
 
@@ -44,6 +49,7 @@ final class SlowMachine {
      */
     void advance(long ownIndex, long othersIndex, long commitIndex, boolean isInSnapshot, long elapsedNs) {
         followsSnapshot = isInSnapshot || (followsSnapshot && ownIndex < lastCommitIndex);
+        standsStill &= ownIndex == lastOwnIndex;
         if (ownIndex >= sampledIndex) {
             sample(commitIndex);
         } else if (lapNs == NO_LAP) {
@@ -58,6 +64,7 @@ final class SlowMachine {
             othersEntries += othersIndex - lastOthersIndex;
             if (lapNs >= Math.max(stallNs, othersNs)) {
                 holdsCallersUp = isOutpaced();
+                standsStill = ownEntries == 0;
                 beginLap();
             }
         }
@@ -89,5 +96,9 @@ final class SlowMachine {
 
     boolean holdsCallersUp() {
         return holdsCallersUp;
+    }
+
+    boolean standsStill() {
+        return standsStill;
     }
 }

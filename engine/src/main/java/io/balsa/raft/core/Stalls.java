@@ -3,9 +3,14 @@ package io.balsa.raft.core;
 /**
  * Finds a leader's {@link Stall}, by comparing its disk and state machine with those of a majority without it.
  *
+ * <p>A machine is <i>stuck</i> if it stands still, or has yet to reach its leader's term. One voter that keeps up is
+ * then reason enough to leave, since the former leader still acknowledges entries. A machine that is merely slow needs
+ * the majority's example: under load, some voter is always the quickest.
+ *
  * <p>A load may follow the leadership, as long reads do, and stall each leader in turn. So a server <i>waits</i> after
  * each hand-over for a stall: twice the stall timeout at first, and twice as long each time, up to five minutes.
- * Meanwhile only a hung or full disk counts as a stall, and the server declines leaderships that are merely offered.
+ * Meanwhile the server declines leaderships that are merely offered. If it leads, it leaves only for a hung or full
+ * disk, or for a machine that has yet to reach its term.
  */
 public final class Stalls {
     private static final long MAX_WAIT_NS = 300_000_000_000L;
@@ -13,6 +18,8 @@ public final class Stalls {
     private static final long RESET_NS = 300_000_000_000L;
     /** A gap of more heartbeat intervals between two ticks is a pause of the process. */
     private static final int PAUSE_HEARTBEATS = 3;
+    /** Lags are sampled at ticks, so a busy disk may report one or two heartbeat intervals however quick it is. */
+    private static final int NOISE_HEARTBEATS = 3;
 
     private final RaftState state;
     private final Peers peers;
@@ -21,6 +28,10 @@ public final class Stalls {
     private final Settings settings;
     private final SlowDisk disk;
     private final SlowMachine machine;
+    private final SlowMachine machineBesideQuickest;
+    private long firstIndexOfTerm;
+    /** Whether this leader had applied an entry of its own term at the last tick. */
+    private boolean hasReachedTerm;
     private long tickNs;
     private long lastForcedIndex;
     /** Whether a majority without this leader could take entries at the last tick. */
@@ -38,6 +49,7 @@ public final class Stalls {
         this.settings = settings;
         disk = new SlowDisk(log, settings.diskStallNs(), settings.electionTimeoutNs());
         machine = new SlowMachine(settings.diskStallNs());
+        machineBesideQuickest = new SlowMachine(settings.diskStallNs());
     }
 
     /**
@@ -63,6 +75,10 @@ public final class Stalls {
             ownDisk.onForced(nowNs);
         }
         final long sound = soundRows(nowNs);
+        hasReachedTerm = appliedIndex >= firstIndexOfTerm;
+        // A leader that has yet to serve anybody is not excused by a snapshot, since it costs little to replace.
+        machineBesideQuickest.advance(appliedIndex, appliedByQuickest(sound), state.commitIndex,
+            isInSnapshot && hasReachedTerm, elapsedNs);
         hasSoundMajority = electorate.isMajority(sound);
         if (!hasSoundMajority) {
             return;
@@ -85,6 +101,19 @@ public final class Stalls {
 
     private long reachedByOthers(long[] indexes) {
         return electorate.reached(indexes, peers.sound, 0);
+    }
+
+    /**
+     * Returns the last committed index that a voter among the rows in {@code sound} has applied. The match index voids
+     * the reports from earlier terms.
+     */
+    private long appliedByQuickest(long sound) {
+        long index = 0;
+        for (long rest = sound & electorate.others(); rest != 0; rest &= rest - 1) {
+            final int row = Long.numberOfTrailingZeros(rest);
+            index = Math.max(index, Math.min(peers.appliedIndex[row], peers.matchIndex[row]));
+        }
+        return Math.min(index, state.commitIndex);
     }
 
     /** Returns the least lag that the disks of a majority among the rows in {@code sound} say they stay within. */
@@ -123,9 +152,18 @@ public final class Stalls {
         return disk.notableLagNs();
     }
 
-    void lead() {
+    /** Returns whether the peer in {@code row} reports a slow disk, much slower than one that lags by {@code lagNs}. */
+    boolean isMuchSlower(int row, long lagNs) {
+        return peers.diskLagNs[row] >= NOISE_HEARTBEATS * settings.heartbeatNs()
+            && disk.isMuchSlower(peers.diskLagNs[row], lagNs);
+    }
+
+    void lead(long firstIndex) {
+        firstIndexOfTerm = firstIndex;
+        hasReachedTerm = false;
         disk.lead();
         machine.lead();
+        machineBesideQuickest.lead();
     }
 
     /** Returns why this leader should leave now. */
@@ -133,13 +171,17 @@ public final class Stalls {
         if (ownDisk.asksForAnotherLeader(nowNs) && (ownDisk.isFull() || !disk.isSlowForAll())) {
             return ownDisk.isFull() ? Stall.FULL_DISK : Stall.HUNG_DISK;
         }
-        if (!hasSoundMajority || nowNs < waitEndNs) {
+        if (!hasReachedTerm && machineBesideQuickest.holdsCallersUp()) {
+            return Stall.STATE_MACHINE;
+        }
+        if (nowNs < waitEndNs) {
             return Stall.NONE;
         }
-        if (disk.holdsCallersUp()) {
+        if (hasSoundMajority && disk.holdsCallersUp()) {
             return Stall.SLOW_DISK;
         }
-        return machine.holdsCallersUp() ? Stall.STATE_MACHINE : Stall.NONE;
+        final boolean isStuck = machineBesideQuickest.holdsCallersUp() && machineBesideQuickest.standsStill();
+        return isStuck || (hasSoundMajority && machine.holdsCallersUp()) ? Stall.STATE_MACHINE : Stall.NONE;
     }
 
     /** Begins the wait after a hand-over for {@code stall}, and returns its length. */

@@ -19,7 +19,7 @@
  *   reads without a round, §6.4.1   Lease, VotePromise         who should lead              Priorities, Readiness
  *   a leader that holds callers up  Stalls, Resignation        ... by disk or machine       SlowDisk, SlowMachine
  *   what always holds               Invariants                 both quorums are reachable   QuorumProbe
- *   an election on a crash hint     EarlyPreVote
+ *   an election on a crash hint     EarlyPreVote               who takes over best          Successors
  * </pre>
  *
  * <p>Three decisions keep it small. It sees indexes and terms, never commands: {@code LogTerms} describes millions of
@@ -36,8 +36,8 @@
  * win.
  * <li>Votes and pre-votes accumulate across timeouts, and timers pause while a vote is forced. Otherwise a slow network
  * or disk would prevent every election.
- * <li>A server with a full or stuck disk campaigns later than the others. It still campaigns, because it can serve
- * reads.
+ * <li>A server with a full or stuck disk, or a state machine that lags, campaigns later than the others. It still
+ * campaigns, because it may have the only log that can win.
  * <li>The core ignores the durability mode. Under {@code MEMORY_QUORUM} the log reports entries earlier, and a server
  * that crashed returns through {@code Readmission}.
  * </ul>

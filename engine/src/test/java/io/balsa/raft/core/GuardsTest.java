@@ -68,6 +68,9 @@ class GuardsTest {
                     callsBack = false; // what this causes does not call back again
                     core.onTime(TIMEOUT);
                 }
+                if (method.getReturnType() == boolean.class) {
+                    return true;
+                }
                 return method.getReturnType() == long.class ? Effects.NOT_NOW : null;
             });
         core = core(effects, 0, new LogTerms());

@@ -29,9 +29,12 @@ class HandOverStepsTest {
     private final CatchUp catchUp = new CatchUp(log, rows, peers, TIMEOUT_NS);
     private final Lease lease =
         new Lease(state, log, rows, peers, electorate, group, new Rounds(rows, peers, electorate, TIMEOUT_NS), shell);
-    private final HandOver handOver = new HandOver(state, log, rows, peers, electorate, catchUp, lease, shell,
-        new Settings(1, new int[] {2, 3, 4}, TIMEOUT_NS, HEARTBEAT_NS, 15, 5000, false, false, true, true, false, false,
-            false));
+    private final Settings settings = new Settings(1, new int[] {2, 3, 4}, TIMEOUT_NS, HEARTBEAT_NS, 15, 5000, false,
+        false, true, true, false, false, false);
+    private final Stalls stalls =
+        new Stalls(state, log, peers, electorate, new OwnDisk(log, peers, electorate, 5000, TIMEOUT_NS, 0), settings);
+    private final HandOver handOver = new HandOver(state, log, rows, peers, electorate,
+        new Successors(rows, peers, group, stalls), catchUp, lease, shell, settings);
     private long nowNs = 1000;
 
     /** The log has four entries, of which two are committed. Each peer was heard just now, and holds none. */
@@ -133,15 +136,16 @@ class HandOverStepsTest {
     }
 
     @Test
-    @DisplayName("a chosen successor that cannot serve gives way to one that can, and to no other")
+    @DisplayName("a chosen successor that cannot serve gives way to one that can")
     void aChosenSuccessorGivesWay() {
         answers(3, 1);
         assertEquals(3, best());
-        peers.full[row(3)] = true;
-        answers(2, 1);
-        assertEquals(3, after(0).target(), "server 2 lacks a committed entry");
-        answers(2, 2);
+        peers.appliedIndex[row(3)] = 1;
+        answers(3, 4);
+        assertEquals(3, after(0).target());
+        answers(2, 4);
         assertEquals(2, after(0).target());
+        assertTrue(handOver.isDraining());
     }
 
     @Test
@@ -156,13 +160,40 @@ class HandOverStepsTest {
     }
 
     @Test
-    @DisplayName("a chosen successor that can serve stays, although another one overtakes it")
-    void aSuccessorThatCanServeStays() {
-        answers(2, 2);
-        assertEquals(2, best());
-        answers(2, 2);
-        answers(3, 4);
-        assertEquals(2, after(0).target());
+    @DisplayName("once a lesser voter can take over, the best has two heartbeat intervals to get as far")
+    void theBestIsWaitedForOnlyBriefly() {
+        peers.declinesOffers[row(2)] = true;
+        peers.declinesOffers[row(4)] = true;
+        assertEquals(3, best());
+        after(0);
+        answers(2, 4);
+        assertEquals(3, after(0).target());
+        assertFalse(after(2 * HEARTBEAT_NS - 1).isDraining());
+        assertEquals(2, after(1).target());
+        assertTrue(handOver.isDraining());
+    }
+
+    @Test
+    @DisplayName("a lesser voter that answers at the last moment still takes over")
+    void theWaitForTheBestEndsWithTheTimeout() {
+        peers.declinesOffers[row(2)] = true;
+        assertEquals(3, best());
+        after(0);
+        after(TIMEOUT_NS - HEARTBEAT_NS);
+        answers(3, 0);
+        answers(2, 4);
+        assertFalse(after(0).isDraining());
+        assertTrue(after(HEARTBEAT_NS).isDraining());
+        assertEquals(2, handOver.target());
+    }
+
+    @Test
+    @DisplayName("a successor that was called gets the time that its disk needs for a vote")
+    void aSlowDiskProlongsTheCall() {
+        peers.diskLagNs[row(2)] = 2 * TIMEOUT_NS;
+        call();
+        assertTrue(after(3 * TIMEOUT_NS - 1).isDraining());
+        assertFalse(after(1).isDraining());
     }
 
     @Test

@@ -23,8 +23,12 @@ class PrioritiesTest {
     private final Peers peers = new Peers(rows);
     private final Group group = new Group(state, rows, peers, new Electorate(),
         new Configurations(0, new Ranks(List.of(0, 1, 0))), new VotePromise(0), Server.server(1), 1);
-    private final Priorities priorities =
-        new Priorities(state, rows, peers, group, new CatchUp(log, rows, peers, SECOND_NS), SECOND_NS);
+    private final Stalls stalls = new Stalls(state, log, peers, new Electorate(),
+        new OwnDisk(log, peers, new Electorate(), 5 * SECOND_NS, SECOND_NS, 0),
+        new Settings(1, new int[] {2, 3}, SECOND_NS, SECOND_NS / 6, 15, 5 * SECOND_NS, false, false, true, true, false,
+            false, false));
+    private final Priorities priorities = new Priorities(state, rows, peers, group,
+        new Successors(rows, peers, group, stalls), new CatchUp(log, rows, peers, SECOND_NS), SECOND_NS);
     private long nowNs = 1000 * SECOND_NS;
     private boolean othersAnswer = true;
 

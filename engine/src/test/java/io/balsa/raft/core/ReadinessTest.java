@@ -1,5 +1,6 @@
 package io.balsa.raft.core;
 
+import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
@@ -18,23 +19,38 @@ class ReadinessTest {
     private final OwnDisk disk =
         new OwnDisk(new LogTerms(), new Peers(new Rows(2, 3)), electorate, STALL_NS, TIMEOUT_NS, START_NS);
     private final Applying machine = new Applying();
-    private final Readiness readiness = new Readiness(state, disk, machine, TIMEOUT_NS);
+    private final Readiness readiness = new Readiness(state, electorate, disk, machine, TIMEOUT_NS);
 
     @BeforeEach
     void threeServersVote() {
         electorate.become(Electorate.SELF | 0b11, 0);
     }
 
+    private boolean isReadyAt(long nowNs) {
+        readiness.poll(nowNs);
+        return readiness.isReady(nowNs);
+    }
+
+    @Test
+    void aMachineThatLagsDelaysTheCampaignUnlessNobodyElseVotes() {
+        state.commitIndex = 1;
+        readiness.poll(START_NS);
+        assertEquals(0, readiness.handicapNs(START_NS + TIMEOUT_NS - 1));
+        assertEquals(4 * TIMEOUT_NS, readiness.handicapNs(START_NS + TIMEOUT_NS));
+        electorate.become(Electorate.SELF, 0);
+        assertEquals(0, readiness.handicapNs(START_NS + TIMEOUT_NS));
+    }
+
     @Test
     @DisplayName("a follower is not ready from a timeout after a commit until it has applied that")
     void aCommitMustBeAppliedWithinATimeout() {
         state.commitTo(5);
-        assertTrue(readiness.pollReady(START_NS));
+        assertTrue(isReadyAt(START_NS));
         machine.appliedIndex = 4;
-        assertTrue(readiness.pollReady(START_NS + TIMEOUT_NS - 1));
-        assertFalse(readiness.pollReady(START_NS + TIMEOUT_NS));
+        assertTrue(isReadyAt(START_NS + TIMEOUT_NS - 1));
+        assertFalse(isReadyAt(START_NS + TIMEOUT_NS));
         machine.appliedIndex = 5;
-        assertTrue(readiness.pollReady(START_NS + TIMEOUT_NS + 1));
+        assertTrue(isReadyAt(START_NS + TIMEOUT_NS + 1));
     }
 
     @Test
@@ -43,8 +59,8 @@ class ReadinessTest {
         for (long index = 1; index <= 5; index++) {
             machine.appliedIndex = index - 1;
             state.commitTo(index);
-            assertTrue(readiness.pollReady(START_NS + index * TIMEOUT_NS));
-            assertTrue(readiness.pollReady(START_NS + (index + 1) * TIMEOUT_NS - 1));
+            assertTrue(isReadyAt(START_NS + index * TIMEOUT_NS));
+            assertTrue(isReadyAt(START_NS + (index + 1) * TIMEOUT_NS - 1));
         }
     }
 
@@ -52,9 +68,9 @@ class ReadinessTest {
     @DisplayName("a follower is not ready while its disk is full")
     void aFullFollowerIsNotReady() {
         disk.fill(true, START_NS);
-        assertFalse(readiness.pollReady(START_NS));
+        assertFalse(isReadyAt(START_NS));
         disk.fill(false, START_NS + 1);
-        assertTrue(readiness.pollReady(START_NS + 1));
+        assertTrue(isReadyAt(START_NS + 1));
     }
 
     @Test
@@ -62,8 +78,8 @@ class ReadinessTest {
     void aStuckFollowerIsNotReady() {
         disk.fallBehind(true);
         disk.poll(START_NS + STALL_NS - 1);
-        assertTrue(readiness.pollReady(START_NS + STALL_NS - 1));
-        assertFalse(readiness.pollReady(START_NS + STALL_NS));
+        assertTrue(isReadyAt(START_NS + STALL_NS - 1));
+        assertFalse(isReadyAt(START_NS + STALL_NS));
     }
 
     /** A state machine that has applied as much as the test says; nothing else has an effect. */

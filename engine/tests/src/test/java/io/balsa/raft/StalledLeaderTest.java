@@ -10,15 +10,18 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.IntFunction;
 
+import io.balsa.raft.core.Role;
 import io.balsa.raft.core.Stall;
-import io.balsa.raft.internal.session.SessionMachine;
 import io.balsa.raft.internal.status.ResignationNotice;
 import io.balsa.raft.spi.Codec;
 import io.balsa.raft.spi.Durability;
 import io.balsa.raft.spi.Levels;
 import io.balsa.raft.spi.RaftLog;
 import io.balsa.raft.spi.StateMachine;
+import io.balsa.raft.spi.Timed;
+import io.balsa.raft.wire.TimeoutNowEncoder;
 import org.agrona.DirectBuffer;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -39,6 +42,7 @@ class StalledLeaderTest {
     private final List<ResignationNotice> notices = new ArrayList<>();
     private final List<Long> waitSecondsOfNode1 = new ArrayList<>();
     private AgentGroup group;
+    private IntFunction<Machine> machines = Machine::new;
     private boolean handsOver = true;
     private Durability durability = Durability.FORCED;
     private long electionMs = ELECTION_MS;
@@ -48,7 +52,7 @@ class StalledLeaderTest {
     private long answeredMs;
     private long longestGapMs;
 
-    private final class Machine implements StateMachine<Long> {
+    private class Machine implements StateMachine<Long> {
         private final int id;
 
         Machine(int id) {
@@ -68,13 +72,47 @@ class StalledLeaderTest {
         }
     }
 
+    /** Makes a new leader hold commands back until it has applied an entry of its term. */
+    private final class TimedMachine extends Machine implements Timed {
+        private long now;
+
+        TimedMachine(int id) {
+            super(id);
+        }
+
+        @Override
+        public void onTime(long index, long millis) {
+            now = millis;
+        }
+
+        @Override
+        public long now() {
+            return now;
+        }
+
+        @Override
+        public long wakeAt() {
+            return NEVER;
+        }
+
+        @Override
+        public long ownClock() {
+            return group.elapsedMs();
+        }
+    }
+
+    private void startTimed() {
+        machines = TimedMachine::new;
+        start();
+    }
+
     private void start() {
         group = new AgentGroup(3, 1 << 14, 256, 64 << 10, Machine::new,
             config -> config.snapshotEveryBytes(0).handOverWhenStalled(handsOver)
                 .electionTimeout(Duration.ofMillis(electionMs)));
         group.cyclesTake(STEP_MS);
         for (int id = 1; id <= 3; id++) {
-            group.restarts(id, new SessionMachine<>(new Machine(id), Codec.LONG, SessionLimits.DEFAULT),
+            group.restarts(id, ExactlyOnce.of(machines.apply(id), Codec.LONG),
                 storage -> storage.reopenedAtLevel(Levels.newest()).with(durability));
             group.log(id).countsInMemory = durability == Durability.MEMORY_QUORUM;
         }
@@ -177,7 +215,7 @@ class StalledLeaderTest {
         applyMs[2] = FOR_GOOD_MS;
         applyMs[3] = FOR_GOOD_MS;
         group.log(1).hangs = true;
-        run(STALL_MS + 5 * ELECTION_MS);
+        run(STALL_MS + 9 * ELECTION_MS); // the hung followers campaign late
         assertEquals(List.of(new ResignationNotice(Stall.HUNG_DISK, -1, 2 * STALL_MS * 1_000_000)), notices);
         assertTrue(leader() > 1);
     }
@@ -265,8 +303,115 @@ class StalledLeaderTest {
         start();
         group.network.cut(1, 3);
         slowDown(1, 2_000);
-        applyMs[1] = FOR_GOOD_MS;
         assertStays(20_000);
+    }
+
+    @Test
+    void aMachineThatIsMerelySlowIsNotJudgedByOneVoter() {
+        start();
+        applyMs[1] = 200;
+        applyMs[3] = 200;
+        assertStays(20_000);
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void aHungMachineIsLeftToTheOneSoundVoter(boolean isOtherHung) {
+        start();
+        applyMs[1] = FOR_GOOD_MS;
+        if (isOtherHung) {
+            applyMs[3] = FOR_GOOD_MS;
+        } else {
+            group.network.cut(1, 3);
+            group.network.cut(2, 3);
+        }
+        assertHandsOver(Stall.STATE_MACHINE, STALL_MS, STALL_MS + 1_000);
+        assertEquals(2, leader());
+    }
+
+    @Test
+    void aHungFollowerLetsTheSoundOneCampaignFirst() {
+        startTimed();
+        applyMs[2] = FOR_GOOD_MS;
+        submitEveryMs = FOR_GOOD_MS;
+        submit();
+        run(ELECTION_MS);
+        isolateNode1();
+        for (int timeouts = 0; timeouts < 3; timeouts++) {
+            group.network.cut(2, 3); // until the timers of both have expired
+            run(ELECTION_MS);
+        }
+        assertEquals(Role.FOLLOWER, group.agent(2).status().role());
+        assertEquals(Role.PRE_CANDIDATE, group.agent(3).status().role());
+    }
+
+    private void isolateNode1() {
+        group.network.cut(1, 2);
+        group.network.cut(1, 3);
+    }
+
+    /** Gives node 3 the longest log, and isolates the leader. */
+    private void leaveOnlyNode3ToWin() {
+        group.network.cut(1, 2);
+        AgentGroup.offer(group.agent(1), 1, 1);
+        run(ELECTION_MS / 3);
+        isolateNode1();
+        longestGapMs = 0;
+    }
+
+    @ParameterizedTest
+    @ValueSource(longs = {FOR_GOOD_MS, 400})
+    void aWinnerThatHangsOrReplaysHandsOverWithinTwoTimeouts(long millis) {
+        startTimed();
+        applyMs[3] = millis;
+        run(2_000);
+        leaveOnlyNode3ToWin();
+        run(3 * STALL_MS);
+        assertEquals(List.of(new ResignationNotice(Stall.STATE_MACHINE, 2, 2 * STALL_MS * 1_000_000)), notices);
+        assertEquals(2, changes());
+        assertTrue(longestGapMs > STALL_MS && longestGapMs < 2 * STALL_MS, longestGapMs + " ms");
+    }
+
+    @Test
+    void aWaitDoesNotProtectAWinnerThatHasAppliedNothingOfItsTerm() {
+        startTimed();
+        applyMs[1] = FOR_GOOD_MS;
+        run(STALL_MS + 1_000);
+        group.elect(1);
+        run(STALL_MS + 1_000);
+        assertEquals(List.of(10L, 20L), waitSecondsOfNode1);
+        assertTrue(leader() > 1);
+    }
+
+    @Test
+    void aNewLeadershipDoesNotInheritTheVerdictOnTheMachine() {
+        start();
+        applyMs[1] = 200;
+        run(2 * STALL_MS + STALL_MS / 5);
+        assertEquals(1, changes());
+        applyMs[1] = 0;
+        run(2 * STALL_MS);
+        final long term = group.elect(1).leadership().term();
+        group.network.heal();
+        run(STALL_MS);
+        assertEquals(1, notices.size());
+        assertEquals(term, group.agent(2).leadership().term());
+    }
+
+    @Test
+    void membersThatAllReplayElectALeaderAndKeepIt() {
+        startTimed();
+        Arrays.fill(applyMs, 200);
+        applyMs[3] = 240;
+        run(3_000);
+        submitEveryMs = FOR_GOOD_MS;
+        leaveOnlyNode3ToWin();
+        run(8 * ELECTION_MS);
+        assertEquals(3, leader());
+        run(45_000);
+        assertEquals(List.of(), notices);
+        assertEquals(1, changes());
+        assertEquals(group.agent(3).status().commitIndex(), group.agent(3).status().appliedIndex());
     }
 
     @Test
@@ -330,7 +475,11 @@ class StalledLeaderTest {
     }
 
     private void preferNode1() {
-        final CompletableFuture<ChangeOutcome> outcome = group.agent(1).setPriorities(Map.of(1, 1));
+        setPriorities(Map.of(1, 1));
+    }
+
+    private void setPriorities(Map<Integer, Integer> priorities) {
+        final CompletableFuture<ChangeOutcome> outcome = group.agent(1).setPriorities(priorities);
         run(500);
         assertTrue(outcome.isDone() && outcome.join() instanceof ChangeOutcome.Done);
     }
@@ -339,6 +488,87 @@ class StalledLeaderTest {
         group.log(1).room = RaftLog.Room.DISK_FULL;
         run(1_000);
         group.log(1).room = RaftLog.Room.YES;
+    }
+
+    private void handOverToAny() {
+        final CompletableFuture<Optional<String>> refusal = group.agent(leader()).handOver(Outcome.Rejected.NO_LEADER);
+        run(ELECTION_MS + 100);
+        assertEquals(Optional.empty(), refusal.getNow(Optional.of("pending")));
+    }
+
+    @ParameterizedTest
+    @ValueSource(ints = {2, 3})
+    void theSuccessorOfTheHigherPriorityIsChosen(int better) {
+        start();
+        setPriorities(Map.of(1, 3, better, 2));
+        handOverToAny();
+        assertEquals(better, leader());
+    }
+
+    @ParameterizedTest
+    @ValueSource(ints = {2, 3})
+    void aStalledLeaderPassesOverASlowDiskWhateverItsPriority(int slow) {
+        durability = Durability.MEMORY_QUORUM;
+        start();
+        setPriorities(Map.of(1, 3, slow, 2));
+        forceMs[slow] = 1_000;
+        applyMs[1] = FOR_GOOD_MS;
+        assertHandsOver(Stall.STATE_MACHINE, STALL_MS, STALL_MS + 1_000);
+        assertEquals(5 - slow, leader());
+    }
+
+    @Test
+    void aMemberThatWaitsIsChosenOnlyIfItIsAlone() {
+        start();
+        fillDiskOfNode1Briefly();
+        run(200);
+        final int first = leader();
+        handOverToAny();
+        assertEquals(5 - first, leader());
+        applyMs[first] = FOR_GOOD_MS;
+        run(200);
+        handOverToAny();
+        assertEquals(1, leader());
+    }
+
+    @Test
+    void aPreferredMemberIsPassedOverWhileItsDiskIsMuchSlower() {
+        durability = Durability.MEMORY_QUORUM;
+        start();
+        forceMs[3] = 2_500;
+        setPriorities(Map.of(3, 1));
+        assertStays(15_000);
+        forceMs[3] = 0;
+        run(STALL_MS);
+        assertEquals(3, leader());
+    }
+
+    @Test
+    void equallySlowDisksKeepTheirPriorities() {
+        durability = Durability.MEMORY_QUORUM;
+        start();
+        Arrays.fill(forceMs, 1_000);
+        run(3_000);
+        setPriorities(Map.of(3, 1));
+        run(12 * ELECTION_MS);
+        assertEquals(3, leader());
+        assertEquals(1, changes());
+    }
+
+    @Test
+    void aFailedTransferSaysWhetherItMayStillHappen() {
+        start();
+        applyMs[3] = 2_000;
+        run(100);
+        applyMs[3] = 0;
+        final CompletableFuture<Optional<String>> neverCalled = group.agent(1).handOver(3);
+        assertStays(3_000);
+        assertTrue(neverCalled.join().orElseThrow().contains("this one still leads"));
+
+        group.network.port(1).holdsTemplate = TimeoutNowEncoder.TEMPLATE_ID;
+        final CompletableFuture<Optional<String>> called = group.agent(1).handOver(3);
+        run(3 * ELECTION_MS);
+        assertTrue(called.join().orElseThrow().contains("it may still depose this one"));
     }
 
     @Test

@@ -13,7 +13,8 @@ import io.balsa.raft.internal.thread.Mailbox;
 /** Queues transfers of leadership and reports their outcomes. */
 public final class HandOvers {
     /** The outcome for a caller that has stopped waiting. */
-    public static final Optional<String> PENDING = Optional.of("the other member has not taken over yet");
+    public static final Optional<String> PENDING =
+        Optional.of("the other member has not taken over yet, and may still do so");
     private static final Optional<String> CLOSED = Optional.of("this node is closed");
 
     private final RaftCore core;
@@ -26,6 +27,7 @@ public final class HandOvers {
         private final boolean isOffer;
         private final CompletableFuture<Optional<String>> outcome = new CompletableFuture<>();
         private boolean begun;
+        private long begunNs;
         private volatile boolean worthRepeating = true;
 
         private Request(int to, boolean isOffer) {
@@ -63,7 +65,7 @@ public final class HandOvers {
         return post(new Request(to, false));
     }
 
-    /** Works as {@link #ask}, but fails if node {@code to} has lately given up a leadership because it stalled. */
+    /** Works as {@link #ask}, but fails if node {@code to} has lately stalled, or has a much slower disk. */
     public Request offer(int to) {
         return post(new Request(to, true));
     }
@@ -98,12 +100,19 @@ public final class HandOvers {
                 + (core.leaderId() < 0 ? ", and knows no leader" : "; ask node " + core.leaderId())));
         }
         if (!one.begun) {
+            one.begunNs = nowNs;
             one.begun = one.isOffer ? core.administration().offerLeadership(one.to, nowNs)
                 : core.administration().handOver(one.to, nowNs);
             return !one.begun && one.outcome.complete(Optional.of(whyNot(one)));
         }
-        return core.administration().successor() < 0 && one.outcome.complete(Optional.of(
-            "the other member did not take over in time, and this one still leads: try again when it has caught up"));
+        return core.administration().successor() < 0 && one.outcome.complete(Optional.of(whyGivenUp(one)));
+    }
+
+    private String whyGivenUp(Request one) {
+        return core.administration().hasCalledSuccessorSince(one.begunNs)
+            ? "the other member was told to take over and has not done so in time, but it may still depose this one:"
+                + " check its disk and its link, and ask who leads before you try again"
+            : "the other member did not take over in time, and this one still leads: try again when it has caught up";
     }
 
     /** Returns why the transfer could not begin, and records whether it is worth repeating. */

@@ -20,7 +20,8 @@ public record ResignationNotice(Stall stall, int successor, long waitNs) {
             case STATE_MACHINE -> "state machine has held callers up" + time;
             case NONE -> throw new IllegalStateException("a leader has resigned without a stall");
         };
-        return "this leader's " + event + ", while a majority keeps up. It "
+        final String others = stall == Stall.STATE_MACHINE ? "another voter" : "a majority";
+        return "this leader's " + event + ", while " + others + " keeps up. It "
             + (successor < 0 ? "finds no successor and steps down" : "hands over to node " + successor)
             + ", and seeks no leadership for " + waitNs / 1_000_000 + " ms. "
             + (stall == Stall.STATE_MACHINE ? "A thread dump shows what the state machine does"

@@ -1,6 +1,7 @@
 package io.balsa.raft.testkit;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertNotEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import java.time.Duration;
@@ -90,6 +91,19 @@ class HintSeedsTest {
                 lab.sleep(TIMEOUT_MS / 10);
                 assertEquals(term + 1, lab.status(leaderOf(lab)).orElseThrow().term(), "seed " + seed);
             }
+        }
+    }
+
+    @Test
+    void aSecondDeadVoterCostsNoTimeout() {
+        try (SimLab<Long> lab = settled(5, 1)) {
+            final int leader = leaderOf(lab);
+            for (final int crashed : new int[] {(leader + 1) % 5, leader}) {
+                lab.crash(crashed);
+                IntStream.range(0, 5).forEach(server -> lab.world().network().hint(server, crashed, true));
+            }
+            lab.sleep(TIMEOUT_MS / 10);
+            assertNotEquals(leader, leaderOf(lab));
         }
     }
 

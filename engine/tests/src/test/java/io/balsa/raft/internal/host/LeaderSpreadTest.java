@@ -4,6 +4,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.SplittableRandom;
 import java.util.concurrent.CompletableFuture;
@@ -99,6 +100,18 @@ class LeaderSpreadTest {
         assertEquals(1, peer.counts.ofSteadyHosts().get(SELF));
     }
 
+    @Test
+    void aHostIsOfferedNoLeadershipWhileOneOfItsMembersHasAStalledDisk() {
+        start("healthy", PEER);
+        final Scripted stalled = start("stalled", PEER);
+        stalled.hasStalledDisk = true;
+        settle();
+        assertEquals(Map.of(), peer.counts.ofSteadyHosts());
+        stalled.hasStalledDisk = false;
+        settle();
+        assertEquals(Map.of(SELF, 0), peer.counts.ofSteadyHosts());
+    }
+
     private Host connect(int id, int other) {
         final Transport transport = network.connect(id);
         final PeerHosts hosts = new PeerHosts(transport, List.of(other), UnaryOperator.identity(), () -> {});
@@ -128,6 +141,7 @@ class LeaderSpreadTest {
         final GroupTransport transport;
         int leader;
         boolean refuses;
+        boolean hasStalledDisk;
 
         Scripted(GroupTransport transport, int leader) {
             this.transport = transport;
@@ -154,6 +168,11 @@ class LeaderSpreadTest {
             membershipReads++;
             return new Membership(Levels.MEMBERS, Stream.of(SELF, PEER, UNHEARD)
                 .map(id -> new Membership.Member(id, true, false, false, Membership.ANY_STORE, "n" + id)).toList());
+        }
+
+        @Override
+        public boolean hasStalledDisk() {
+            return hasStalledDisk;
         }
 
         @Override
