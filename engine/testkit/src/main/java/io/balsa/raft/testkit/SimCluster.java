@@ -125,7 +125,13 @@ public final class SimCluster<R> implements SimWorld.Story<R> {
 
     /** Makes a group that plays the {@linkplain Plan#brief brief} form of its seed's plan. */
     static <R> SimCluster<R> brief(Simulation<R> simulation, long seed, boolean transcribed) {
-        return new SimCluster<>(simulation, seed, transcribed, true, Optional.empty(), UnaryOperator.identity(), true);
+        return brief(simulation, seed, transcribed, UnaryOperator.identity());
+    }
+
+    /** Makes a brief run whose members change the settings that the seed has drawn. */
+    static <R> SimCluster<R> brief(Simulation<R> simulation, long seed, boolean transcribed,
+                                   UnaryOperator<RaftConfig> settings) {
+        return new SimCluster<>(simulation, seed, transcribed, true, Optional.empty(), settings, true);
     }
 
     /** Adds a test's own workload, before the run. */
@@ -216,10 +222,12 @@ public final class SimCluster<R> implements SimWorld.Story<R> {
                 throw new Violation("Liveness: " + RECOVERY_TIMEOUTS + " election timeouts after the last fault "
                     + describeNodes());
             }
-            if (schedule.now() - start > RECOVERY_TIMEOUTS / 2 * plan.timeoutNs()) {
+            final boolean isLate = schedule.now() - start > RECOVERY_TIMEOUTS / 2 * plan.timeoutNs();
+            if (isLate) {
                 operator.ifPresent(Operator::tidyUp);
             }
-            if (clients.acknowledged() == acknowledgedBefore) {
+            // A leader that has hung may acknowledge a command that was committed before the faults ended.
+            if (clients.acknowledged() == acknowledgedBefore || (isLate && committed.lastIndex() <= before)) {
                 nodes.stream().filter(SimNode::leads).forEach(clients::propose);
             }
             world.runUntil(schedule.now() + plan.timeoutNs() / 4);
@@ -411,8 +419,17 @@ public final class SimCluster<R> implements SimWorld.Story<R> {
     }
 
     @Override
-    public long commandNs() {
-        return overload.isPresent() ? overload.get().crowd().commandNs() : 0;
+    public boolean hasSlowCalls() {
+        return isOverloaded() || workloads.stream().anyMatch(SimWorkload::slowsCommands);
+    }
+
+    @Override
+    public long takeCommandNs(SimNode<R> node) {
+        long ns = overload.isPresent() ? overload.get().crowd().commandNs() : 0;
+        for (final SimWorkload<R> workload : workloads) {
+            ns += workload.takeCommandNs(node);
+        }
+        return ns;
     }
 
     @Override

@@ -75,7 +75,7 @@ final class SimProcess<R> implements StateMachine<R> {
         this.slowCalls = new SlowCalls(world, node, this::runOffLoop, this::wake);
         this.agent = new RaftAgent<>(node.disk().startOptions(node.config()), storage, transport,
             world.story().wrap(machine instanceof Timed timed ? new TimedProcess<>(this, timed, node) : this),
-            world.story().isOverloaded() || hosting.isPresent() ? slowCalls : this::runOffLoop, random, node.clock());
+            world.story().hasSlowCalls() || hosting.isPresent() ? slowCalls : this::runOffLoop, random, node.clock());
         this.status = agent.status();
         lastApplied = status.appliedIndex();
         if (lastApplied > 0) { // a state on disk has resumed from its mark
@@ -322,7 +322,7 @@ final class SimProcess<R> implements StateMachine<R> {
         lastApplied = index;
         world.afterApply(node, index, term, content, stateHash(), reply);
         timed().ifPresent(timed -> world.afterTimed(node, index, timed));
-        spend(hosting.isPresent() ? hosting.get().commandNs(node.id()) : world.story().commandNs());
+        spend(hosting.isPresent() ? hosting.get().commandNs(node.id()) : world.story().takeCommandNs(node));
         return reply;
     }
 

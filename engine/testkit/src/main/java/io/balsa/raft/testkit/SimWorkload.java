@@ -29,6 +29,16 @@ interface SimWorkload<R> {
     /** Checks that the recovered group serves this workload's clients. */
     void requireService(Supplier<List<SimNode<R>>> members);
 
+    /** Returns whether {@link #takeCommandNs} may ever be above 0. */
+    default boolean slowsCommands() {
+        return false;
+    }
+
+    /** Returns how long the command takes that {@code node} applies now. */
+    default long takeCommandNs(SimNode<R> node) {
+        return 0;
+    }
+
     /** Called before a process opens {@code disk} under this node's id. */
     default void beforeStart(SimNode<R> node, SimDisk disk) {
     }

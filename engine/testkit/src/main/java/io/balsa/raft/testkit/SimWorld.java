@@ -112,8 +112,13 @@ final class SimWorld<R> {
             return false;
         }
 
-        /** Returns how long the command that is applied now takes; 0 unless {@code isOverloaded}. */
-        default long commandNs() {
+        /** Whether calls of the machines may take virtual time. */
+        default boolean hasSlowCalls() {
+            return false;
+        }
+
+        /** Returns how long the command takes that {@code node} applies now; 0 unless {@code hasSlowCalls}. */
+        default long takeCommandNs(SimNode<R> node) {
             return 0;
         }
 

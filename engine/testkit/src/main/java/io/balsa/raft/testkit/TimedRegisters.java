@@ -10,7 +10,7 @@ import io.balsa.raft.spi.StateMachine;
 import io.balsa.raft.spi.Timed;
 import org.agrona.DirectBuffer;
 
-/** {@link Registers} that keep the time and the date, and one lifetime, which a command starts if none runs. */
+/** Adds the time and the date to {@link Registers}, and one lifetime, which a command starts if none runs. */
 final class TimedRegisters implements StateMachine<Long>, Timed {
     private final Registers registers = new Registers();
     private long now;

@@ -1,0 +1,124 @@
+package io.balsa.raft.testkit;
+
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.Supplier;
+import java.util.random.RandomGenerator;
+
+import io.balsa.raft.SubmitOutcome;
+import io.balsa.raft.spi.Levels;
+import io.balsa.raft.testkit.checks.Violation;
+
+/**
+ * Hangs the state machines of single members during the faults. In the recovered group it then hangs all followers but
+ * one, silences the leader, and requires that the sound member serves in bounded time.
+ */
+final class Hangs<R> implements SimWorkload<R> {
+    /** The election timeouts that a sound member may need beyond the stall timeout, for two elections. */
+    private static final int ELECTION_TIMEOUTS = 16;
+    private static final int LONGEST_HANG_TIMEOUTS = 20;
+
+    private final SimCluster<R> cluster;
+    private final SimWorld<R> world;
+    private final RandomGenerator random;
+    private final long timeoutNs;
+    /** How long the next command takes at each node. */
+    private final long[] nextHangNs;
+    private boolean isStopped;
+    private Winner winner = Winner.NO_TRIAL;
+
+    /** Says who led first after the trial had silenced the leader. */
+    enum Winner {
+        NO_TRIAL, SOUND, HUNG
+    }
+
+    Hangs(SimCluster<R> cluster) {
+        this.cluster = cluster;
+        world = cluster.world();
+        random = world.newRandom();
+        timeoutNs = cluster.plan().timeoutNs();
+        nextHangNs = new long[world.nodes().size()];
+    }
+
+    Winner winner() {
+        return winner;
+    }
+
+    @Override
+    public boolean slowsCommands() {
+        return true;
+    }
+
+    @Override
+    public long takeCommandNs(SimNode<R> node) {
+        final long hangNs = nextHangNs[node.id()];
+        nextHangNs[node.id()] = 0;
+        return hangNs;
+    }
+
+    @Override
+    public void start() {
+        world.schedule().after(random.nextLong(10 * timeoutNs), () -> {
+            if (!isStopped) {
+                nextHangNs[cluster.draw(random, 0.3).id()] = random.nextLong(LONGEST_HANG_TIMEOUTS * timeoutNs);
+                start();
+            }
+        });
+    }
+
+    @Override
+    public void stop() {
+        isStopped = true;
+        world.nodes().forEach(this::takeCommandNs);
+    }
+
+    @Override
+    public void requireService(Supplier<List<SimNode<R>>> members) {
+        Calm.of(world, timeoutNs, members.get(), Levels.SESSIONS)
+            .filter(calm -> calm.members().size() >= 3 && calm.members().stream().allMatch(this::votes))
+            .ifPresent(this::requireSoundMemberToServe);
+    }
+
+    private boolean votes(SimNode<R> node) {
+        return node.process().orElseThrow().agent().status().voter();
+    }
+
+    private void requireSoundMemberToServe(Calm<R> calm) {
+        final List<SimNode<R>> hung = new ArrayList<>(calm.members());
+        hung.remove(calm.leader());
+        final SimNode<R> sound = hung.remove(random.nextInt(hung.size()));
+        final long boundNs = sound.config().diskStallTimeout().toNanos() + ELECTION_TIMEOUTS * timeoutNs;
+        final long endNs = world.schedule().now() + 2 * boundNs;
+        hung.forEach(node -> nextHangNs[node.id()] = 2 * boundNs);
+        final CompletableFuture<SubmitOutcome<R>> first = submit(calm.leader(), boundNs);
+        calm.await("a command hangs at no follower",
+            () -> first.isDone() && hung.stream().allMatch(node -> nextHangNs[node.id()] == 0));
+        if (random.nextBoolean()) { // the sound member misses an entry, so only a hung one can win
+            world.network().cut(calm.leader().id(), sound.id());
+            final CompletableFuture<SubmitOutcome<R>> unused = submit(calm.leader(), boundNs);
+            world.runUntil(world.schedule().now() + timeoutNs / 4);
+        }
+        calm.leader().process().orElseThrow().pause(endNs - world.schedule().now());
+
+        final long lostNs = world.schedule().now();
+        CompletableFuture<SubmitOutcome<R>> outcome = submit(sound, boundNs);
+        while (!(outcome.getNow(null) instanceof SubmitOutcome.Applied)) {
+            if (world.schedule().now() - lostNs > boundNs) {
+                throw new Violation("Progress: n" + sound.id() + " has a sound machine, and serves nobody "
+                    + boundNs / 1_000_000 + " ms after the leader fell silent " + cluster.describeNodes());
+            }
+            outcome = outcome.isDone() ? submit(sound, boundNs) : outcome;
+            world.runUntil(world.schedule().now() + timeoutNs / 4);
+            winner = winner == Winner.NO_TRIAL && hung.stream().anyMatch(SimNode::leads) ? Winner.HUNG : winner;
+        }
+        winner = winner == Winner.NO_TRIAL ? Winner.SOUND : winner;
+        world.network().heal();
+        world.runUntil(endNs + 4 * timeoutNs);
+    }
+
+    private CompletableFuture<SubmitOutcome<R>> submit(SimNode<R> node, long patienceNs) {
+        return cluster.sessions().submit(node, cluster.sessions().nextCommand(), Duration.ofNanos(patienceNs));
+    }
+}
