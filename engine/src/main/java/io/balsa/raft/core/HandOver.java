@@ -107,7 +107,7 @@ final class HandOver {
         return server == RaftState.NOBODY || server == rows.id(target);
     }
 
-    /** Works as {@link #begin}, but ends the transfer if {@code server} is {@linkplain Successors#isPassedOver unfit}. */
+    /** Works as {@link #begin}, but gives up if {@code server} is {@linkplain Successors#isPassedOver passed over}. */
     boolean offer(int server, long nowNs) {
         final boolean isNew = step == Step.NONE;
         final boolean isUnderWay = begin(server, nowNs);
