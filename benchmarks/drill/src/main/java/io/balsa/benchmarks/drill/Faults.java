@@ -17,6 +17,11 @@ import io.balsa.raft.spi.RaftException;
 final class Faults {
     private static final List<Long> CLOCK_STEPS_S = List.of(5L, -5L, 3_600L, -3_600L, 400 * 86_400L, -400 * 86_400L);
     private static final Duration CLOCK_LAG = Duration.ofSeconds(2);
+    /**
+     * A follower gives a write up after 5 s, and Linux retransmits it after about 7 and 13 s. A cut that ends between
+     * those two lets later commands overtake the write.
+     */
+    private static final Duration LATE_WRITE_CUT = Duration.ofSeconds(8);
     private static final int PADS_MISSED = 3;
     private static final Duration MAX_FILL = Duration.ofSeconds(60);
     private static final Duration MIN_FLOOD = Duration.ofSeconds(2);
@@ -71,7 +76,8 @@ final class Faults {
                 victim.signal("CONT");
             }
             case ISOLATE -> cut(List.of(victim), others, true, step.length());
-            case CUT_PAIR -> cut(List.of(leader), List.of(follower), true, step.length());
+            case CUT_PAIR -> cut(List.of(leader), List.of(follower), true,
+                group.program() instanceof StoreProgram ? LATE_WRITE_CUT : step.length());
             case ONE_WAY -> cut(variant % 2 == 0 ? List.of(victim) : others,
                 variant % 2 == 0 ? others : List.of(victim), false, step.length());
             case CLOCK -> stepClock(victim, clockStep, follower, step.length());

@@ -2,12 +2,14 @@ package io.balsa.benchmarks.drill;
 
 import java.io.IOException;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
 import java.util.Optional;
 import java.util.Random;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.BooleanSupplier;
+import java.util.function.Predicate;
 import java.util.function.ToLongFunction;
 
 import io.balsa.kv.KvException;
@@ -33,6 +35,7 @@ final class Load {
     private final Latencies storeLatencies;
     private final Latencies serviceLatencies;
     private final Tenures tenures = new Tenures();
+    private final List<OrderClient> orderClients = new ArrayList<>();
     private final Rounds.Access storeAccess;
 
     Load(Group store, Group service, List<Shard> shards, Journal journal, Loops loops) {
@@ -50,7 +53,7 @@ final class Load {
      * Starts the clients, whose pauses are divided by {@code pace}. Each member of the store gets clients of its own,
      * so a node that hangs holds up only those.
      */
-    void start(Random seeds, Bug bug, int pace, BooleanSupplier isUpgraded) {
+    void start(Random seeds, Bug bug, int pace, BooleanSupplier isUpgraded, Predicate<Node> isOutdated) {
         int id = 0;
         for (int member = 0; member < Group.MEMBERS; member++) {
             for (boolean readsHere : List.of(false, true)) {
@@ -61,11 +64,21 @@ final class Load {
             final LockClient contender = new LockClient(++id, connect(member, false), tenures, isUpgraded,
                 journal::nowNs, new Random(seeds.nextLong()));
             loops.start("lock client " + id, STORE_PAUSE, contender::step);
+            startOrderClient(member, isOutdated);
         }
         final AtomicInteger streamIds = new AtomicInteger();
         shards.forEach(checks -> startShard(checks, streamIds, seeds, pace));
         loops.start("the padding of the store", PAD_PAUSE, unlessUnavailable(() -> store.program().pad(PAD_BYTES)));
         loops.start("the check of the store", CHECK_PAUSE, () -> storeRounds.judgeOld(storeAccess));
+    }
+
+    /** A node of the former version may let an unknown write land late. */
+    private void startOrderClient(int member, Predicate<Node> isOutdated) {
+        final StoreConnection connection = connect(member, member % 2 == 1).outlivingErrors();
+        final OrderClient client = new OrderClient(member, connection::ask,
+            () -> connection.isOpen() && !isOutdated.test(store.members().get(member)), journal);
+        orderClients.add(client);
+        loops.start("order client " + member, STORE_PAUSE, client::step);
     }
 
     /** Each shard gets threads of its own, so one that stalls leaves the others under load. */
@@ -123,9 +136,11 @@ final class Load {
 
     @Override
     public String toString() {
-        return String.format(Locale.ROOT, "%s; %s; %,d operations checked; %,d locks granted; %,d comparisons with the"
-            + " feed, %,d reloads after Gone", storeLatencies, serviceLatencies,
-            storeRounds.checked() + sum(checks -> checks.rounds().checked()), tenures.size(),
+        return String.format(Locale.ROOT, "%s; %s; %,d operations checked; %,d unknown writes checked for order;"
+            + " %,d locks granted; %,d comparisons with the feed, %,d reloads after Gone",
+            storeLatencies, serviceLatencies,
+            storeRounds.checked() + sum(checks -> checks.rounds().checked()),
+            orderClients.stream().mapToLong(OrderClient::settled).sum(), tenures.size(),
             sum(checks -> checks.feedCopy().comparisons()), sum(checks -> checks.feedCopy().reloads()));
     }
 

@@ -116,7 +116,8 @@ public final class Run {
         final Random seeds = new Random(options.seed);
         final Loops clients = new Loops(journal, broken::countDown);
         final Load load = new Load(store, service, serviceProgram.shards(), journal, clients);
-        load.start(seeds, options.bug, options.steady ? STEADY_PACE : 1, storeProgram::hasMonotonicTime);
+        load.start(seeds, options.bug, options.steady ? STEADY_PACE : 1, storeProgram::hasMonotonicTime,
+            storeProgram.outdated()::contains);
         journal.note("the load begins");
 
         final Loops lanes = new Loops(journal, broken::countDown);

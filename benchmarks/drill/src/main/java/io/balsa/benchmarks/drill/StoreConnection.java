@@ -28,6 +28,7 @@ final class StoreConnection implements AutoCloseable {
     private final Supplier<String> address;
     private final boolean readsHere;
     private final Journal journal;
+    private boolean outlivesErrors;
     private Socket socket;
     private DataInputStream in;
 
@@ -52,6 +53,17 @@ final class StoreConnection implements AutoCloseable {
         this.journal = journal;
     }
 
+    /** Keeps the socket after an error reply from now on, as libraries do. Returns this connection. */
+    StoreConnection outlivingErrors() {
+        outlivesErrors = true;
+        return this;
+    }
+
+    /** Tells whether the next commands go over the socket of the last ones. */
+    boolean isOpen() {
+        return socket != null;
+    }
+
     /** Sends the commands at once, and returns the answer to the last. An unexpected error is a finding. */
     Answer ask(List<List<String>> commands) {
         boolean isSent = false;
@@ -74,7 +86,9 @@ final class StoreConnection implements AutoCloseable {
             if (error.isEmpty()) {
                 return new Done(reply);
             }
-            close(); // the node may have been replaced
+            if (!outlivesErrors) {
+                close(); // the node may have been replaced
+            }
             if (isRefusal(reply)) {
                 return new Refused();
             }
