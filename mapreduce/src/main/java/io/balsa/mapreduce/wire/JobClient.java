@@ -59,8 +59,9 @@ public final class JobClient {
             }
             refused = false; // the job may run by now
             final Path work = folder.path();
-            throw Files.exists(work) ? new CoordinatorUnavailable(e.getMessage() + " (its files are in " + work
-                + ": remove them if no coordinator knows job " + JobId.format(id) + ")") : e;
+            throw new CoordinatorUnavailable(e.getMessage() + " (job " + JobId.format(id) + " may have started, or may"
+                + " yet start, so give a new job another --out" + (Files.exists(work)
+                    ? "; its files are in " + work + ": remove them if no coordinator knows it)" : ")"));
         } finally {
             if (refused) {
                 JobFolder.removeAtLast(spec, id); // its plan, and its copies of jars and pipes

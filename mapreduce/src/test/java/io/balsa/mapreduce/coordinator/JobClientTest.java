@@ -64,6 +64,8 @@ final class JobClientTest {
             () -> submit(request -> CompletableFuture.failedFuture(new CoordinatorUnavailable("nobody answers"))));
         assertTrue(Files.exists(work));
         assertTrue(unavailable.getMessage().contains(work.toString()), unavailable::getMessage);
+        assertTrue(unavailable.getMessage().contains(JobId.format(JOB) + " may have started, or may yet start"),
+            unavailable::getMessage);
     }
 
     private void submit(Coordination coordination) throws IOException {
