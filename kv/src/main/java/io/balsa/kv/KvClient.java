@@ -40,7 +40,9 @@ import io.balsa.raft.spi.RaftException;
  *
  * <p>The client takes one call at a time: a second thread that calls meanwhile gets an {@link IllegalStateException}.
  * Calls block, and suit virtual threads. Every call may throw {@link KvException.Unavailable} or
- * {@link KvException.Refused}. A write throws {@link KvException.Unknown} if it may have been executed.
+ * {@link KvException.Refused}. A write throws {@link KvException.Unknown} if it may have been executed. Once
+ * a later call of this client has returned, that write has been executed or never will be. A {@link Reading#STALE} read
+ * does not count, nor does an empty call that sends nothing.
  *
  * <p>A key has at most 64 KiB, a value 1 MiB, and all arguments of one call about 2 MiB. The client keeps no reference
  * to the arrays that it is given.
@@ -228,7 +230,11 @@ public final class KvClient implements AutoCloseable {
             Spliterator.ORDERED | Spliterator.NONNULL), false);
     }
 
-    /** Closes the connections, after one brief attempt to close the session at the node that was used last. */
+    /**
+     * Closes the connections, after one brief attempt to close the session at the node that was used last. If the last
+     * write was {@link KvException.Unknown}, it tries all nodes for up to a second. If that fails, the write may yet
+     * be executed.
+     */
     @Override
     public void close() {
         reads.close();

@@ -19,7 +19,11 @@ public abstract sealed class KvException extends RuntimeException {
         };
     }
 
-    /** A write that may have been executed, or may yet be, once. Reading tells, if no other client writes the key. */
+    /**
+     * A write that may have been executed, or may yet be, once. Once a later call of the same {@link KvClient} has
+     * returned, the write has been executed or never will be, unless that call was a stale read. So a read by that
+     * client tells, if no other writes the key. A read by another client can miss a write that runs later.
+     */
     public static final class Unknown extends KvException {
         private static final long serialVersionUID = 1L;
 

@@ -29,7 +29,8 @@ import io.balsa.raft.spi.Causes;
 
 /**
  * Makes a client's calls in its session, at whichever node leads. A write keeps its number over every attempt; a number
- * is used again only for a command that is certain never to have been in the log. One call at a time.
+ * is used again only for a command that is certain never to have been in the log. A write whose outcome is unknown
+ * abandons its session. The next call closes that first, so that the write cannot follow it. One call at a time.
  */
 public final class ClientCalls implements AutoCloseable {
     private static final long FIRST_PAUSE_NS = TimeUnit.MILLISECONDS.toNanos(2);
@@ -38,6 +39,8 @@ public final class ClientCalls implements AutoCloseable {
     private static final Duration FIRST_TIMEOUT = Duration.ofMillis(400);
     /** How long to wait for a reply that the caller can do without. */
     private static final long OPTIONAL_TIMEOUT_NS = FIRST_TIMEOUT.toNanos() / 2;
+    /** How long {@code close} looks for a leader that closes an abandoned session, within the timeout of a call. */
+    private static final long LAST_CLOSE_NS = TimeUnit.SECONDS.toNanos(1);
     /** At most this part of a call's time, so that a short one reaches another node as well. */
     private static final int TRIES_PER_CALL = 4;
     /** A request gets that timeout again for every so many bytes: 10 Mbit/s, shared with four followers. */
@@ -62,6 +65,8 @@ public final class ClientCalls implements AutoCloseable {
     private HostPort deadEnd;
     private RespConnection connection;
     private long client = NO_SESSION;
+    /** The abandoned session until it is closed. Meanwhile {@code client} is {@code NO_SESSION}. */
+    private long abandoned = NO_SESSION;
     private long lastExecuted;
     private long lastAnswerNs;
 
@@ -117,11 +122,19 @@ public final class ClientCalls implements AutoCloseable {
 
     /** Reads can be asked any number of times. */
     public KvReply read(Call.Look look) {
-        return new Attempts(look.words(), false, clock.nowNs() + timeout.toNanos()).run();
+        return readAfter(this, look);
+    }
+
+    /** Reads once {@code writer} has closed its abandoned session. Both steps share one timeout. */
+    KvReply readAfter(ClientCalls writer, Call.Look look) {
+        final long deadlineNs = clock.nowNs() + timeout.toNanos();
+        writer.closeAbandoned(deadlineNs);
+        return new Attempts(look.words(), false, deadlineNs).run();
     }
 
     public KvReply write(Command command) {
         final long deadlineNs = clock.nowNs() + timeout.toNanos();
+        closeAbandoned(deadlineNs);
         while (true) {
             if (client == NO_SESSION) {
                 open(deadlineNs);
@@ -132,6 +145,7 @@ public final class ClientCalls implements AutoCloseable {
                 reply = attempts.run();
             } catch (CallException e) {
                 if (e.fate() == Fate.UNKNOWN) {
+                    abandoned = client;
                     client = NO_SESSION; // it cannot tell the next number
                 }
                 throw e;
@@ -162,6 +176,18 @@ public final class ClientCalls implements AutoCloseable {
         lastExecuted = 0;
     }
 
+    /** Closes the abandoned session, if there is one. A failure is that of a call that was not executed. */
+    private void closeAbandoned(long deadlineNs) {
+        if (abandoned != NO_SESSION) {
+            new Attempts(closing(abandoned), false, deadlineNs).run();
+            abandoned = NO_SESSION;
+        }
+    }
+
+    private static List<byte[]> closing(long session) {
+        return List.of(ascii("BALSA.CLOSE"), Decimal.format(session));
+    }
+
     private List<byte[]> words(Command command) {
         final List<byte[]> words = new ArrayList<>();
         words.add(ascii("BALSA.DO"));
@@ -174,9 +200,14 @@ public final class ClientCalls implements AutoCloseable {
 
     @Override
     public void close() {
+        try {
+            closeAbandoned(clock.nowNs() + Math.min(timeout.toNanos(), LAST_CLOSE_NS));
+        } catch (CallException e) {
+            abandoned = NO_SESSION; // the caller has been told that its write may yet run
+        }
         if (connection != null && client != NO_SESSION) {
             try {
-                connection.send(List.of(ascii("BALSA.CLOSE"), Decimal.format(client)));
+                connection.send(closing(client));
                 connection.flush();
                 connection.receive(clock.toSystemNs(clock.nowNs() + OPTIONAL_TIMEOUT_NS));
             } catch (IOException e) {
@@ -303,7 +334,7 @@ public final class ClientCalls implements AutoCloseable {
 
         @Override
         CallException denied(String why) {
-            return isUnknown() ? new CallException(Fate.UNKNOWN, "it may have been executed: " + why)
+            return isUnknown() ? new CallException(Fate.UNKNOWN, "it may have been executed, or may yet be: " + why)
                 : new CallException(Fate.REFUSED, why);
         }
 

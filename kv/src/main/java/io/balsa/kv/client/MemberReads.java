@@ -45,7 +45,7 @@ public final class MemberReads implements AutoCloseable {
     public KvReply read(Call.Look look) {
         ageMs = ReadingWords.UNKNOWN_AGE;
         if (!reading.equals(Reading.LEADER)) {
-            return member.read(look);
+            return reading.equals(Reading.STALE) ? member.read(look) : member.readAfter(leader, look);
         }
         final KvReply reply = leader.read(look);
         ageMs = 0;

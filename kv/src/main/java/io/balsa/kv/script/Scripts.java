@@ -86,9 +86,14 @@ public final class Scripts {
         return script == null ? null : script.source();
     }
 
+    /** Tells whether the script with this text is cached. It counts as a use. */
+    public boolean has(byte[] source) {
+        return cache.find(Script.sha1(source)) != null;
+    }
+
     /** Caches a script that was sent to another node, if it compiles. The call may block. */
     public void keep(byte[] source) {
-        if (cache.find(Script.sha1(source)) != null) {
+        if (has(source)) {
             return;
         }
         compiling.lock();

@@ -449,6 +449,7 @@ public final class RespServer implements AutoCloseable {
         LockSupport.unpark(loginChecker);
         LockSupport.unpark(followersPoller);
         release(serverSocket);
+        shared.router().closer().close();
         loops.forEach(loop -> loop.sockets.close());
         open.closeAll();
         upstreams.close();

@@ -52,6 +52,51 @@ class AclTest {
 
     @ParameterizedTest
     @ValueSource(ints = {LEADER, FOLLOWER})
+    void anUnknownWriteIsCancelledThoughAnotherUserHasLoggedIn(int node) throws IOException {
+        nodes.lock();
+        final RespSocket client = nodes.login(node, "shop");
+        endAsUnknown(client, "SET k old");
+        assertEquals("+OK", client.ask("AUTH", "admin", "admin-secret"));
+        assertEquals("+OK", ask(client, "SET k new"));
+        nodes.cluster.release();
+        assertEquals("new", ask(client, "GET k"));
+    }
+
+    @ParameterizedTest
+    @ValueSource(ints = {LEADER, FOLLOWER})
+    void theUnknownWriteOfADeletedUserHoldsUpNoOther(int node) throws IOException {
+        final RespSocket admin = nodes.lock();
+        final RespSocket client = nodes.login(node, "shop");
+        endAsUnknown(client, "SET k old");
+        assertEquals(1L, ask(admin, "ACL DELUSER shop"));
+        assertEquals("+OK", client.ask("AUTH", "reader", "reader-secret"));
+        assertEquals("start", ask(client, "GET k"));
+        nodes.cluster.release();
+        assertEquals("start", ask(client, "GET k"));
+    }
+
+    @ParameterizedTest
+    @ValueSource(ints = {LEADER, FOLLOWER})
+    void anUnknownChangeOfUsersDoesNotFollowALaterOneThatChangesNothing(int node) throws IOException {
+        nodes.lock();
+        final RespSocket admin = nodes.login(node, "admin");
+        endAsUnknown(admin, "ACL SETUSER guest on nopass");
+        assertEquals(0L, ask(admin, "ACL DELUSER guest"));
+        nodes.cluster.release();
+        assertEquals("absent", ask(admin, "ACL GETUSER guest"));
+    }
+
+    /** Has the first attempt of a command held back, and the next refused for good. */
+    private void endAsUnknown(RespSocket client, String command) throws IOException {
+        assertEquals("+OK", ask(client, "SET k start"));
+        nodes.cluster.fates.add(FakeCluster.Fate.HOLD_BACK);
+        nodes.cluster.usualFate = FakeCluster.Fate.REFUSE_DISK_FULL;
+        assertStarts("-UNKNOWN", ask(client, command));
+        nodes.cluster.usualFate = FakeCluster.Fate.COMMIT;
+    }
+
+    @ParameterizedTest
+    @ValueSource(ints = {LEADER, FOLLOWER})
     void eachClientHasItsRightsAndNoMore(int node) throws IOException {
         nodes.lock();
         final RespSocket stranger = nodes.client(node);

@@ -31,6 +31,7 @@ import io.balsa.raft.Outcome;
 import io.balsa.raft.RaftNode;
 import io.balsa.raft.RaftStatus;
 import io.balsa.raft.ReadCompletion;
+import io.balsa.raft.Reading;
 import io.balsa.raft.SubmitOutcome;
 import io.balsa.raft.core.Role;
 import io.balsa.raft.spi.Durability;
@@ -56,6 +57,8 @@ public final class FakeCluster implements AutoCloseable {
         LOSE,
         /** Logged after the next command, and the answer is that nobody can tell. */
         LOSE_AND_COMMIT_LATE,
+        /** Logged only by {@link FakeCluster#release}, and the answer is that nobody can tell. */
+        HOLD_BACK,
         /** Logged, and no answer at all. */
         COMMIT_IN_SILENCE,
         REFUSE_NOT_LEADER,
@@ -69,6 +72,8 @@ public final class FakeCluster implements AutoCloseable {
 
     public final List<KvStateMachine> machines = new ArrayList<>();
     public final Queue<Fate> fates = new ConcurrentLinkedQueue<>();
+    /** The fate of a command while {@link #fates} is empty. */
+    public volatile Fate usualFate = Fate.COMMIT;
     public volatile int level = 1;
     public volatile long term = 7;
     public volatile long id = 0xBA15AL;
@@ -86,6 +91,7 @@ public final class FakeCluster implements AutoCloseable {
     private final ExecutorService loop =
         Executors.newSingleThreadExecutor(Thread.ofPlatform().daemon().name("fake-loop").factory());
     private final List<DirectBuffer> late = new ArrayList<>();
+    private final List<DirectBuffer> heldBack = new ArrayList<>();
     private final AtomicReference<Error> toThrow = new AtomicReference<>();
     private volatile int leader;
     private volatile CountDownLatch gate = new CountDownLatch(0);
@@ -144,6 +150,14 @@ public final class FakeCluster implements AutoCloseable {
         CompletableFuture.runAsync(() -> {}, loop).join();
     }
 
+    /** Logs the commands that were held back, as a slow network delivers them at last. */
+    public void release() {
+        CompletableFuture.runAsync(() -> {
+            heldBack.forEach(command -> apply(leader, command));
+            heldBack.clear();
+        }, loop).join();
+    }
+
     /** Writes a time into the log, which brings the group to level 2. */
     public void tellTime(long millis) {
         offerTime(millis).join();
@@ -182,12 +196,17 @@ public final class FakeCluster implements AutoCloseable {
 
             @Override
             public int offerRead(ReadCompletion completion) {
+                return offerRead(Reading.LEADER, completion);
+            }
+
+            @Override
+            public int offerRead(Reading reading, ReadCompletion completion) {
                 if (loop.isShutdown()) {
                     return RaftNode.STOPPED;
                 }
                 loop.execute(() -> {
                     pass();
-                    if (leader == id) {
+                    if (leader == id || (level > 1 && leader != NOBODY && !reading.equals(Reading.LEADER))) {
                         completion.onReadable(applied);
                     } else {
                         completion.onNotReadable(Outcome.Reason.NOT_LEADER, leader);
@@ -250,7 +269,7 @@ public final class FakeCluster implements AutoCloseable {
                 completion.onRejected(Outcome.Reason.NOT_LEADER, leader);
                 return;
             }
-            final Fate fate = Optional.ofNullable(fates.poll()).orElse(Fate.COMMIT);
+            final Fate fate = Optional.ofNullable(fates.poll()).orElse(usualFate);
             switch (fate) {
                 case COMMIT -> completion.onCommitted(applied + 1, apply(id, command));
                 case COMMIT_AND_LOSE -> {
@@ -261,6 +280,10 @@ public final class FakeCluster implements AutoCloseable {
                 case LOSE_AND_COMMIT_LATE -> {
                     late.add(command);
                     completion.onIndeterminate(Outcome.Cause.LEADERSHIP_LOST);
+                }
+                case HOLD_BACK -> {
+                    heldBack.add(command);
+                    completion.onIndeterminate(Outcome.Cause.TIMEOUT);
                 }
                 case COMMIT_IN_SILENCE -> apply(id, command);
                 case REFUSE_NOT_LEADER -> completion.onRejected(Outcome.Reason.NOT_LEADER, NOBODY);

@@ -216,7 +216,7 @@ class RespServerTest {
         cluster.fates.add(Fate.COMMIT_AND_LOSE);
         assertEquals(1L, client.ask("APPEND", "k", "y"));
         assertEquals("y", client.ask("GET", "k"), "nothing was tried again after the answer");
-        assertEquals(2, cluster.machines.get(0).sessionCount());
+        assertEquals(1, cluster.machines.get(0).sessionCount(), "the first session is closed");
     }
 
     @Test

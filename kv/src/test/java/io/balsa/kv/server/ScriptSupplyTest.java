@@ -94,6 +94,46 @@ final class ScriptSupplyTest extends AtLevel2 {
         }
     }
 
+    /** A star stands for a word of 0.9 MB, and two stars for one that exceeds the limit of a value. */
+    @ParameterizedTest
+    @CsvSource(delimiter = '|', textBlock = """
+        MULTI; EVAL @ 0; SET a *; SET b *; SET c *; EXEC    | -EXECABORT
+        MULTI; SET a *; SET b *; SET c *; EVAL_RO @ 0; EXEC | -EXECABORT
+        MULTI; SET a *; SET b *; EVAL @ 0 *; EXEC           | -EXECABORT
+        MULTI; EVAL @ 0 **; EXEC                            | -EXECABORT
+        MULTI; EVAL @ 0; SET a **; DISCARD                  | +OK
+        """)
+    void aDiscardedTransactionThatBroughtAScriptEndsItsConnection(String commands, String reply) throws IOException {
+        final String filler = "x".repeat(900_000);
+        assertBegins(reply, say(follower, commands.replace("@", ADD).replace("*", filler)));
+        assertEquals("closed", follower.read());
+    }
+
+    @Test
+    void theRequestsBehindSuchATransactionDoNotRun() throws IOException {
+        leader.add("MULTI").add("EVAL", ADD, "0").add("NOPE").add("EXEC").add("INCR", "n").send();
+        assertBegins("-EXECABORT", leader.read(4).getLast());
+        assertEquals("closed", leader.read());
+        assertEquals("absent", say(follower, "GET n"));
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"MULTI; EVAL @ 0; NOPE; EXEC", "MULTI; NOPE; EVAL @ 0; EXEC", "MULTI; NOPE; EXEC",
+        "MULTI; EVAL return(1) 0; DISCARD"})
+    void anyOtherDiscardedTransactionKeepsItsConnection(String commands) throws IOException {
+        final String sha = say(follower, "SCRIPT LOAD " + ADD);
+        say(follower, commands.replace("@", ADD));
+        assertEquals("[1]", say(follower, "MULTI; EVALSHA " + sha + " 0; EXEC"));
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {true, false})
+    void aTextBehindTheStepThatRollsATransactionBackIsKept(boolean atLeader) throws Exception {
+        final RespSocket client = atLeader ? leader : follower;
+        assertBegins("-NOSCRIPT", say(client, "MULTI; EVALSHA unknown 0; EVAL " + ADD + " 0; EXEC"));
+        assertEquals("[1]", say(client, "MULTI; EVALSHA " + sha(ADD) + " 0; EXEC"));
+    }
+
     @Test
     void aRefusalLeavesTheNumberOfAClientsOwnSessionFree() throws IOException {
         final String call = say(leader, "BALSA.OPEN") + " 1 0 EVALSHA " + loadAtFollower(ADD) + " 0";

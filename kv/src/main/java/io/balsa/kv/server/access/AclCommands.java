@@ -17,15 +17,20 @@ import io.balsa.kv.store.Users;
 import io.balsa.kv.store.UsersChange;
 import io.balsa.raft.spi.GuardedLogger;
 
-/** Answers the {@code ACL} requests that show and change users. For threads that may wait. */
+/** Answers one connection's {@code ACL} requests that show and change users. For threads that may wait. */
 public final class AclCommands {
     private static final System.Logger LOG = GuardedLogger.of("io.balsa.kv.server.AclCommands");
+    private static final long NONE = -1;
+    private static final KvReply UNSETTLED = new KvReply.Failure(KvReply.Code.UNAVAILABLE,
+        "an earlier change of users may yet be made, and could not be cancelled; not executed. Try again");
 
     private final LevelGate levels;
     private final KvStateMachine machine;
     private final NodeAccess node;
     private final long requestTimeoutNs;
     private final Permissions permissions;
+    /** The version of the users for which this connection's last unknown change was made, or {@code NONE}. */
+    private long unknownVersion = NONE;
 
     public AclCommands(LevelGate levels, KvStateMachine machine, NodeAccess node, long requestTimeoutNs,
                        Permissions permissions) {
@@ -45,7 +50,8 @@ public final class AclCommands {
                 return Response.of(refusal);
             }
             try {
-                final Optional<Response> response = attempt(request, users, deadlineNs);
+                final Optional<Response> response = users.version() == unknownVersion ? cancelUnknown(deadlineNs)
+                    : attempt(request, users, deadlineNs);
                 if (response.isPresent()) {
                     return response.get();
                 }
@@ -54,6 +60,15 @@ public final class AclCommands {
             }
         }
         return Response.of(LocalRoute.UNCONFIRMED);
+    }
+
+    /**
+     * Outdates the unknown change by an empty one, and returns nothing or a refusal. The unknown change could otherwise
+     * follow a request that commits nothing, such as the deletion of the user that it creates.
+     */
+    private Optional<Response> cancelUnknown(long deadlineNs) {
+        return node.users().change(new UsersChange(unknownVersion, List.of(), List.of()), deadlineNs)
+            .filter(KvReply.Failure.class::isInstance).map(failure -> Response.of(UNSETTLED));
     }
 
     /** Returns nothing where the request is to be tried again. */
@@ -94,6 +109,9 @@ public final class AclCommands {
             + "or any host could act as a node; make one with 'balsa keygen' and start every node with "
             + "--cluster-key-file, without the entry 'none'");
         final Optional<KvReply> reply = node.users().change(change, System.nanoTime() + requestTimeoutNs);
+        if (reply.orElse(null) instanceof KvReply.Failure failure && failure.code() == KvReply.Code.UNKNOWN) {
+            unknownVersion = change.version();
+        }
         if (!reply.equals(Optional.of(KvReply.Ok.OK))) {
             return reply.map(Response::of);
         }

@@ -1,8 +1,5 @@
 package io.balsa.kv.server.access;
 
-import java.io.IOException;
-import java.util.ArrayList;
-import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
@@ -102,14 +99,6 @@ public final class ReplicatedUsers {
 
     /** Brings one call that needs no session to the leader, and returns its answer. */
     public KvReply ask(Slot slot, Caller caller, long deadlineNs) {
-        final Pipeline pipeline = new Pipeline(router, new SessionPool(0), deadlineNs - System.nanoTime());
-        final List<KvReply> replies = new ArrayList<>();
-        pipeline.actFor(caller);
-        try {
-            pipeline.run(List.of(slot), (position, reply) -> replies.add(reply));
-        } catch (IOException e) {
-            throw new IllegalStateException("a list takes every answer", e);
-        }
-        return replies.getFirst();
+        return new Pipeline(router, new SessionPool(0), deadlineNs - System.nanoTime()).ask(slot, caller);
     }
 }

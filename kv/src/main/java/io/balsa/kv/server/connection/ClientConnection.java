@@ -413,6 +413,7 @@ public final class ClientConnection implements Client, SocketLoop.Handler {
             }
             subscriber.writeAll(writer);
             writer.flush();
+            endsAfterReply |= batch.hasLostScript();
             if (endsAfterReply) {
                 lingerBeforeClose();
             }

@@ -33,6 +33,7 @@ final class LoginCommands {
     private final Permissions permissions;
     private final Conversation conversation;
     private final ClientSocket socket;
+    private final AclCommands acl;
     /** The challenge that was sent to the client and awaits its proof, or null. */
     private byte[] challenge;
 
@@ -42,6 +43,8 @@ final class LoginCommands {
         this.permissions = permissions;
         this.conversation = conversation;
         this.socket = socket;
+        this.acl =
+            new AclCommands(shared.router().levels(), shared.machine(), node, shared.requestTimeoutNs(), permissions);
     }
 
     /**
@@ -61,8 +64,7 @@ final class LoginCommands {
                 }
                 case AccessRequest.NewPassword asked ->
                     Response.of(Response.text(randomDigits(Math.ceilDiv(asked.bits(), 4))));
-                case AccessRequest.OfUsers asked -> new AclCommands(shared.router().levels(), shared.machine(), node,
-                    shared.requestTimeoutNs(), permissions).answer(asked);
+                case AccessRequest.OfUsers asked -> acl.answer(asked);
                 case AccessRequest.ActAs asked -> throw new IllegalStateException(asked + " is answered at once");
             };
         } catch (TimeoutException e) {

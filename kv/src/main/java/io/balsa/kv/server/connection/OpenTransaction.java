@@ -4,6 +4,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.SortedMap;
 import java.util.TreeMap;
+import java.util.function.Predicate;
 import java.util.function.UnaryOperator;
 
 import io.balsa.kv.command.CommandException;
@@ -45,6 +46,8 @@ final class OpenTransaction {
     }
 
     private final Memory budget;
+    /** Tells whether this node has the script with a given text. */
+    private final Predicate<byte[]> isCached;
     private List<KeyRevision> watched = new ArrayList<>();
     private List<List<byte[]>> commands = new ArrayList<>();
     /** By position in the reply to EXEC: the answers that need no store, as that to PING. */
@@ -54,6 +57,9 @@ final class OpenTransaction {
     private boolean hasFailed;
     /** Whether a WATCH has failed, so that EXEC answers null as if a watched key had changed. */
     private boolean hasLostWatch;
+    /** Whether the failed transaction has refused or dropped a command for which {@code bringsScript} holds. */
+    private boolean hasDroppedScript;
+    private boolean hasLostScript;
     /** The length of the watched keys and queued commands, including those that {@code makeRoom} refused. */
     private long bytes;
     private long wordCount;
@@ -62,8 +68,18 @@ final class OpenTransaction {
     /** The bytes still reserved for ended transactions whose batch is not yet answered. */
     private int reservedByEnded;
 
-    OpenTransaction(Memory budget) {
+    OpenTransaction(Memory budget, Predicate<byte[]> isCached) {
         this.budget = budget;
+        this.isCached = isCached;
+    }
+
+    /**
+     * Tells whether a failed transaction has ended with the text of a script that this node lacks. The connection must
+     * then be closed: ioredis sends a text once for each connection, and never recovers from NOSCRIPT in a transaction.
+     * Caching the text would not do, since that of an oversized EVAL is discarded as it arrives.
+     */
+    boolean hasLostScript() {
+        return hasLostScript;
     }
 
     /**
@@ -124,17 +140,20 @@ final class OpenTransaction {
     private Taken takeInside(Request request, List<byte[]> words) {
         return switch (request) {
             case Step.EXEC -> endWithExec();
-            case Step.DISCARD -> end();
+            case Step.DISCARD -> {
+                hasLostScript = hasFailed && holdsScript();
+                yield end();
+            }
             case Step.MULTI -> Taken.answered(KvReply.Failure.error("MULTI calls can not be nested"));
             case Step.UNWATCH -> queue(words, KvReply.Ok.OK);
             case Request.OfTransaction.Watch watch ->
                 Taken.answered(KvReply.Failure.error("WATCH inside MULTI is not allowed"));
             case Request.Control.QUIT -> new Taken(request, null);
             case Request.Immediate(KvReply.Failure failure) when !StoreWords.isOfExecution(failure, words) ->
-                fail(failure);
+                fail(failure, words);
             case Request.Immediate(KvReply reply) -> queue(words, reply);
             default -> Needs.isKnown(CommandTable.name(words.getFirst())) ? queue(words, null)
-                : fail(KvReply.Failure.error("Command not allowed inside a transaction"));
+                : fail(KvReply.Failure.error("Command not allowed inside a transaction"), words);
         };
     }
 
@@ -144,11 +163,11 @@ final class OpenTransaction {
      */
     private Taken queue(List<byte[]> words, KvReply reply) {
         if (hasFailed) {
-            return Taken.answered(QUEUED);
+            return fail(QUEUED, words);
         }
         final KvReply refusal = makeRoom(words);
         if (refusal != null) {
-            return fail(refusal);
+            return fail(refusal, words);
         }
         if (reply == null) {
             commands.add(words);
@@ -184,24 +203,41 @@ final class OpenTransaction {
         return "the transaction exceeds " + Limits.COMMAND_BYTES + " bytes or " + Limits.ARGUMENTS + " words; split it";
     }
 
-    /** Answers with {@code why}, and makes EXEC abort. The transaction stays open. */
-    private Taken fail(KvReply why) {
+    /** Drops a command, answers it with {@code reply}, and makes EXEC abort. The transaction stays open. */
+    private Taken fail(KvReply reply, List<byte[]> words) {
         hasFailed = true;
-        return Taken.answered(why);
+        hasDroppedScript = hasDroppedScript || bringsScript(words);
+        return Taken.answered(reply);
+    }
+
+    /** Answers an EXEC that executes nothing, and sets {@code hasLostScript}. */
+    private Taken discard(KvReply reply) {
+        hasLostScript = holdsScript();
+        return Taken.answered(reply);
+    }
+
+    private boolean holdsScript() {
+        return hasDroppedScript || commands.stream().anyMatch(this::bringsScript);
+    }
+
+    /** Tells whether a command is an EVAL whose script may be uncached. An oversized one has only its name left. */
+    private boolean bringsScript(List<byte[]> words) {
+        final String name = words.isEmpty() ? "" : CommandTable.name(words.getFirst());
+        return (name.equals("EVAL") || name.equals("EVAL_RO")) && (words.size() == 1 || !isCached.test(words.get(1)));
     }
 
     /** Ends the transaction, and returns it as one command for the log, or the reply that aborts it. */
     private Taken endWithExec() {
         try {
             if (hasFailed || hasLostWatch) {
-                return Taken.answered(hasFailed ? ABORTED : KvReply.Many.ABSENT); // WATCH loops retry on null
+                return discard(hasFailed ? ABORTED : KvReply.Many.ABSENT); // WATCH loops retry on null
             }
             final Command command = new Transaction(watched, commands).command();
             final SortedMap<Integer, KvReply> ofNode = localReplies;
-            return !command.fits() ? Taken.answered(aborted(tooLongMessage()))
+            return !command.fits() ? discard(aborted(tooLongMessage()))
                 : new Taken(new Request.Plain(new Call.Update(command)), reply -> merged(reply, ofNode));
         } catch (CommandException e) {
-            return Taken.answered(aborted(e.getMessage()));
+            return discard(aborted(e.getMessage()));
         } finally {
             end();
         }
@@ -235,6 +271,7 @@ final class OpenTransaction {
         isOpen = false;
         hasFailed = false;
         hasLostWatch = false;
+        hasDroppedScript = false;
         bytes = 0;
         wordCount = 0;
         reservedByEnded += reserved;

@@ -86,7 +86,7 @@ final class RequestBatch {
         this.permissions = permissions;
         this.writer = writer;
         this.requests = new RequestReader(memory);
-        this.transaction = new OpenTransaction(memory);
+        this.transaction = new OpenTransaction(memory, shared.router()::hasScript);
     }
 
     /** Records that the socket has input, so that {@link #collect} reads it. */
@@ -110,11 +110,16 @@ final class RequestBatch {
     }
 
     /**
-     * Tells whether the batch must leave the loop's thread, since it has a slow slot, a request that may block, or a
-     * protocol error.
+     * Tells whether the batch must leave the loop's thread, since it has a slow slot, a request that may block, a
+     * protocol error or a lost script.
      */
     boolean takesTime() {
-        return last != null || broken != null || hasSlowSlot;
+        return last != null || broken != null || hasSlowSlot || hasLostScript();
+    }
+
+    /** Tells whether the connection must end after this batch; see {@link OpenTransaction#hasLostScript}. */
+    boolean hasLostScript() {
+        return transaction.hasLostScript();
     }
 
     /** Tells whether the client has sent QUIT or closed its side of the connection. */
@@ -249,7 +254,7 @@ final class RequestBatch {
         if (position < slots.size() && slots.get(position).shown == null) {
             slots.get(position).shownAs(StoreWords.isPacked(words) ? PackedReply::pack : taken.shown());
         }
-        return more;
+        return more && !hasLostScript();
     }
 
     /**

@@ -1,6 +1,7 @@
 package io.balsa.kv.server.pipeline;
 
 import java.io.IOException;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.TimeUnit;
@@ -20,6 +21,7 @@ import io.balsa.kv.server.route.SharedReads;
 import io.balsa.kv.server.route.Slot;
 import io.balsa.kv.store.Caller;
 import io.balsa.kv.store.Effects;
+import io.balsa.raft.Reading;
 
 /**
  * Brings one connection's requests to the leader and its answers back, in order, whoever leads meanwhile. It serves
@@ -36,7 +38,9 @@ import io.balsa.kv.store.Effects;
  * <li>a client's writes under two sessions are never under way at once, since no number keeps them in order;
  * <li>a number gets another command only when no attempt of it, nor of a later one, can be in the log;
  * <li>when time runs out, what certainly was not executed is refused as such, and all else is {@code UNKNOWN}; the
- * session is then given up, since it could not tell the next number.
+ * session is then <i>abandoned</i>, since it could not tell the next number;
+ * <li>no later write or linearizable read is answered by the store until the abandoned session is closed in the log.
+ * An attempt that arrives after that has no effect. A client's own session stays open for its retries.
  * </ul>
  * A socket loop drives a batch without blocking, by {@link #begin} and {@link #advance}. A thread that may block drives
  * it, or finishes it, by {@link #run}. The class is not thread-safe.
@@ -86,6 +90,10 @@ public final class Pipeline {
         AGAIN
     }
 
+    /** Names an abandoned session, and the caller of its last commands. Only that user can close it. */
+    private record Abandoned(long client, Caller caller) {
+    }
+
     private final Router router;
     /** The route to the local replica that {@link #run} uses. */
     private final Route blockingRoute;
@@ -100,6 +108,8 @@ public final class Pipeline {
     private Caller caller = Caller.ANONYMOUS;
     /** The session under which this member numbers slots; null until one is needed, and after it is given up. */
     private NodeSession session;
+    /** The abandoned session until it is closed, or null. Meanwhile {@code session} is null. */
+    private Abandoned abandoned;
     /** Whether a batch has started and has not ended. */
     private boolean running;
     private boolean direct;
@@ -150,7 +160,7 @@ public final class Pipeline {
     /** Sets the caller of the next batch. If the user changes, the former user's session returns to the pool. */
     public void actFor(Caller next) {
         if (next.owner() != caller.owner()) {
-            close();
+            release();
         }
         caller = next;
         nonBlockingRoute.actFor(next);
@@ -158,13 +168,13 @@ public final class Pipeline {
 
     /**
      * Starts a batch, and submits its slots if that is possible without blocking. It submits nothing if the batch has
-     * to wait for a feature level, a new session or reply memory, or has to be forwarded and gets no shared route. Such
-     * a route forwards the batch together with other clients' calls.
+     * to wait for a feature level, a session to open or close, or reply memory, or has to be forwarded and gets no
+     * shared route. Such a route forwards the batch together with other clients' calls.
      */
     public void begin(List<Slot> slots) {
         start();
         sharedTerm = router.forwarder().leaderTerm();
-        if (!router.levels().passes(slots)) {
+        if (waitsForAbandoned() || !router.levels().passes(slots)) {
             return;
         }
         boolean asks = false;
@@ -194,7 +204,7 @@ public final class Pipeline {
     /**
      * Passes the replies that have arrived to {@code answers}, in order. Does not block. It returns {@code STUCK} for a
      * slot that was not submitted, a refused or lost attempt, a session error, a reply above
-     * {@code MAX_COPIED_REPLY_BYTES}, or a pause that the receiver asked for.
+     * {@code MAX_COPIED_REPLY_BYTES}, scripts that are still to be cached, or a pause that the receiver asked for.
      *
      * @param wake runs after {@link Progress#PENDING} when the batch can go on, perhaps more than once
      */
@@ -216,7 +226,7 @@ public final class Pipeline {
                 slot.attempt = null;
                 updateSession(judge(slot, answered), slots, next);
             }
-            if (slot.reply.keptBytes() > MAX_COPIED_REPLY_BYTES) {
+            if (slot.reply.keptBytes() > MAX_COPIED_REPLY_BYTES || ScriptSupply.isCutShort(slot)) {
                 return Progress.STUCK;
             }
             goesOn = handOut(slots, answers);
@@ -239,6 +249,9 @@ public final class Pipeline {
             router.levels().await(slots, reads.needed(), clock.toSystemNs(deadlineNs - requestTimeoutNs / 2));
         }
         while (next < slots.size()) {
+            if (waitsForAbandoned()) {
+                closeAbandonedOrRefuse(slots);
+            }
             numberFrom(slots, next);
             final int before = next;
             runRound(slots, answers);
@@ -279,15 +292,89 @@ public final class Pipeline {
     }
 
     /**
-     * Releases the shared route and the session. The session returns to the pool unless a batch is unfinished. The
-     * pipeline stays usable.
+     * Releases the shared route and the session, and has an abandoned session closed in the background, since the
+     * client may go on over a new connection. Does not block.
      */
     public void close() {
-        closeSharedRoute();
-        if (session != null && !running) {
-            sessions.giveBack(session);
+        release();
+        if (abandoned != null) {
+            router.closer().add(closing(router, abandoned, requestTimeoutNs, clock));
+            abandoned = null;
         }
+    }
+
+    /** Releases the shared route, and returns the session to the pool. An unfinished batch abandons it instead. */
+    private void release() {
+        closeSharedRoute();
+        if (session != null && running) {
+            abandonSession();
+        } else if (session != null) {
+            sessions.giveBack(session);
+            session = null;
+        }
+    }
+
+    private void abandonSession() {
+        abandoned = new Abandoned(session.client, caller);
         session = null;
+    }
+
+    /** Tells whether an abandoned session is open, and this batch holds anything but reads that may be stale. */
+    private boolean waitsForAbandoned() {
+        return abandoned != null && !reads.needed().equals(Reading.STALE) && reads.needed().maxAge().isEmpty();
+    }
+
+    /**
+     * Closes the abandoned session if a slot is unanswered. It blocks, and retries until the deadline. If that fails,
+     * each unanswered slot is refused. None of them is under way, and none has been executed.
+     */
+    private void closeAbandonedOrRefuse(List<Slot> slots) {
+        final List<Slot> waiting = slots.stream().skip(next).filter(slot -> slot.reply == null).toList();
+        if (waiting.isEmpty()) {
+            return;
+        }
+        final long leftNs = deadlineNs - clock.nowNs();
+        final Optional<String> obstacle =
+            leftNs > 0 ? tryClose(router, abandoned, leftNs, clock) : Optional.of("no time was left");
+        if (obstacle.isEmpty()) {
+            abandoned = null;
+            return;
+        }
+        final KvReply refusal = new KvReply.Failure(Code.UNAVAILABLE, "an earlier command of this connection may yet "
+            + "run, and could not be cancelled (" + obstacle.orElseThrow() + "); not executed. Try again");
+        waiting.forEach(slot -> slot.reply = refusal);
+    }
+
+    /** Returns one try to close a session. It is static, so that it keeps none of the connection's memory. */
+    private static SessionCloser.Try closing(Router router, Abandoned target, long timeoutNs, CallClock clock) {
+        return () -> tryClose(router, target, timeoutNs, clock).isEmpty();
+    }
+
+    /**
+     * Closes a session, and returns empty or why that failed. A pipeline of its own takes the call to the leader,
+     * however the connection reads and whoever is logged in by now. A denial counts as success: the store denies that
+     * caller's late commands too.
+     */
+    private static Optional<String> tryClose(Router router, Abandoned target, long timeoutNs, CallClock clock) {
+        final KvReply reply = new Pipeline(router, new ConnectionReads(), null, new SessionPool(0), timeoutNs, clock)
+            .ask(Slot.of(new Call.CloseSession(target.client)), target.caller);
+        if (!(reply instanceof KvReply.Failure failure) || failure.code() == Code.NOAUTH
+            || failure.code() == Code.NOPERM) {
+            return Optional.empty();
+        }
+        return Optional.of(failure.code() == Code.UNKNOWN ? "no answer came in time" : failure.reason());
+    }
+
+    /** Runs a batch of one slot for {@code asking}, and returns the reply. It blocks as {@link #run} does. */
+    public KvReply ask(Slot slot, Caller asking) {
+        final List<KvReply> replies = new ArrayList<>(1);
+        actFor(asking);
+        try {
+            run(List.of(slot), (position, reply) -> replies.add(reply));
+        } catch (IOException e) {
+            throw new IllegalStateException("a list takes every answer", e);
+        }
+        return replies.getFirst();
     }
 
     /**
@@ -606,7 +693,7 @@ public final class Pipeline {
      * Updates the session, and the later writes under it, after a verdict. It does nothing unless this member numbers
      * the slot at {@code position}. {@code ANSWERED} acknowledges the number. {@code REFUSED} frees it, or gives up the
      * session and refuses the later writes if they have numbers; a script or an OOM goes to {@code renumberAfter}
-     * instead. {@code UNKNOWN} gives up the session and settles the later writes. {@code EXPIRED} gives it up, clears
+     * instead. {@code UNKNOWN} abandons the session and settles the later writes. {@code EXPIRED} gives it up, clears
      * the numbers from this slot on, and empties the pool of idle sessions. A later write may get its final reply here,
      * and the call may briefly wait for its attempt.
      */
@@ -627,7 +714,7 @@ public final class Pipeline {
                 }
             }
             case UNKNOWN -> {
-                session = null;
+                abandonSession();
                 settleAfter(slots, position);
             }
             case EXPIRED -> {
@@ -667,18 +754,20 @@ public final class Pipeline {
         if (settled) {
             session.rollBackFrom(slots.get(position).sequence);
         } else {
-            session = null; // one of its numbers may yet come into the log
+            session = null; // a later number may yet reach the log, where the gap before it keeps it from running
         }
     }
 
     /**
      * Settles each write behind one whose outcome is unknown, by the result of its own attempt, which it briefly
-     * awaits. A write gets its reply or UNKNOWN; if it certainly was not executed, it is left to be numbered anew.
+     * awaits. A write gets its reply or UNKNOWN; if it certainly was not executed, it is left to be numbered anew. The
+     * attempts of reads are dropped, since the unknown write may take effect after them.
      */
     private void settleAfter(List<Slot> slots, int position) {
         final long untilNs = Settlement.deadlineNs(clock);
         for (final Slot later : slots.subList(position + 1, slots.size())) {
             if (!later.isNumberedHere()) {
+                later.attempt = null;
                 continue;
             }
             final KvReply reply = Settlement.settle(later, untilNs);

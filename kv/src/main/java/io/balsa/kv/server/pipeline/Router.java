@@ -42,6 +42,7 @@ public final class Router {
     private final ScriptRunner runner;
     private final Forwarder forwarder;
     private final KeyWaiters waiters = new KeyWaiters();
+    private final SessionCloser closer = new SessionCloser();
     private volatile boolean usersAreConfirmed = true;
 
     /** Creates the member's gates and script runner, and adds {@code waiters} as a listener of {@code machine}. */
@@ -70,6 +71,11 @@ public final class Router {
         return new ScriptUses(command, scripts.cache()).namesMissing();
     }
 
+    /** Tells whether this member's cache has the script with this text. */
+    public boolean hasScript(byte[] source) {
+        return scripts.cache().has(source);
+    }
+
     /** Returns a new supply of this member's scripts, for one pipeline. */
     ScriptSupply newScriptSupply() {
         return new ScriptSupply(scripts.cache());
@@ -82,6 +88,10 @@ public final class Router {
     /** Returns the registry of clients that are blocked on keys. */
     public KeyWaiters waiters() {
         return waiters;
+    }
+
+    public SessionCloser closer() {
+        return closer;
     }
 
     /** Returns the gate that refuses writes for which a member lacks the heap. */

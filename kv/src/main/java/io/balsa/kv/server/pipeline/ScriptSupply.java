@@ -9,6 +9,7 @@ import io.balsa.kv.server.route.Route.Attempt;
 import io.balsa.kv.server.route.Slot;
 import io.balsa.kv.server.script.ScriptUses;
 import io.balsa.kv.store.Command;
+import io.balsa.kv.wire.OpCode;
 
 /**
  * Keeps the scripts that one pipeline passes on, and gives their texts to a leader that lacks them. Libraries send a
@@ -85,11 +86,21 @@ public final class ScriptSupply {
 
     /** Updates this member's cache before the reply of {@code slot} is handed out. It may compile, and block. */
     void answered(Slot slot) {
-        // Without a leader a slot may end before any submission: for lack of a session, or behind a refused write.
-        final boolean isUnserved = slot.reply instanceof KvReply.Failure failure
-            && failure.code() == KvReply.Code.UNAVAILABLE && slot.runsAtLeader();
-        if ((slot.runsElsewhere || isUnserved) && slot.call instanceof Call.Update(Command command)) {
+        if ((slot.runsElsewhere || isCutShort(slot)) && slot.call instanceof Call.Update(Command command)) {
             slot.reply = new ScriptUses(command, cache).repeatOnCache(slot.reply);
         }
+    }
+
+    /**
+     * Tells whether an answered slot may hold a script that has not run, and so is uncached even if this member leads.
+     * A command can be refused before its run, and a transaction rolled back before its later steps.
+     */
+    static boolean isCutShort(Slot slot) {
+        return slot.reply instanceof KvReply.Failure failure && slot.call instanceof Call.Update(Command command)
+            && command.runsAtLeader() && switch (failure.code()) {
+                case UNAVAILABLE, OVERLOADED, DISKFULL, OOM, UNKNOWN -> true;
+                case ERR, VERBATIM, TOOLARGE -> command.op() == OpCode.TRANSACTION;
+                default -> false;
+            };
     }
 }
