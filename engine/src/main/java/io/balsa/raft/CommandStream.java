@@ -38,7 +38,8 @@ public interface CommandStream<C, R extends @Nullable Object> extends AutoClosea
      * submit it again would apply it twice.
      * <li>{@code Unknown(REPLY_GONE)}: the command is applied, and its reply was lost; or the program has named its
      * entry to be {@linkplain RaftConfig#passedOver() passed over}.
-     * <li>Any other {@code Unknown}: the stream has ended, and {@link #failure} says why.
+     * <li>Any other {@code Unknown}: the stream has ended, and {@link #failure} says why. The command may yet be
+     * applied, even after a read or the commands of a new stream.
      * </ul>
      *
      * @return completes on a pooled thread, never exceptionally; actions chained to several futures run in any order

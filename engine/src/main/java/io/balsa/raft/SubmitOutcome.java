@@ -54,7 +54,11 @@ public sealed interface SubmitOutcome<R extends @Nullable Object> {
     record Rejected<R extends @Nullable Object>(Reason reason) implements SubmitOutcome<R> {
     }
 
-    /** The command may have been applied, or may yet be. */
+    /**
+     * The command may have been applied, or may yet be: also after a read that misses it, and after later commands.
+     * Those of the same {@link CommandStream} cannot overtake it, nor can one whose {@link CommandId#firstUnanswered}
+     * is higher in the same session.
+     */
     record Unknown<R extends @Nullable Object>(Cause cause) implements SubmitOutcome<R> {
     }
 
