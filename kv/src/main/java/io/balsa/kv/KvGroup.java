@@ -66,7 +66,7 @@ public final class KvGroup {
         return Json.read(change(change), GroupMembers.class);
     }
 
-    /** Transfers leadership to this member, or else to the one that has most of the log. */
+    /** Transfers leadership to this member, or else to the best successor. */
     public GroupMembers handOver(OptionalInt to) {
         return Json.read(moveLeader(to), GroupMembers.class);
     }

@@ -22,7 +22,7 @@ public final class LeaderCommand extends ParentCommand {
         private boolean json;
 
         @Parameters(paramLabel = "ID", arity = "0..1",
-            description = "the node (default: the one that has most of the log)")
+            description = "the node (default: the best successor)")
         private Integer id;
 
         @Override

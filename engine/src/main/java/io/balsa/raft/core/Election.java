@@ -26,6 +26,8 @@ final class Election implements Rows.Table {
     private long askedTerm;
     /** The mask of the servers that have granted a pre-vote for {@code askedTerm}. */
     private long agreedRows;
+    /** The mask of the servers that have campaigned with an older log than this one, since a leader was heard. */
+    private long outdatedRows;
     /** When this cycle began. {@code cycleTerm} and {@code cycleVote} are the term and the vote at that time. */
     private long cycleNs;
     private long cycleTerm;
@@ -51,6 +53,7 @@ final class Election implements Rows.Table {
     public void clear(int row) {
         grantedRows &= ~(1L << row);
         agreedRows &= ~(1L << row);
+        outdatedRows &= ~(1L << row);
     }
 
     /**
@@ -97,8 +100,19 @@ final class Election implements Rows.Table {
     /** Records a message of the leader, which makes the pre-votes collected so far obsolete. */
     void heardFromLeader(long nowNs) {
         heardFromLeaderNs = nowNs;
+        outdatedRows = 0;
         askedTerm = 0;
         restartTimer(nowNs);
+    }
+
+    /** Records the end of the log of a server that asks for a vote or a pre-vote. */
+    void onCandidate(int from, long lastLogIndex, long lastLogTerm) {
+        outdatedRows |= log.isCoveredBy(lastLogIndex, lastLogTerm) ? 0 : bitOf(from);
+    }
+
+    /** Returns whether this server forms a majority with candidates whose logs are older. A sole voter does. */
+    boolean outranksAMajority() {
+        return electorate.isMajority(Electorate.SELF | outdatedRows);
     }
 
     long heardFromLeaderNs() {
@@ -192,6 +206,7 @@ final class Election implements Rows.Table {
     void end() {
         candidacyTerm = 0;
         askedTerm = 0;
+        outdatedRows = 0;
     }
 
     /** Returns the mask of the peer with the id {@code from}, or 0 if it has no row. */

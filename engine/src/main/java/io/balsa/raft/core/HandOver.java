@@ -229,6 +229,11 @@ final class HandOver {
         }
     }
 
+    /** Returns when this leader stops waiting for the best successor, or {@code Long.MAX_VALUE}. */
+    long dueNs(long nowNs) {
+        return step == Step.WAITING && choosesTarget && settlesNs > nowNs ? settlesNs : Long.MAX_VALUE;
+    }
+
     boolean hasCalledSince(long sinceNs) {
         return calledNs >= sinceNs;
     }
@@ -248,7 +253,9 @@ final class HandOver {
     private void beginCalling(long nowNs) {
         step = Step.SENT;
         // Commands that came before the successor's request for votes would outdate its log, and cost a second term.
-        deadlineNs = nowNs + timeoutNs + Math.min(peers.diskLagNs[target], stallNs);
+        // A disk that has stalled is not worth that wait.
+        final long lagNs = peers.diskLagNs[target];
+        deadlineNs = nowNs + timeoutNs + (lagNs < stallNs ? Math.min(lagNs, stallNs / 2) : 0);
         repeatNs = nowNs;
     }
 }

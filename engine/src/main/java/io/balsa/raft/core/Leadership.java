@@ -112,7 +112,7 @@ final class Leadership {
 
     /** Returns when {@link #onTime} next has work if no input arrives. */
     long dueNs(long nowNs) {
-        return reconfiguration.waitsForRoom() ? nowNs : replication.dueNs(nowNs);
+        return reconfiguration.waitsForRoom() ? nowNs : Math.min(replication.dueNs(nowNs), handOver.dueNs(nowNs));
     }
 
     void onLateHeartbeat(long lateNs) {

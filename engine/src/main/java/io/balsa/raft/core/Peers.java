@@ -32,7 +32,7 @@ final class Peers implements Rows.Table {
     final boolean[] full = new boolean[Rows.MAX];
     /** True for a server that said it could lead now, see {@link Readiness}. */
     final boolean[] ready = new boolean[Rows.MAX];
-    /** True for a server that said it wants no leadership, see {@link Stalls#declinesOffers}. */
+    /** True for a server that wants no leadership, since it stops or {@linkplain Stalls#declinesOffers has stalled}. */
     final boolean[] declinesOffers = new boolean[Rows.MAX];
     /** How long the peer said that an entry waits for its force, or 0 if it reports nothing. */
     final long[] diskLagNs = new long[Rows.MAX];

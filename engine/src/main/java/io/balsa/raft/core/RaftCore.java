@@ -96,7 +96,7 @@ public final class RaftCore {
             new Leadership(state, log, rows, peers, electorate, group, commitment, ownDisk, effects, settings);
         roles =
             new Roles(state, effects, election, rights, group, follower, leadership, promise, settings.preVote());
-        readiness = new Readiness(state, electorate, ownDisk, effects, settings.electionTimeoutNs());
+        readiness = new Readiness(state, election, ownDisk, effects, settings.electionTimeoutNs());
         early = new EarlyPreVote(state, log, rows, electorate, group, election, rights, promise, effects, settings);
         voting = new Voting(state, log, effects, election, rights, roles, promise, early, settings.preVote());
         invariants = new Invariants(state, log, peers);
@@ -365,6 +365,7 @@ public final class RaftCore {
                               boolean admitted, boolean handOver, long nowNs) {
         begin();
         voting.onRequestVote(from, term, lastLogIndex, lastLogTerm, preVote, admitted, handOver, nowNs);
+        election.onCandidate(from, lastLogIndex, lastLogTerm);
         end();
     }
 

@@ -9,7 +9,7 @@ final class Readiness {
     private static final int HANDICAP = 4;
 
     private final RaftState state;
-    private final Electorate electorate;
+    private final Election election;
     private final OwnDisk ownDisk;
     private final Effects effects;
     private final long timeoutNs;
@@ -17,9 +17,9 @@ final class Readiness {
     private long sampledIndex;
     private long sampledNs;
 
-    Readiness(RaftState state, Electorate electorate, OwnDisk ownDisk, Effects effects, long timeoutNs) {
+    Readiness(RaftState state, Election election, OwnDisk ownDisk, Effects effects, long timeoutNs) {
         this.state = state;
-        this.electorate = electorate;
+        this.election = election;
         this.ownDisk = ownDisk;
         this.effects = effects;
         this.timeoutNs = timeoutNs;
@@ -38,10 +38,10 @@ final class Readiness {
     }
 
     /**
-     * Returns the extra delay before this server campaigns, which is 0 if it is ready or the only voter. It still
-     * campaigns in the end, since it may have the only log that can win, and all others may be unready too.
+     * Returns the extra delay before this server campaigns. It is 0 if this server is ready, or if waiting for the
+     * others is pointless. The delay is finite, since all may be unready.
      */
     long handicapNs(long nowNs) {
-        return electorate.others() != 0 && !isReady(nowNs) ? HANDICAP * timeoutNs : 0;
+        return isReady(nowNs) || election.outranksAMajority() ? 0 : HANDICAP * timeoutNs;
     }
 }

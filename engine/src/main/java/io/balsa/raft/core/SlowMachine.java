@@ -73,6 +73,11 @@ final class SlowMachine {
         lastCommitIndex = commitIndex;
     }
 
+    /** Times the others anew, since one has returned that was not at work on the entry. A running lap stays. */
+    void onVoterBack() {
+        othersNs = lapNs == NO_LAP ? 0 : othersNs;
+    }
+
     private boolean isOutpaced() {
         if (followsSnapshot && ownEntries > othersEntries) {
             return false;

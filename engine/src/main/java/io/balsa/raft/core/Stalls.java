@@ -74,7 +74,7 @@ public final class Stalls {
         if (hasForced) {
             ownDisk.onForced(nowNs);
         }
-        final long sound = soundRows(nowNs);
+        final long sound = updateSoundRows(nowNs);
         hasReachedTerm = appliedIndex >= firstIndexOfTerm;
         // A leader that has yet to serve anybody is not excused by a snapshot, since it costs little to replace.
         machineBesideQuickest.advance(appliedIndex, appliedByQuickest(sound), state.commitIndex,
@@ -89,12 +89,16 @@ public final class Stalls {
         machine.advance(appliedIndex, othersIndex, state.commitIndex, isInSnapshot, elapsedNs);
     }
 
-    private long soundRows(long nowNs) {
+    private long updateSoundRows(long nowNs) {
         long sound = 0;
         for (int row = 0; row < peers.count(); row++) {
+            final boolean wasSound = peers.sound[row];
             peers.sound[row] = peers.counts[row] && !peers.full[row]
                 && nowNs - peers.heardNs[row] < settings.electionTimeoutNs();
             sound |= peers.sound[row] ? 1L << row : 0;
+            if (peers.sound[row] && !wasSound) {
+                machineBesideQuickest.onVoterBack();
+            }
         }
         return sound;
     }

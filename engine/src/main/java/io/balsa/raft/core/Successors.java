@@ -1,9 +1,8 @@
 package io.balsa.raft.core;
 
 /**
- * Ranks the voters that a leader may hand over to. A voter that takes offers comes before one that
- * {@linkplain Stalls#declinesOffers declines} them, and a quick disk before a much slower one. Then the priority
- * decides.
+ * Ranks the voters that a leader may hand over to. One that stops or {@linkplain Stalls#declinesOffers has stalled}
+ * comes last, and a quick disk comes before a much slower one. Then the priority decides.
  */
 final class Successors {
     private final Rows rows;

@@ -188,6 +188,14 @@ class HandOverStepsTest {
     }
 
     @Test
+    @DisplayName("a successor whose disk has stalled gets no more than a timeout")
+    void aStalledDiskDoesNotProlongTheCall() {
+        peers.diskLagNs[row(2)] = 5000;
+        call();
+        assertFalse(after(TIMEOUT_NS).isDraining());
+    }
+
+    @Test
     @DisplayName("a successor that was called gets the time that its disk needs for a vote")
     void aSlowDiskProlongsTheCall() {
         peers.diskLagNs[row(2)] = 2 * TIMEOUT_NS;

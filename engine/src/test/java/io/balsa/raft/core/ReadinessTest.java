@@ -4,6 +4,8 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import java.util.SplittableRandom;
+
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.DisplayName;
 import org.junit.jupiter.api.Test;
@@ -19,7 +21,12 @@ class ReadinessTest {
     private final OwnDisk disk =
         new OwnDisk(new LogTerms(), new Peers(new Rows(2, 3)), electorate, STALL_NS, TIMEOUT_NS, START_NS);
     private final Applying machine = new Applying();
-    private final Readiness readiness = new Readiness(state, electorate, disk, machine, TIMEOUT_NS);
+    private final LogTerms log = new LogTerms();
+    private final Election election = new Election(state, log, new Rows(2, 3), electorate, machine,
+        new SplittableRandom(1), new Settings(1, new int[] {2, 3}, TIMEOUT_NS, 50, 15, STALL_NS, false, false, true,
+            true, false, false, false),
+        START_NS);
+    private final Readiness readiness = new Readiness(state, election, disk, machine, TIMEOUT_NS);
 
     @BeforeEach
     void threeServersVote() {
@@ -32,13 +39,18 @@ class ReadinessTest {
     }
 
     @Test
-    void aMachineThatLagsDelaysTheCampaignUnlessNobodyElseVotes() {
+    void aMachineThatLagsDelaysTheCampaignUnlessTheOthersCannotWin() {
         state.commitIndex = 1;
         readiness.poll(START_NS);
         assertEquals(0, readiness.handicapNs(START_NS + TIMEOUT_NS - 1));
         assertEquals(4 * TIMEOUT_NS, readiness.handicapNs(START_NS + TIMEOUT_NS));
-        electorate.become(Electorate.SELF, 0);
+        log.append(1, 2);
+        election.onCandidate(2, 2, 1);
+        assertEquals(4 * TIMEOUT_NS, readiness.handicapNs(START_NS + TIMEOUT_NS));
+        election.onCandidate(2, 1, 1);
         assertEquals(0, readiness.handicapNs(START_NS + TIMEOUT_NS));
+        election.heardFromLeader(START_NS);
+        assertEquals(4 * TIMEOUT_NS, readiness.handicapNs(START_NS + TIMEOUT_NS));
     }
 
     @Test

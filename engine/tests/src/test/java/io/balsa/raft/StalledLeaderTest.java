@@ -26,6 +26,7 @@ import org.agrona.DirectBuffer;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.EnumSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
@@ -330,6 +331,22 @@ class StalledLeaderTest {
     }
 
     @Test
+    void aVoterThatReturnsIsNotChargedWithItsAbsence() {
+        start();
+        submitEveryMs = FOR_GOOD_MS;
+        run(100);
+        group.network.cut(1, 3);
+        group.network.cut(2, 3);
+        applyMs[1] = FOR_GOOD_MS;
+        applyMs[2] = FOR_GOOD_MS;
+        submit();
+        assertStays(4 * STALL_MS);
+        group.network.heal();
+        assertHandsOver(Stall.STATE_MACHINE, STALL_MS, STALL_MS + 1_500);
+        assertEquals(3, leader());
+    }
+
+    @Test
     void aHungFollowerLetsTheSoundOneCampaignFirst() {
         startTimed();
         applyMs[2] = FOR_GOOD_MS;
@@ -360,8 +377,9 @@ class StalledLeaderTest {
     }
 
     @ParameterizedTest
-    @ValueSource(longs = {FOR_GOOD_MS, 400})
-    void aWinnerThatHangsOrReplaysHandsOverWithinTwoTimeouts(long millis) {
+    @CsvSource({"3600000, 300", "400, 300", "3600000, 1000"})
+    void aWinnerThatHangsOrReplaysHandsOverWithinTwoTimeouts(long millis, long electionTimeoutMs) {
+        electionMs = electionTimeoutMs;
         startTimed();
         applyMs[3] = millis;
         run(2_000);

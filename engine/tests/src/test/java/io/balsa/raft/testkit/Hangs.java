@@ -16,8 +16,8 @@ import io.balsa.raft.testkit.checks.Violation;
  * one, silences the leader, and requires that the sound member serves in bounded time.
  */
 final class Hangs<R> implements SimWorkload<R> {
-    /** The election timeouts that a sound member may need beyond the stall timeout, for two elections. */
-    private static final int ELECTION_TIMEOUTS = 16;
+    /** The election timeouts that a hung leader may need beyond the stall timeout, to notice and to hand over. */
+    private static final int TRANSFER_TIMEOUTS = 5;
     private static final int LONGEST_HANG_TIMEOUTS = 20;
 
     private final SimCluster<R> cluster;
@@ -89,33 +89,49 @@ final class Hangs<R> implements SimWorkload<R> {
         final List<SimNode<R>> hung = new ArrayList<>(calm.members());
         hung.remove(calm.leader());
         final SimNode<R> sound = hung.remove(random.nextInt(hung.size()));
-        final long boundNs = sound.config().diskStallTimeout().toNanos() + ELECTION_TIMEOUTS * timeoutNs;
-        final long endNs = world.schedule().now() + 2 * boundNs;
-        hung.forEach(node -> nextHangNs[node.id()] = 2 * boundNs);
-        final CompletableFuture<SubmitOutcome<R>> first = submit(calm.leader(), boundNs);
+        final long patienceNs = calm.patienceNs();
+        hung.forEach(node -> nextHangNs[node.id()] = 3 * patienceNs);
+        final CompletableFuture<SubmitOutcome<R>> first = submit(calm.leader(), patienceNs);
         calm.await("a command hangs at no follower",
             () -> first.isDone() && hung.stream().allMatch(node -> nextHangNs[node.id()] == 0));
         if (random.nextBoolean()) { // the sound member misses an entry, so only a hung one can win
             world.network().cut(calm.leader().id(), sound.id());
-            final CompletableFuture<SubmitOutcome<R>> unused = submit(calm.leader(), boundNs);
+            final CompletableFuture<SubmitOutcome<R>> unused = submit(calm.leader(), patienceNs);
             world.runUntil(world.schedule().now() + timeoutNs / 4);
         }
-        calm.leader().process().orElseThrow().pause(endNs - world.schedule().now());
+        calm.leader().process().orElseThrow().pause(2 * patienceNs);
+        awaitAnswer(sound, hung, patienceNs);
 
-        final long lostNs = world.schedule().now();
-        CompletableFuture<SubmitOutcome<R>> outcome = submit(sound, boundNs);
+        world.network().heal();
+        calm.leader().process().orElseThrow().resume();
+        for (final SimNode<R> node : hung) {
+            node.stop("restarts with a sound machine");
+            node.start();
+        }
+        calm.pass(4);
+    }
+
+    /** Split votes make the length of an election a matter of chance, so the tight bound is on a hung leader's time. */
+    private void awaitAnswer(SimNode<R> sound, List<SimNode<R>> hung, long patienceNs) {
+        final long boundNs = sound.config().diskStallTimeout().toNanos() + TRANSFER_TIMEOUTS * timeoutNs;
+        final long endNs = world.schedule().now() + patienceNs;
+        long hungLeadNs = 0;
+        CompletableFuture<SubmitOutcome<R>> outcome = submit(sound, patienceNs);
         while (!(outcome.getNow(null) instanceof SubmitOutcome.Applied)) {
-            if (world.schedule().now() - lostNs > boundNs) {
-                throw new Violation("Progress: n" + sound.id() + " has a sound machine, and serves nobody "
-                    + boundNs / 1_000_000 + " ms after the leader fell silent " + cluster.describeNodes());
+            if (hungLeadNs > boundNs || world.schedule().now() > endNs) {
+                throw new Violation("Progress: n" + sound.id() + " has a sound machine and serves nobody, after hung"
+                    + " members have led for " + hungLeadNs / 1_000_000 + " ms " + cluster.describeNodes());
             }
-            outcome = outcome.isDone() ? submit(sound, boundNs) : outcome;
+            outcome = outcome.isDone() ? submit(sound, patienceNs) : outcome;
             world.runUntil(world.schedule().now() + timeoutNs / 4);
-            winner = winner == Winner.NO_TRIAL && hung.stream().anyMatch(SimNode::leads) ? Winner.HUNG : winner;
+            if (hung.stream().anyMatch(SimNode::leads)) {
+                winner = Winner.HUNG;
+                hungLeadNs += timeoutNs / 4;
+            } else {
+                hungLeadNs = 0;
+            }
         }
         winner = winner == Winner.NO_TRIAL ? Winner.SOUND : winner;
-        world.network().heal();
-        world.runUntil(endNs + 4 * timeoutNs);
     }
 
     private CompletableFuture<SubmitOutcome<R>> submit(SimNode<R> node, long patienceNs) {

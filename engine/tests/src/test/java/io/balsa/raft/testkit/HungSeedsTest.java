@@ -48,6 +48,11 @@ class HungSeedsTest {
     }
 
     @Test
+    void splitVotesDoNotCountAgainstAHungWinner() {
+        play(1_001_014, false);
+    }
+
+    @Test
     void aSoundMemberServesBesideHungOnes() throws InterruptedException {
         final Long only = Long.getLong("seed");
         if (only != null) {

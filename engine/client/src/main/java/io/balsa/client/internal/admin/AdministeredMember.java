@@ -29,7 +29,7 @@ public interface AdministeredMember extends Downloads.Scheduler {
 
     CompletableFuture<ChangeOutcome> change(WantedChange change, ChangeFence fence);
 
-    /** Takes a negative id for the member that has most of the log. Does nothing once the term is over. */
+    /** Takes a negative id for the best successor. Does nothing once the term is over. */
     CompletableFuture<Optional<String>> handOver(int to, long term);
 
     CompletableFuture<Long> takeSnapshot();
