@@ -207,10 +207,11 @@ choose_collector() {
   esac
 }
 
-# Sets "given" to the JVM options $1, those of the environment, and the words of the files that they name.
+# Sets "given" to the JVM options $1, those of the environment, and the words of each file in its place.
 gather_options() {
-  given="$inherited $1"
-  for word in $given; do
+  given=
+  for word in $inherited $1; do
+    given="$given $word"
     case $word in
       @* | -XX:VMOptionsFile=*) [ ! -f "${word#*[@=]}" ] || given="$given $(sed 's/#.*//' <"${word#*[@=]}" || :)" ;;
     esac

@@ -269,6 +269,22 @@ final class LauncherTest {
         assertEquals(large, said.out.contains("-XX:G1HeapRegionSize=8m"), said.out::toString);
     }
 
+    @ParameterizedTest
+    @CsvSource({"JAVA_TOOL_OPTIONS, -Xmx64m, '', true", "JDK_JAVA_OPTIONS, -Xmx64m, '', true",
+        "_JAVA_OPTIONS, -Xmx64m, -Xmx1g, false", "_JAVA_OPTIONS, -Xmx1g, -Xmx64m, true", "A, a, -Xmx64m -Xmx1g, true",
+        "A, a, -Xmx49152k, false", "A, a, -Xmx102400k, true", "A, a, -XX:MaxHeapSize=48m, false",
+        "A, a, -Xmx50331648, false", "A, a, -Xmx1g @small, false", "A, a, @small -Xmx100m, true"})
+    void theRegionsSuitTheHeapThatApplies(String variable, String value, String options, boolean large)
+        throws Exception {
+        make(JAR);
+        Files.writeString(dir.resolve("small"), "-Xmx64m\n");
+        script(makeJdk("a", "21"), "case $* in *PrintCommandLineFlags*) echo -XX:+UseSerialGC ;; esac",
+            "printf '%s\\n' \"$@\"");
+        final Said said = run(BALSA, Map.of(variable, value, "BALSA_OPTS", options), "backup");
+        assertTrue(said.out.contains(G1), said.out::toString);
+        assertEquals(large, said.out.contains("-XX:G1HeapRegionSize=8m"), said.out::toString);
+    }
+
     @Test
     void anOrdinaryStartRunsOneJvmAndSoDoesOneThatWaitsForADebugger() throws Exception {
         make(JAR);
