@@ -9,10 +9,11 @@ import io.balsa.kv.data.HeapCost;
  * Says how much of the heap the state may take. The rest is for requests and replies in flight, snapshots, and the
  * garbage collector.
  *
- * @param growth   the size in bytes beyond which a command that grows the state is refused before the log
- * @param capacity the size in bytes beyond which the node stops; a node with less heap than others may reach it
+ * @param growth       the size in bytes beyond which a command that grows the state is refused before the log
+ * @param capacity     the size in bytes beyond which the node stops; a node with less heap than others may reach it
+ * @param withSnapshot the size in bytes that the state and a snapshot may take together, at most {@code capacity}
  */
-public record HeapShare(long growth, long capacity) {
+public record HeapShare(long growth, long capacity, long withSnapshot) {
     /** A generous estimate of the heap that an empty node takes. */
     private static final long EMPTY_NODE_BYTES = 16 << 20;
     /** The smallest allowance is enough to rewrite the longest string. */
@@ -23,21 +24,32 @@ public record HeapShare(long growth, long capacity) {
 
     public static final HeapShare UNLIMITED = new HeapShare(Long.MAX_VALUE, Long.MAX_VALUE);
 
+    /** Creates a share in which a snapshot may fill the whole capacity. */
+    public HeapShare(long growth, long capacity) {
+        this(growth, capacity, capacity);
+    }
+
     /** Returns the share of this JVM's heap. */
     public static HeapShare ofThisJvm() {
         final long heap = Runtime.getRuntime().maxMemory();
         final long old = ManagementFactory.getMemoryPoolMXBeans().stream()
             .filter(pool -> pool.getType() == MemoryType.HEAP).mapToLong(pool -> pool.getUsage().getMax()).max()
             .orElse(heap);
-        return of(heap, Math.min(old <= 0 ? heap : old, usableInRegions(heap, HeapCost.HERE.regionBytes())));
+        return old > 0 && old < heap ? of(heap, old) : inRegions(heap, HeapCost.HERE.regionBytes());
     }
 
     /**
-     * Returns how much of a heap lasting objects may fill. Long values leave gaps in large regions, and G1 needs some
-     * empty ones. So a heap of few such regions counts as much as the serial collector's old generation.
+     * Returns the share of a heap that lasting objects may fill whole. Long values leave gaps in large regions, and G1
+     * needs some empty ones. So in few such regions, growth and snapshots have the serial collector's limits. The
+     * capacity stays, since a state that is stored already must open.
      */
-    static long usableInRegions(long heap, long regionBytes) {
-        return regionBytes >= LARGE_REGION_BYTES && heap / regionBytes < ENOUGH_REGIONS ? heap / 3 * 2 : heap;
+    static HeapShare inRegions(long heap, long regionBytes) {
+        final HeapShare whole = of(heap, heap);
+        if (regionBytes < LARGE_REGION_BYTES || heap / regionBytes >= ENOUGH_REGIONS) {
+            return whole;
+        }
+        final HeapShare serial = of(heap, heap / 3 * 2);
+        return new HeapShare(serial.growth, whole.capacity, serial.capacity);
     }
 
     /**

@@ -219,7 +219,7 @@ public final class KvStateMachine implements StateMachine<KvReply>, Timed {
         share.require(pairs);
         final SnapshotUnderWay written = snapshot.get();
         final long kept = keptBytes(written);
-        if (kept > 0 && pairs + kept + sessions.heapBytes() + clientBytes.getAsLong() > share.capacity()) {
+        if (kept > 0 && pairs + kept + sessions.heapBytes() + clientBytes.getAsLong() > share.withSnapshot()) {
             written.giveUp();
         }
         stateBytes.lazySet(pairs + sessions.heapBytes());
@@ -320,7 +320,7 @@ public final class KvStateMachine implements StateMachine<KvReply>, Timed {
     private void makeRoomFor(Sessions restored, long pairBytes) {
         share.require(pairBytes);
         if (!view.isReplaced()
-            && restored.heapBytes() + pairBytes + view.heapBytes() + sessions.heapBytes() > share.capacity()) {
+            && restored.heapBytes() + pairBytes + view.heapBytes() + sessions.heapBytes() > share.withSnapshot()) {
             final SnapshotUnderWay written = snapshot.get();
             if (written != null) {
                 written.giveUp();

@@ -73,11 +73,12 @@ final class HeapShareTest {
     }
 
     @Test
-    void fewLargeRegionsHoldAsMuchAsTheSerialCollector() {
+    void fewLargeRegionsLimitGrowthAndSnapshotsAsTheSerialCollectorDoes() {
         final long mib = 1 << 20;
-        assertEquals(256 * mib, HeapShare.usableInRegions(384 * mib, 8 * mib));
-        assertEquals(384 * mib, HeapShare.usableInRegions(384 * mib, mib), "G1's own size");
-        assertEquals(16_384 * mib, HeapShare.usableInRegions(16_384 * mib, 8 * mib), "G1's own size for that heap");
+        assertEquals(new HeapShare(224 * mib, 312 * mib, 240 * mib), HeapShare.inRegions(384 * mib, 8 * mib));
+        assertEquals(new HeapShare(240 * mib, 312 * mib), HeapShare.inRegions(384 * mib, mib), "G1's own size");
+        assertEquals(new HeapShare(10_240 * mib, 13_312 * mib), HeapShare.inRegions(16_384 * mib, 8 * mib),
+            "G1's own size for that heap");
     }
 
     @Test
@@ -86,7 +87,10 @@ final class HeapShareTest {
         Jvm.withFlags(FullUnderSerial.class, "-Xmx256m", "-XX:+UseG1GC", "-XX:G1HeapRegionSize=8m").run().expect(0);
     }
 
-    /** Stores as much as that collector admits in 256 MiB, and replaces it all while a snapshot keeps it alive. */
+    /**
+     * Stores as much as that collector admits in 256 MiB, and replaces it all while a snapshot keeps it alive. Then it
+     * adds the rest of the 160 MiB that release 1.3.0 admitted in these regions.
+     */
     static final class FullUnderSerial {
         private FullUnderSerial() {
         }
@@ -99,6 +103,8 @@ final class HeapShareTest {
             final StateMachine.View snapshot = full.machine.freeze().orElseThrow();
             IntStream.range(0, values).forEach(i -> full.set("k" + i, 1 << 20));
             assertFalse(snapshot.canWait());
+            IntStream.range(values, 160).forEach(i -> full.set("k" + i, 1 << 20));
+            assertEquals(160, full.machine.heapBytes() >> 20);
         }
     }
 
