@@ -22,7 +22,8 @@ final class SerialCollector {
         final long heap = Runtime.getRuntime().maxMemory();
         if (heap > MAX_HEAP_BYTES && !CHECKED.getAndSet(true) && isInUse()) {
             LOGGER.log(System.Logger.Level.WARNING, member + ": the JVM uses the serial collector for a heap of "
-                + (heap >> 20) + " MiB: its pauses can take seconds, and depose a leader; choose -XX:+UseG1GC");
+                + (heap >> 20) + " MiB: its pauses can take seconds, and depose a leader; choose -XX:+UseG1GC, and "
+                + "with values of 512 KiB or more also -XX:G1HeapRegionSize=8m");
         }
     }
 
