@@ -43,10 +43,9 @@ public final class FileSpace {
     /** Warns once in a process that {@linkplain #lacksNativeCalls lacks the native calls}. */
     public static void warnWithoutNativeCalls() {
         if (lacksNativeCalls() && !WARNED.getAndSet(true)) {
-            LOGGER.log(System.Logger.Level.WARNING, "Chronicle's native library did not load: the log uses the writer "
-                + "'calls', reuses no segments, frees only whole ones, and on ext4 and XFS writes each twice; set "
-                + "java.io.tmpdir (now " + System.getProperty("java.io.tmpdir") + ") to a folder that is writable and "
-                + "not mounted noexec");
+            LOGGER.log(System.Logger.Level.WARNING, "Chronicle's native library did not load, so the log is slower "
+                + "and frees disk space later; set java.io.tmpdir (now " + System.getProperty("java.io.tmpdir")
+                + ") to a folder that is writable and not mounted noexec");
         }
     }
 
