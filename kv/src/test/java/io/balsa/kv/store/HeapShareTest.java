@@ -177,6 +177,16 @@ final class HeapShareTest {
     }
 
     @Test
+    void aSnapshotGivesWayAtItsOwnLimitBelowTheCapacity() {
+        final Writer tight =
+            new Writer(new KvStateMachine(Sessions.Bounds.DEFAULT, new HeapShare(60 * KIB, 200 * KIB, 70 * KIB)));
+        tight.set("k", 40 * KIB);
+        final StateMachine.View written = tight.machine.freeze().orElseThrow();
+        tight.set("k", 40 * KIB);
+        assertThrows(StorageException.class, () -> written.writeTo(OutputStream.nullOutputStream()));
+    }
+
+    @Test
     void aSnapshotEndsItsWaitWhileMostOfTheRoomIsLeft() throws IOException {
         for (int i = 0; i < 30; i++) {
             writer.set("k" + i, KIB);
