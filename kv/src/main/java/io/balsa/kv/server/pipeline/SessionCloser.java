@@ -10,7 +10,7 @@ import java.util.concurrent.locks.LockSupport;
  */
 public final class SessionCloser implements AutoCloseable {
     /** The limit on waiting sessions. The oldest gives way, since its commands are the least likely to arrive. */
-    private static final int MAX_WAITING = 4_096;
+    static final int MAX_WAITING = 4_096;
     /** Linux retransmits a request for about this long. */
     private static final long PATIENCE_NS = TimeUnit.MINUTES.toNanos(15);
     private static final long PAUSE_NS = TimeUnit.MILLISECONDS.toNanos(100);
