@@ -6,6 +6,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.OptionalInt;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
@@ -333,6 +334,19 @@ public final class RaftAgent<R> {
      */
     public CompletableFuture<ChangeOutcome> setPriorities(Map<Integer, Integer> priorities) {
         return parts.changes.ask(ChangeFields.ofPriorities(priorities));
+    }
+
+    /**
+     * Raises the group to a version of its rules. See {@link RaftNode#raiseVersion}; it completes as
+     * {@link #change(Change)} does. Any thread.
+     */
+    public CompletableFuture<ChangeOutcome> raiseVersion(int version) {
+        return parts.changes.ask(ChangeFields.ofVersion(version));
+    }
+
+    /** Returns the group's version after a committed entry. See {@link RaftNode#versionAt}. Any thread. */
+    public OptionalInt versionAt(long index) {
+        return parts.versions.at(index);
     }
 
     /**

@@ -74,6 +74,8 @@ import org.jspecify.annotations.NullMarked;
  *                          and others keep up; true by default
  * @param crashHints        whether followers campaign before their election timeout when the leader's host reports
  *                          that its port is closed; true by default
+ * @param foundingVersion   the highest {@linkplain io.balsa.raft.spi.Versioned version} at which a new group may begin;
+ *                          65,535 by default, which gives the newest that all founders know
  */
 @NullMarked
 public record RaftConfig(int nodeId, SortedSet<Integer> members, Duration electionTimeout, Duration heartbeatInterval,
@@ -82,7 +84,7 @@ public record RaftConfig(int nodeId, SortedSet<Integer> members, Duration electi
                          long snapshotEveryBytes, long keepLogBytes, long snapshotBytesPerSecond,
                          Duration diskStallTimeout, String advertise, boolean unsafeRecovery,
                          boolean thrifty, Set<EntryId> passedOver, Duration batchInterval, boolean rebuild,
-                         boolean handOverWhenStalled, boolean crashHints) {
+                         boolean handOverWhenStalled, boolean crashHints, int foundingVersion) {
     /** Checks each value against its bounds. It keeps unmodifiable copies of {@code members} and {@code passedOver}. */
     public RaftConfig {
         passedOver = Set.copyOf(passedOver);
@@ -115,6 +117,27 @@ public record RaftConfig(int nodeId, SortedSet<Integer> members, Duration electi
             "batchInterval: 0 to the heartbeatInterval of " + heartbeatInterval + ", not " + batchInterval);
         require(batchInterval.multipliedBy(2).compareTo(diskStallTimeout) <= 0,
             "batchInterval " + batchInterval + " is more than half of diskStallTimeout " + diskStallTimeout);
+        require(foundingVersion >= 0 && foundingVersion <= 0xFFFF,
+            "foundingVersion: 0 to 65535, not " + foundingVersion);
+    }
+
+    /**
+     * Creates a configuration with the default {@code foundingVersion}.
+     *
+     * @deprecated Use {@link #builder}.
+     */
+    @Deprecated
+    public RaftConfig(int nodeId, SortedSet<Integer> members, Duration electionTimeout, Duration heartbeatInterval,
+                      boolean preVote, boolean checkQuorum, boolean noOpPerTerm, int maxCommandBytes, int windowBytes,
+                      int proposalBytes, int maxPending, Duration applyBudget, int stateHashEvery,
+                      long snapshotEveryBytes, long keepLogBytes, long snapshotBytesPerSecond,
+                      Duration diskStallTimeout, String advertise, boolean unsafeRecovery, boolean thrifty,
+                      Set<EntryId> passedOver, Duration batchInterval, boolean rebuild, boolean handOverWhenStalled,
+                      boolean crashHints) {
+        this(nodeId, members, electionTimeout, heartbeatInterval, preVote, checkQuorum, noOpPerTerm, maxCommandBytes,
+            windowBytes, proposalBytes, maxPending, applyBudget, stateHashEvery, snapshotEveryBytes, keepLogBytes,
+            snapshotBytesPerSecond, diskStallTimeout, advertise, unsafeRecovery, thrifty, passedOver, batchInterval,
+            rebuild, handOverWhenStalled, crashHints, 0xFFFF);
     }
 
     /**
@@ -199,7 +222,8 @@ public record RaftConfig(int nodeId, SortedSet<Integer> members, Duration electi
             .stateHashEvery(stateHashEvery).snapshotEveryBytes(snapshotEveryBytes).keepLogBytes(keepLogBytes)
             .snapshotBytesPerSecond(snapshotBytesPerSecond).diskStallTimeout(diskStallTimeout).advertise(advertise)
             .unsafeRecovery(unsafeRecovery).thrifty(thrifty).passedOver(passedOver).batchInterval(batchInterval)
-            .rebuild(rebuild).handOverWhenStalled(handOverWhenStalled).crashHints(crashHints);
+            .rebuild(rebuild).handOverWhenStalled(handOverWhenStalled).crashHints(crashHints)
+            .foundingVersion(foundingVersion);
     }
 
     /** Returns the defaults for member {@code nodeId} of {@code members}. */
@@ -349,6 +373,7 @@ public record RaftConfig(int nodeId, SortedSet<Integer> members, Duration electi
         private Duration batchInterval = Duration.ZERO;
         private boolean handOverWhenStalled = true;
         private boolean crashHints = true;
+        private int foundingVersion = 0xFFFF;
 
         private Builder() {
         }
@@ -484,6 +509,12 @@ public record RaftConfig(int nodeId, SortedSet<Integer> members, Duration electi
             return this;
         }
 
+        /** Lets a new group begin at this version at most, so that an older release can still run it. */
+        public Builder foundingVersion(int foundingVersion) {
+            this.foundingVersion = foundingVersion;
+            return this;
+        }
+
         /** Sets a text of up to 255 characters that the peers see, such as this member's address for clients. */
         public Builder advertise(String advertise) {
             this.advertise = advertise;
@@ -537,7 +568,7 @@ public record RaftConfig(int nodeId, SortedSet<Integer> members, Duration electi
             return new RaftConfig(nodeId, members, electionTimeout, heartbeatInterval, preVote, checkQuorum,
                 noOpPerTerm, maxCommandBytes, windowBytes, proposalBytes, maxPending, applyBudget, stateHashEvery,
                 snapshotEveryBytes, keepLogBytes, snapshotBytesPerSecond, diskStallTimeout, advertise, unsafeRecovery,
-                thrifty, passedOver, batchInterval, rebuild, handOverWhenStalled, crashHints);
+                thrifty, passedOver, batchInterval, rebuild, handOverWhenStalled, crashHints, foundingVersion);
         }
     }
 }

@@ -57,7 +57,8 @@ public sealed interface RaftEvent {
             final List<Integer> learners = ids(member -> !member.votes() && !member.voted());
             return "members as of entry " + index + ": voters " + ids(Membership.Member::votes)
                 + (outgoing.isEmpty() ? "" : " jointly with " + outgoing)
-                + (learners.isEmpty() ? "" : ", learners " + learners) + ", level " + members.level();
+                + (learners.isEmpty() ? "" : ", learners " + learners) + ", level " + members.level()
+                + (members.version() == 0 ? "" : ", version " + members.version());
         }
 
         private List<Integer> ids(Predicate<Membership.Member> which) {

@@ -2,6 +2,7 @@ package io.balsa.raft;
 
 import java.util.List;
 import java.util.Map;
+import java.util.OptionalInt;
 import java.util.OptionalLong;
 
 import io.balsa.raft.spi.Durations;
@@ -20,12 +21,22 @@ import org.jspecify.annotations.NullMarked;
  * @param replies           what this node keeps for repeated commands
  * @param pendingForce      the force for which this node waits; unlike the rest, it is current while the loop hangs
  * @param earlyElections    how many of its elections this node started before the timeout, on a crash hint
+ * @param versions          the group's version, and what each member knows and has stored
  */
 @NullMarked
 public record RaftMetrics(RaftStatus status, long clockNs, long leaderContactNs, OptionalLong leaderCommitIndex,
                           Elections elections, Calls calls, Map<String, Durations> stages, Disk disk,
                           List<Follower> followers, ClockOffsets clockOffsets, Leases leases, Replies replies,
-                          PendingForce pendingForce, long earlyElections) {
+                          PendingForce pendingForce, long earlyElections, Versions versions) {
+    /** Makes metrics without versions. */
+    public RaftMetrics(RaftStatus status, long clockNs, long leaderContactNs, OptionalLong leaderCommitIndex,
+                       Elections elections, Calls calls, Map<String, Durations> stages, Disk disk,
+                       List<Follower> followers, ClockOffsets clockOffsets, Leases leases, Replies replies,
+                       PendingForce pendingForce, long earlyElections) {
+        this(status, clockNs, leaderContactNs, leaderCommitIndex, elections, calls, stages, disk, followers,
+            clockOffsets, leases, replies, pendingForce, earlyElections, Versions.NONE);
+    }
+
     /** Makes metrics without a pending force, and without early elections. */
     public RaftMetrics(RaftStatus status, long clockNs, long leaderContactNs, OptionalLong leaderCommitIndex,
                        Elections elections, Calls calls, Map<String, Durations> stages, Disk disk,
@@ -56,6 +67,30 @@ public record RaftMetrics(RaftStatus status, long clockNs, long leaderContactNs,
                        List<Follower> followers) {
         this(status, clockNs, leaderContactNs, leaderCommitIndex, elections, calls, stages, disk, followers,
             ClockOffsets.NONE);
+    }
+
+    /**
+     * Describes the {@linkplain io.balsa.raft.spi.Versioned versions} of a group's rules, as this node knows them.
+     *
+     * @param committed    the group's version
+     * @param requested    exceeds {@code committed} while a raise is in this node's log and not known to be committed
+     * @param members      this node, and the members that it has heard since its start, by id
+     * @param oldestStored the oldest version that a member has stored; empty until all are heard. A release may drop
+     *     the versions below it
+     */
+    public record Versions(int committed, int requested, Map<Integer, Member> members, OptionalInt oldestStored) {
+        /** Nothing is known. */
+        public static final Versions NONE = new Versions(0, 0, Map.of(), OptionalInt.empty());
+
+        /**
+         * Describes a member as of its last handshake.
+         *
+         * @param oldest the oldest version that its program knows
+         * @param newest the newest version that its program knows
+         * @param stored the version of its snapshot or checkpoint, or else that of its log's first command
+         */
+        public record Member(int oldest, int newest, int stored) {
+        }
     }
 
     /**

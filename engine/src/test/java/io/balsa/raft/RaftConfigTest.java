@@ -23,7 +23,7 @@ class RaftConfigTest {
     private static final RaftConfig OTHER = new RaftConfig(1, new TreeSet<>(List.of(0, 1, 2, 3, 4)),
         Duration.ofMillis(600), Duration.ofMillis(60), false, false, false, 1 << 10, 1 << 20, 32 << 20, 1 << 8,
         Duration.ofMillis(1), 64, 128 << 20, 32 << 20, 16 << 20, Duration.ofSeconds(2), "10.0.0.1:7000", true, true,
-        Set.of(new EntryId(8, 1)), Duration.ofMillis(2), true, false, false);
+        Set.of(new EntryId(8, 1)), Duration.ofMillis(2), true, false, false, 3);
 
     @Test
     void theDefaults() {

@@ -11,7 +11,7 @@ import org.jspecify.annotations.NullMarked;
 /**
  * Formats a membership as one line: {@code level 2: 1 voter 10.0.0.1:9000 store 5704e, 4 learner ...}. During a change,
  * a member may be a {@code former voter} or a {@code future voter}.
- * A lease and priorities show where they are set.
+ * A version, a lease and priorities show where they are set.
  */
 @NullMarked
 public final class MembershipText {
@@ -21,7 +21,8 @@ public final class MembershipText {
     /** Returns {@code membership} as one line of text. */
     public static String of(Membership membership) {
         final String lease = membership.lease().isZero() ? "" : ", lease " + membership.lease().toMillis() + "ms";
-        return "level " + membership.level() + lease + ": " + (membership.members().isEmpty() ? "nobody"
+        final String version = membership.version() == 0 ? "" : ", version " + membership.version();
+        return "level " + membership.level() + version + lease + ": " + (membership.members().isEmpty() ? "nobody"
             : membership.members().stream().map(MembershipText::of).collect(Collectors.joining(", ")));
     }
 

@@ -191,16 +191,16 @@ public final class Restore {
     }
 
     /**
-     * Returns the membership of the new group. The {@linkplain Levels level} is the backup's, so that members which
-     * different versions restore begin with the same configuration. The founding id derives from the group's cluster id
-     * and index, and is not {@code group.founding()}.
+     * Returns the membership of the new group. The version of the rules is the backup's. So is the
+     * {@linkplain Levels level}, so that members which different releases restore begin with the same configuration.
+     * The founding id derives from the group's cluster id and index, and is not {@code group.founding()}.
      */
     private Membership.Entry configuration(Group group, SnapshotCopy backup) {
         final int level = backup.membership().map(entry -> entry.membership().level()).orElse(Levels.MEMBERS);
         final Membership founders = new Membership(level, members.entrySet().stream()
             .map(member -> new Membership.Member(member.getKey(), true, false, false, Membership.ANY_STORE,
                 member.getValue()))
-            .toList());
+            .toList()).withVersion(backup.membership().map(entry -> entry.membership().version()).orElse(0));
         return new Membership.Entry(group.index(), level < Levels.FOUNDING ? founders
             : founders.withFounding(Foundings.idOf(group.clusterId(), group.clusterId() ^ group.index())));
     }

@@ -82,6 +82,14 @@ public interface Effects {
     }
 
     /**
+     * Returns the last index that the follower {@code to} can only get by a snapshot, because its program no longer
+     * knows the rules of the entries up to there. The default returns 0.
+     */
+    default long leastSnapshotIndex(int to) {
+        return 0;
+    }
+
+    /**
      * Returns whether the state machine has applied up to {@code index}, and the callers of those entries are answered.
      * The default returns true.
      */

@@ -48,8 +48,7 @@ final class LeaderReplication {
             if (peers.nextIndex[row] == 0) {
                 peers.meet(row, log.lastIndex(), nowNs, nowNs - silenceNs);
             }
-            if (peers.nextIndex[row] <= log.baseIndex()) {
-                // The entries that the follower needs next were compacted away (§7).
+            if (needsSnapshot(row)) {
                 effects.sendSnapshot(peers.id(row), state.currentTerm, peers.nextIndex[row], nowNs);
             } else if (isStalled(row, nowNs)) {
                 peers.stalledNs[row] = nowNs;
@@ -62,6 +61,11 @@ final class LeaderReplication {
                 heartbeat(row, round, nowNs);
             }
         }
+    }
+
+    /** Returns whether the entries that the follower needs next were compacted away (§7), or are too old for it. */
+    private boolean needsSnapshot(int row) {
+        return peers.nextIndex[row] <= Math.max(log.baseIndex(), effects.leastSnapshotIndex(peers.id(row)));
     }
 
     /**
@@ -105,7 +109,7 @@ final class LeaderReplication {
     private long entriesDueNs(int row, long nowNs) {
         // Room in the transport or the window comes with a message, which wakes the node sooner than this.
         final long retryNs = nowNs + peers.roundTripNs[row] / 4;
-        if (peers.nextIndex[row] <= log.baseIndex()) {
+        if (needsSnapshot(row)) {
             // A snapshot paces itself, and needs a timer only while the follower answers.
             return nowNs - peers.heardNs[row] < silenceTimeoutNs(row) ? retryNs : Long.MAX_VALUE;
         }

@@ -64,12 +64,15 @@ final class CallParts<R> {
             ? new TimedProposals<>(config, core, log, reads, slots, callers, state.stages, growth, firstRingBytes,
                 time.get())
             : new Proposals<>(config, core, log, reads, slots, callers, state.stages, growth, firstRingBytes);
+        if (identity.firstVersion.mayHoldCommands()) {
+            proposals.awaitFirstVersion(() -> identity.firstVersion.admit(cycleNs.getAsLong()));
+        }
         state.applier.answerTo(proposals);
         handOvers = new HandOvers(core);
         passedOn = new ForwardedChanges(core, peers.links, peers.credentials, peers.outbox, heartbeatNs);
-        changes = new Changes(core, configurations, identity.registrar, identity.upgrades, identity.missingVotes,
-            transport, peers.addresses, log.maxCommandLength(), config.electionTimeout(), reads, passedOn,
-            waitedNs -> time.isEmpty() || time.get().precedeUpgrade(waitedNs));
+        changes = new Changes(core, configurations, identity.registrar, identity.upgrades, identity.versions,
+            identity.missingVotes, transport, peers.addresses, log.maxCommandLength(), config.electionTimeout(), reads,
+            passedOn, waitedNs -> time.isEmpty() || time.get().precedeUpgrade(waitedNs));
         peerChanges = new PeerChanges(core, peers.links, peers.outbox, changes);
     }
 }

@@ -1,14 +1,17 @@
 package io.balsa.raft.internal;
 
 import java.util.Optional;
+import java.util.function.IntSupplier;
 
 import io.balsa.raft.RaftConfig;
 import io.balsa.raft.core.Configurations;
 import io.balsa.raft.core.RaftCore;
+import io.balsa.raft.internal.identity.FirstVersion;
 import io.balsa.raft.internal.identity.FoundingFence;
 import io.balsa.raft.internal.identity.HandshakeReceiver;
 import io.balsa.raft.internal.identity.HandshakeTimers;
 import io.balsa.raft.internal.identity.Introduction;
+import io.balsa.raft.internal.identity.MemberVersions;
 import io.balsa.raft.internal.identity.MissingFounders;
 import io.balsa.raft.internal.identity.MissingVotes;
 import io.balsa.raft.internal.identity.Registrar;
@@ -24,6 +27,8 @@ import io.balsa.raft.spi.Transport;
 /** Builds the parts that send and read handshakes, and record their content in the membership. */
 final class IdentityParts {
     final Upgrades upgrades;
+    final MemberVersions versions;
+    final FirstVersion firstVersion;
     final Registrar registrar;
     final HandshakeReceiver receiver;
     final HandshakeTimers timers;
@@ -33,20 +38,23 @@ final class IdentityParts {
     final Optional<MissingFounders> missingFounders;
 
     IdentityParts(RaftConfig config, Storage storage, Transport transport, Startup startup, RaftCore core,
-                  PeerParts peers, long nowNs) {
+                  PeerParts peers, IntSupplier storedVersion, long nowNs) {
         final Storage.Identity identity = storage.identity();
         final Configurations configurations = startup.configurations;
         final long electionTimeoutNs = config.electionTimeout().toNanos();
         final boolean isFounder = storage.upgradesByItself();
         final String address = transport.addressOf(config.nodeId());
         upgrades = new Upgrades(config, core, storage.log(), peers.links, peers.credentials, peers.trouble, isFounder);
+        versions = new MemberVersions(config, core, configurations, peers.links, peers.credentials, startup.history,
+            storedVersion);
+        firstVersion = new FirstVersion(config, core, configurations, storage.log(), versions, upgrades.riseNs());
         final StorageFence fence =
             new StorageFence(core, configurations, peers.links, peers.credentials, electionTimeoutNs, isFounder);
         // The storage id is random. The incarnation and the time tell copies of one directory apart.
         final long chance = StateHash.of(StateHash.of(identity.storeId(), storage.boot()), nowNs);
         registrar = new Registrar(core, configurations, peers.links, peers.credentials, fence, peers.addresses,
             new Membership.Member(config.nodeId(), false, false, false, identity.storeId(), address), upgrades,
-            Foundings.idOf(identity.clusterId(), chance));
+            firstVersion, Foundings.idOf(identity.clusterId(), chance));
         final Optional<FoundingFence> founding = !transport.isShared() ? Optional.empty()
             : Optional.of(new FoundingFence(storage, config.members(), configurations, peers.links, peers.trouble));
         missingFounders = transport.isShared() && isFounder && identity.voter() && config.noOpPerTerm()
@@ -58,8 +66,8 @@ final class IdentityParts {
             electionTimeoutNs);
         receiver = new HandshakeReceiver(core, peers.links, peers.outbox, peers.trouble, storage, peers.credentials,
             fence, founding, peers.addresses, configurations, missingVotes);
-        peers.outbox.introduceItself(new Introduction(core, configurations, peers.credentials, fence, founding,
-            peers.addresses, reinstatement, startup.recovers(), address), core::persistedIndex);
+        peers.outbox.introduceItself(new Introduction(core, configurations, peers.credentials, versions, fence,
+            founding, peers.addresses, reinstatement, startup.recovers(), address), core::persistedIndex);
         timers = new HandshakeTimers(core, configurations, peers.links, peers.outbox, peers.trouble, peers.addresses,
             peers.replay, transport, electionTimeoutNs);
     }

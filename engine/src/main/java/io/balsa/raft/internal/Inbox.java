@@ -361,11 +361,11 @@ public final class Inbox implements Transport.FrameHandler {
             }
             case ForwardDecoder.TEMPLATE_ID -> {
                 forward.wrapAndApplyHeader(buffer, offset, header);
-                dropped += forwarded != null && forwarded.onFrame(row, forward, end) ? 0 : 1;
+                dropped += mayForward() && forwarded.onFrame(row, forward, end) ? 0 : 1;
             }
             case ForwardRunDecoder.TEMPLATE_ID -> {
                 forwardRun.wrapAndApplyHeader(buffer, offset, header);
-                dropped += forwarded != null && forwarded.onFrame(row, forwardRun, end) ? 0 : 1;
+                dropped += mayForward() && forwarded.onFrame(row, forwardRun, end) ? 0 : 1;
             }
             case ForwardRefusalDecoder.TEMPLATE_ID -> {
                 forwardRefusal.wrapAndApplyHeader(buffer, offset, header);
@@ -375,7 +375,7 @@ public final class Inbox implements Transport.FrameHandler {
             }
             case ChangeRequestDecoder.TEMPLATE_ID -> {
                 changeRequest.wrapAndApplyHeader(buffer, offset, header);
-                dropped += peerChanges.onRequest(row, changeRequest, end) ? 0 : 1;
+                dropped += credentials.knowsVersion(row) && peerChanges.onRequest(row, changeRequest, end) ? 0 : 1;
             }
             case ChangeAnswerDecoder.TEMPLATE_ID -> {
                 changeAnswer.wrapAndApplyHeader(buffer, offset, header);
@@ -383,6 +383,11 @@ public final class Inbox implements Transport.FrameHandler {
             }
             default -> dropped++;
         }
+    }
+
+    /** A member that gets no entries would never tell its callers what their commands did. */
+    private boolean mayForward() {
+        return forwarded != null && credentials.knowsVersion(row);
     }
 
     private boolean isHandOver() {

@@ -1,6 +1,7 @@
 package io.balsa.raft.internal;
 
 import io.balsa.raft.core.Configuration;
+import io.balsa.raft.core.Configurations;
 import io.balsa.raft.core.Effects;
 import io.balsa.raft.core.EntryBatch;
 import io.balsa.raft.core.Role;
@@ -26,6 +27,7 @@ import io.balsa.raft.internal.status.NodeEvents;
 import io.balsa.raft.internal.status.ResignationNotice;
 import io.balsa.raft.internal.status.Stages;
 import io.balsa.raft.internal.status.StateChecks;
+import io.balsa.raft.internal.status.VersionHistory;
 import io.balsa.raft.internal.thread.NodeThread;
 import io.balsa.raft.spi.Membership;
 import io.balsa.raft.spi.RaftLog;
@@ -52,6 +54,8 @@ final class NodeEffects implements Effects, Rows.Table {
     private final NodeEvents events;
     private final Attendance attendance;
     private final PublishedLeadership leadership;
+    private final Configurations configurations;
+    private final VersionHistory versions;
 
     private Proposals<?> proposals;
     private Reads reads;
@@ -59,12 +63,15 @@ final class NodeEffects implements Effects, Rows.Table {
     /** The latest configuration in the log, which may be uncommitted. */
     private Members newest;
 
-    NodeEffects(RaftLog log, VoteStore votes, PeerParts peers, StateParts<?> state, int windowBytes, Members newest,
-                NodeEvents events, PublishedLeadership leadership) {
+    NodeEffects(RaftLog log, VoteStore votes, PeerParts peers, StateParts<?> state, int windowBytes,
+                Configurations configurations, VersionHistory versions, NodeEvents events,
+                PublishedLeadership leadership) {
         this.log = log;
         this.votes = votes;
         this.windowBytes = windowBytes;
-        this.newest = newest;
+        this.configurations = configurations;
+        this.versions = versions;
+        newest = (Members) configurations.newest();
         this.events = events;
         this.leadership = leadership;
         links = peers.links;
@@ -136,12 +143,13 @@ final class NodeEffects implements Effects, Rows.Table {
 
     @Override
     public void appendConfiguration(long index, long term, Configuration configuration) {
-        final byte[] bytes = ((Members) configuration).membership().encode();
+        final byte[] bytes = VersionHistory.entryOf(newest.membership(), ((Members) configuration).membership());
         AppendCheck.requireAt(index, log.append(term, RaftLog.CONFIGURATION, new UnsafeBuffer(bytes), 0, bytes.length));
     }
 
     @Override
     public void configured(long index, Configuration configuration) {
+        versions.onConfigured(index, newest.membership(), ((Members) configuration).membership());
         newest = (Members) configuration;
         credentials.configured(newest);
         replay.configured(index, newest);
@@ -156,15 +164,22 @@ final class NodeEffects implements Effects, Rows.Table {
     @Override
     public void resetLog(long index, long term) {
         stages.end();
+        versions.onLogReset(index);
         log.reset(index, term);
     }
 
     @Override
     public void sendSnapshot(int to, long term, long nextIndex, long nowNs) {
         final int row = links.rowOf(to);
-        if (links.isKnown(row) && credentials.knowsLevel(row)) {
-            sender.send(row, term, nextIndex, credentials.snapshotRoom(row), nowNs);
+        if (links.isKnown(row) && credentials.canRead(row)) {
+            sender.send(row, term, nextIndex, leastSnapshotIndex(to), credentials.snapshotRoom(row), nowNs);
         }
+    }
+
+    @Override
+    public long leastSnapshotIndex(int to) {
+        return newest.version() == 0 ? 0
+            : versions.indexOfRaiseTo(credentials.versions().of(links.rowOf(to)).range().oldest());
     }
 
     @Override
@@ -201,7 +216,7 @@ final class NodeEffects implements Effects, Rows.Table {
     public long sendAppendEntries(int to, long term, long round, long prevLogIndex, long prevLogTerm,
                                   long leaderCommit, long matchIndex, long lastIndex) {
         final int row = links.rowOf(to);
-        if (!links.isKnown(row) || !credentials.knowsLevel(row)) {
+        if (!links.isKnown(row) || !credentials.canRead(row)) {
             return NOT_CONNECTED;
         }
         final Window window = windows[row];
@@ -252,6 +267,7 @@ final class NodeEffects implements Effects, Rows.Table {
     @Override
     public void commitTo(long index) {
         stages.committed(index);
+        versions.onCommit(index, configurations);
         leadership.onCommit(index);
         applier.commitTo(index);
     }

@@ -78,7 +78,7 @@ public final class NodeReports {
                 .map(time -> time.watch().read()).orElse(RaftMetrics.ClockOffsets.NONE),
             parts.reads.leaseCounts(),
             parts.sessions == null ? RaftMetrics.Replies.NONE : parts.sessions.machine.replies(),
-            RaftMetrics.PendingForce.NONE, parts.effects.meters().startedEarly());
+            RaftMetrics.PendingForce.NONE, parts.effects.meters().startedEarly(), parts.identity.versions.report());
     }
 
     /** Updates the loop's last metrics with what a loop that waits for a force cannot report. */
@@ -89,7 +89,7 @@ public final class NodeReports {
             status.leaderId() == NO_LEADER ? OptionalLong.empty() : last.leaderCommitIndex(), last.elections(),
             last.calls(), last.stages(), last.disk(), leads ? last.followers() : List.of(),
             leads ? last.clockOffsets() : RaftMetrics.ClockOffsets.NONE, last.leases(), last.replies(),
-            force, last.earlyElections());
+            force, last.earlyElections(), last.versions());
     }
 
     /**

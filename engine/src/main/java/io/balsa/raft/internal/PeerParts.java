@@ -58,7 +58,8 @@ final class PeerParts {
         trouble = new QuorumTrouble(rows, identity.durability(), 2 * electionTimeoutNs);
         links = new Links(rows, storage.boot(), config.heartbeatInterval().toNanos(), nowNs);
         checks = new StateChecks(config.nodeId(), rows, config.stateHashEvery(), voterRows, isMajority, events);
-        credentials = new Credentials(links, startup.configurations, Math.min(storage.newestLevel(), Levels.newest()));
+        credentials = new Credentials(links, startup.configurations, Math.min(storage.newestLevel(), Levels.newest()),
+            startup.versions);
         addresses = new PeerAddresses(transport, links, config.nodeId());
         replay = new MembershipReplay(core, links, addresses, (Members) startup.configurations.newest());
         outbox = new Outbox(transport, log, links, checks, identity.clusterId(), config.nodeId(), storage.boot(),

@@ -12,8 +12,11 @@ import io.balsa.raft.core.RaftCore;
 import io.balsa.raft.core.Rows;
 import io.balsa.raft.core.Settings;
 import io.balsa.raft.internal.apply.MarkedState;
+import io.balsa.raft.internal.identity.FirstVersion;
 import io.balsa.raft.internal.identity.Reinstatement;
 import io.balsa.raft.internal.status.Members;
+import io.balsa.raft.internal.status.VersionHistory;
+import io.balsa.raft.internal.status.VersionRange;
 import io.balsa.raft.shared.FileFailures;
 import io.balsa.raft.spi.Durability;
 import io.balsa.raft.spi.GuardedLogger;
@@ -42,6 +45,8 @@ final class Startup {
     /** Present if the member starts from its {@linkplain StateMark marked} state on disk. */
     final Optional<StateMark> mark;
     final Configurations configurations;
+    final VersionRange versions;
+    final VersionHistory history = new VersionHistory();
     final long commitIndex;
     final Reinstatement reinstatement;
     private final RaftConfig config;
@@ -56,6 +61,7 @@ final class Startup {
      */
     Startup(RaftConfig config, Storage storage, VoteStore votes, StateMachine<?> stateMachine) {
         requireFit(config, storage);
+        versions = VersionRange.of(stateMachine);
         this.config = config;
         this.storage = storage;
         this.votes = votes;
@@ -65,13 +71,17 @@ final class Startup {
         final Optional<Storage.Committed> origin = origin(storage, mark);
         final RecoveredLog recovered = recoveredLog(log, origin, onDisk.isPresent());
         terms = recovered.terms();
-        configurations = configurations(config, storage, mark, recovered.leadsToSnapshot());
+        configurations = configurations(config, storage, mark, recovered.leadsToSnapshot(), history);
+        history.endRecovery(recovered.leadsToSnapshot() ? log.firstIndex() - 1 : origin.orElseThrow().index(),
+            ((Members) configurations.newest()).version());
+        requireVersions(origin);
         onDisk.ifPresent(state -> state.begin(mark));
         storage.noteStateOnDisk(onDisk.isPresent());
         if (!recovered.leadsToSnapshot()) {
             origin.ifPresent(entry -> log.reset(entry.index(), entry.term()));
         }
         commitIndex = commitIndex(storage, terms, origin);
+        history.onCommit(commitIndex, configurations);
         reinstatement = new Reinstatement(storage, configurations, commitIndex, config.rebuild());
         settings = settings(config, reinstatement.identity());
     }
@@ -115,6 +125,27 @@ final class Startup {
         }
     }
 
+    /** Throws if this program is too old or too new for the directory. It must precede all changes to the state. */
+    private void requireVersions(Optional<Storage.Committed> origin) {
+        final Members newest = (Members) configurations.newest();
+        versions.requireNotTooOld(newest.version());
+        if (origin.isPresent()) {
+            versions.requireNotTooNew(((Members) configurations.at(origin.get().index())).version());
+        } else if (newest.level() > Levels.FIRST) {
+            versions.requireNotTooNew(history.first());
+        } else if (versions.oldest() > 0 && !FirstVersion.holdsOnlyNoOps(storage.log())) {
+            versions.requireNotTooNew(0);
+        }
+        if (newest.level() == Levels.FIRST && storage.upgradesByItself()) {
+            final int first = config.noOpPerTerm() ? Math.min(config.foundingVersion(), versions.newest()) : 0;
+            if (!versions.contains(first)) {
+                throw new IllegalArgumentException("this group is to begin at version " + first + ", and the state"
+                    + " machine knows " + versions + ": "
+                    + (config.noOpPerTerm() ? "correct foundingVersion" : "turn noOpPerTerm on"));
+            }
+        }
+    }
+
     /**
      * Throws {@code RaftException} if {@code transport} lacks the address of a configured peer. It checks neither a
      * shared transport nor a group of {@linkplain Levels level} 2 or higher, which learns addresses from the log and
@@ -140,13 +171,14 @@ final class Startup {
      * @throws RaftException when the directory was made for other founders
      */
     private static Configurations configurations(RaftConfig config, Storage storage, Optional<StateMark> mark,
-                                                 boolean leadsToSnapshot) {
+                                                 boolean leadsToSnapshot, VersionHistory history) {
         final Configurations configurations = mark.map(StateMark::members)
             .orElseGet(() -> storage.snapshots().newest().flatMap(storage.snapshots()::membersOf))
             .map(entry -> new Configurations(entry.index(), new Members(entry.membership())))
             .orElseGet(() -> new Configurations(0, founders(config, storage.identity())));
         if (leadsToSnapshot) {
             storage.log().recoveredConfigurations((index, term, kind, buffer, offset, length) -> {
+                history.onRecovered(index, buffer, offset, length);
                 if (index > configurations.newestIndex()) {
                     configurations.append(index, new Members(Membership.decode(buffer, offset, length)));
                 }

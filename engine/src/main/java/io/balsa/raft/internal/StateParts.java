@@ -55,10 +55,10 @@ final class StateParts<R> {
             clock, config.applyBudget().toNanos(), config.heartbeatInterval().toNanos() / 2);
         sender = new SnapshotSender(peers.outbox, storage.snapshots(), snapshots, offLoop.new Lane(),
             peers.links, config.snapshotBytesPerSecond(), config.electionTimeout().toNanos(), log);
-        snapshots.nameMembersBy(configurations);
+        snapshots.nameMembersBy(configurations, startup.history);
         applier.call().passOver(config.passedOver());
         applier.call().warnAs(storage.groupName() + "-" + config.nodeId());
-        applier.takeLevelsFrom(index -> ((Members) configurations.at(index)).level());
+        applier.takeMembersFrom(index -> ((Members) configurations.at(index)).membership());
         if (startup.mark.isEmpty()) {
             snapshots.newest().ifPresent(applier::restore);
         }

@@ -33,6 +33,7 @@ import io.balsa.raft.internal.snapshot.Snapshots;
 import io.balsa.raft.internal.status.Members;
 import io.balsa.raft.internal.status.NodeEvents;
 import io.balsa.raft.internal.status.Stages;
+import io.balsa.raft.internal.status.VersionHistory;
 import io.balsa.raft.internal.thread.LoopOwner;
 import io.balsa.raft.spi.Membership;
 import io.balsa.raft.spi.RaftLog;
@@ -57,6 +58,7 @@ public final class Wiring<R> {
     public final Snapshots snapshots;
     public final Stages stages;
     public final PublishedLeadership leadership;
+    public final VersionHistory versions;
     public final Attendance attendance;
     public final Inbox inbox;
     public final Drain drain;
@@ -104,6 +106,7 @@ public final class Wiring<R> {
         final Startup startup = new Startup(config, storage, votes, stateMachine);
         log = storage.log();
         configurations = startup.configurations;
+        versions = startup.history;
         peers = new PeerParts(config, storage, transport, startup, this::core, events, resources.heapBytes(), nowNs);
         state = new StateParts<>(config, storage, stateMachine, startup, peers, events, loopOwner, offLoopExecutor,
             applyClock, resources.stageDigits(), nowNs);
@@ -111,13 +114,15 @@ public final class Wiring<R> {
         state.applier.commitTo(startup.commitIndex);
         leadership =
             new PublishedLeadership(config, peers.links, configurations, votes.currentTerm(), startup.commitIndex);
-        effects = new NodeEffects(log, votes, peers, state, config.windowBytes(), newestMembers(), events, leadership);
+        effects = new NodeEffects(log, votes, peers, state, config.windowBytes(), configurations, versions, events,
+            leadership);
         core = startup.newCore(peers.rows, effects, random, nowNs);
         peers.credentials.configured(newestMembers());
         peers.addresses.fillIn(newestMembers());
         Startup.requirePeers(config, newestMembers(), transport);
 
-        identity = new IdentityParts(config, storage, transport, startup, core, peers, nowNs);
+        identity = new IdentityParts(config, storage, transport, startup, core, peers, state.snapshots::storedVersion,
+            nowNs);
         calls = new CallParts<>(config, storage, transport, stateMachine, core, configurations, peers, state, identity,
             () -> this.nowNs, resources);
         effects.answerTo(calls.proposals, calls.reads);
@@ -128,7 +133,7 @@ public final class Wiring<R> {
                 levels, this::isCaughtUp, random, resources.alarm())
             : null;
         feeds = new Feeds(new FeedOrigin(storage.identity().clusterId(), core, configurations, this::readBarrier),
-            config.maxPending(), core, log, state.applier, stateMachine);
+            config.maxPending(), core, log, state.applier, stateMachine, versions);
         drain = new Drain(calls, sessions);
         receiver = new SnapshotReceiver(core, peers.outbox, peers.links, storage.snapshots(), state.snapshots,
             state.applier::catchUpTo, state.offLoop.new Lane(), Members.founding(config.members()));

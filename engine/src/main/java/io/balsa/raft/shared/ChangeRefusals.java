@@ -18,6 +18,10 @@ public final class ChangeRefusals {
     public static final String LEVEL_STAYS = "the group stays at level ";
     /** Marks a member in that list whose program is too old. */
     public static final String KNOWS_LEVEL = " knows level ";
+    /** Begins the refusal of a raise, which goes on to list the members that are silent or unfit. */
+    public static final String VERSION_STAYS = "the group stays at version ";
+    /** Marks an unfit member in that list. */
+    public static final String KNOWS = " knows ";
 
     private static final List<String> TEMPORARY =
         List.of(CLOSED, STOPPING, UNDER_WAY, OVERTAKEN, NO_MAJORITY, AWAITS_FOUNDERS);
@@ -28,6 +32,7 @@ public final class ChangeRefusals {
     /** Returns whether the obstacle ends once the members run and other changes are complete. */
     public static boolean isTemporary(String reason) {
         return TEMPORARY.stream().anyMatch(reason::startsWith)
-            || (reason.startsWith(LEVEL_STAYS) && !reason.contains(KNOWS_LEVEL));
+            || (reason.startsWith(LEVEL_STAYS) && !reason.contains(KNOWS_LEVEL))
+            || (reason.startsWith(VERSION_STAYS) && !reason.substring(0, reason.indexOf(';') + 1).contains(KNOWS));
     }
 }

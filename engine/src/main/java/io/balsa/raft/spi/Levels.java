@@ -62,6 +62,8 @@ public final class Levels {
     public static final int JOINED_COPIES = 8;
     /** Consecutive commands of a session that share one header in the log. */
     public static final int RUNS = 9;
+    /** A {@linkplain Versioned version} above 0 in the membership, which only members that declare it are sent. */
+    public static final int VERSIONS = 9;
 
     private static final int NEWEST = RUNS;
 

@@ -15,15 +15,17 @@ import org.agrona.concurrent.UnsafeBuffer;
  * Lists all members of a group, as a log entry or a snapshot header stores them. Little endian:
  *
  * <pre>
- *  | version 1 | level 1 | count 2 | members, by id |
+ *  | format 1 | level 1 | count 2 | members, by id |
  *  member:     | id 2 | roles 1 | store 8 | length 2 | address, UTF-8 |
- *  version 3 ends with | lease, ms 4 | priority 1, for each member |
- *  from level 8 on, every version ends with | founding 8 |
+ *  format 4 has | version 2 | former version 2 | before the members
+ *  formats 3 and 4 end with | lease, ms 4 | priority 1, for each member |
+ *  from level 8 on, every format ends with | founding 8 |
  * </pre>
  *
  * {@code roles} adds up 1 for {@link Member#votes}, 2 for {@link Member#voted} and 4 for {@link Member#willVote}.
- * {@code version} is 1 up to level 2, and 2 above it: the programs of level 2 check only the version. It is 3
- * where there is a lease or a priority, which need {@link Levels#LEADER_POLICY}.
+ * {@code format} is 1 up to level 2, and 2 above it: the programs of level 2 check only the format. It is 3
+ * where there is a lease or a priority, which need {@link Levels#LEADER_POLICY}, and 4 where the version is above 0.
+ * The former version differs from the version only in the log entry of a raise.
  *
  * <p>This record and {@link Member} hold a group's settings and may gain components, so they do not suit record
  * patterns. Store a membership with {@link #encode}, which omits nothing.
@@ -34,8 +36,9 @@ import org.agrona.concurrent.UnsafeBuffer;
  *                 a group without leases
  * @param founding the random id that the group gets with {@link Levels#FOUNDING} and then keeps, or
  *                 {@link #NO_FOUNDING}. It differs between groups that were founded under one cluster id
+ * @param version  the {@linkplain Versioned version} of the state machine's rules, 0 to 65,535
  */
-public record Membership(int level, List<Member> members, Duration lease, long founding) {
+public record Membership(int level, List<Member> members, Duration lease, long founding, int version) {
     /**
      * Level 2, which was the newest level when this constant was introduced. It does not follow later levels.
      *
@@ -50,13 +53,16 @@ public record Membership(int level, List<Member> members, Duration lease, long f
     /** Stands for the id of the founding while the group has none. */
     public static final long NO_FOUNDING = 0;
 
-    private static final int FIRST_VERSION = 1;
-    private static final int LAST_LEVEL_OF_FIRST_VERSION = 2;
+    private static final int FIRST_FORMAT = 1;
+    private static final int LAST_LEVEL_OF_FIRST_FORMAT = 2;
     /** The format above level 2 for a group without a lease or priorities. */
-    private static final int PLAIN_VERSION = 2;
-    /** The newest format, which is written only for a group with a lease or a priority. */
-    private static final int VERSION = 3;
+    private static final int PLAIN_FORMAT = 2;
+    /** The format of a group at version 0 that has a lease or a priority. */
+    private static final int POLICY_FORMAT = 3;
+    /** The newest format. Version 1.3.0 cannot read it, so it is written only above version 0. */
+    private static final int VERSIONED_FORMAT = 4;
     private static final int HEADER_BYTES = 4;
+    private static final int VERSION_BYTES = 2 * Short.BYTES;
     /** The encoded length of a member, without the bytes of its address and priority. */
     private static final int FIXED_MEMBER_BYTES = 13;
     private static final int VOTES = 1;
@@ -67,7 +73,7 @@ public record Membership(int level, List<Member> members, Duration lease, long f
 
     /**
      * Sorts the members by id, and checks each value against its bounds. It also refuses a repeated id, and a lease,
-     * priority or founding that {@code level} does not allow.
+     * priority, founding or version that {@code level} does not allow.
      */
     public Membership {
         members = members.stream().sorted(Comparator.comparingInt(Member::id)).toList();
@@ -82,6 +88,14 @@ public record Membership(int level, List<Member> members, Duration lease, long f
             "a lease or a priority needs level " + Levels.LEADER_POLICY + ", not " + level);
         require(level >= Levels.FOUNDING || founding == NO_FOUNDING,
             "the id of a founding needs level " + Levels.FOUNDING + ", not " + level);
+        require(version >= 0 && version <= 0xFFFF, "version: 0 to 65535, not " + version);
+        require(level >= Levels.VERSIONS || version == 0,
+            "a version above 0 needs level " + Levels.VERSIONS + ", not " + level);
+    }
+
+    /** Lists the members of a group at version 0. */
+    public Membership(int level, List<Member> members, Duration lease, long founding) {
+        this(level, members, lease, founding, 0);
     }
 
     /** Lists the members of a group whose founding has no id. */
@@ -91,7 +105,7 @@ public record Membership(int level, List<Member> members, Duration lease, long f
 
     /**
      * Lists the members of a group without leases. To copy a membership, use the {@code with} methods, which keep the
-     * lease and the founding.
+     * lease, the founding and the version.
      */
     public Membership(int level, List<Member> members) {
         this(level, members, Duration.ZERO);
@@ -177,26 +191,43 @@ public record Membership(int level, List<Member> members, Duration lease, long f
     }
 
     /**
-     * Returns the same members at another level. Below {@code Levels.FOUNDING} the id of the founding is dropped. Below
-     * {@code Levels.LEADER_POLICY}, a lease or a priority causes an {@code IllegalArgumentException}.
+     * Returns the same members at another level. Below {@code Levels.FOUNDING} the id of the founding is dropped. A
+     * lease, a priority or a version that the level does not allow causes an {@code IllegalArgumentException}.
      */
     public Membership withLevel(int newLevel) {
-        return new Membership(newLevel, members, lease, newLevel < Levels.FOUNDING ? NO_FOUNDING : founding);
+        return new Membership(newLevel, members, lease, newLevel < Levels.FOUNDING ? NO_FOUNDING : founding, version);
     }
 
-    /** Returns other members with the same level, lease and founding. */
+    /** Returns other members with the same level, lease, founding and version. */
     public Membership withMembers(List<Member> newMembers) {
-        return new Membership(level, newMembers, lease, founding);
+        return new Membership(level, newMembers, lease, founding, version);
     }
 
     /** Returns a copy with another lease. A lease above zero needs {@code Levels.LEADER_POLICY}. */
     public Membership withLease(Duration newLease) {
-        return new Membership(level, members, newLease, founding);
+        return new Membership(level, members, newLease, founding, version);
     }
 
     /** Returns a copy with another id of the founding. Any id but {@code NO_FOUNDING} needs {@code Levels.FOUNDING}. */
     public Membership withFounding(long newFounding) {
-        return new Membership(level, members, lease, newFounding);
+        return new Membership(level, members, lease, newFounding, version);
+    }
+
+    /** Returns a copy with another version. One above 0 needs {@code Levels.VERSIONS}. */
+    public Membership withVersion(int newVersion) {
+        return new Membership(level, members, lease, founding, newVersion);
+    }
+
+    private int format() {
+        if (version > 0) {
+            return VERSIONED_FORMAT;
+        }
+        return hasPolicy(members, lease) ? POLICY_FORMAT
+            : level <= LAST_LEVEL_OF_FIRST_FORMAT ? FIRST_FORMAT : PLAIN_FORMAT;
+    }
+
+    private static int headerBytes(int format) {
+        return HEADER_BYTES + (format == VERSIONED_FORMAT ? VERSION_BYTES : 0);
     }
 
     private static int foundingBytes(int level) {
@@ -209,17 +240,21 @@ public record Membership(int level, List<Member> members, Duration lease, long f
 
     /** Returns the bytes that a log entry or a snapshot header stores. */
     public byte[] encode() {
-        final int version =
-            hasPolicy(members, lease) ? VERSION : level <= LAST_LEVEL_OF_FIRST_VERSION ? FIRST_VERSION : PLAIN_VERSION;
-        int length = HEADER_BYTES + (version == VERSION ? Integer.BYTES + members.size() : 0) + foundingBytes(level);
+        final int format = format();
+        int length =
+            headerBytes(format) + (format >= POLICY_FORMAT ? Integer.BYTES + members.size() : 0) + foundingBytes(level);
         for (final Member member : members) {
             length += FIXED_MEMBER_BYTES + member.address.getBytes(StandardCharsets.UTF_8).length;
         }
         final UnsafeBuffer bytes = new UnsafeBuffer(new byte[length]);
-        bytes.putByte(0, (byte) version);
+        bytes.putByte(0, (byte) format);
         bytes.putByte(1, (byte) level);
         bytes.putShort(2, (short) members.size(), ORDER);
-        int at = HEADER_BYTES;
+        if (format == VERSIONED_FORMAT) {
+            bytes.putShort(HEADER_BYTES, (short) version, ORDER);
+            bytes.putShort(HEADER_BYTES + Short.BYTES, (short) version, ORDER);
+        }
+        int at = headerBytes(format);
         for (final Member member : members) {
             final byte[] address = member.address.getBytes(StandardCharsets.UTF_8);
             bytes.putShort(at, (short) member.id, ORDER);
@@ -229,7 +264,7 @@ public record Membership(int level, List<Member> members, Duration lease, long f
             bytes.putBytes(at + FIXED_MEMBER_BYTES, address);
             at += FIXED_MEMBER_BYTES + address.length;
         }
-        if (version == VERSION) {
+        if (format >= POLICY_FORMAT) {
             bytes.putInt(at, (int) lease.toMillis(), ORDER);
             for (int i = 0; i < members.size(); i++) {
                 bytes.putByte(at + Integer.BYTES + i, (byte) members.get(i).priority);
@@ -247,10 +282,11 @@ public record Membership(int level, List<Member> members, Duration lease, long f
      * @throws RaftException when a newer program wrote it, or it is damaged
      */
     public static Membership decode(DirectBuffer bytes, int offset, int length) {
-        final int version = length < HEADER_BYTES ? 0 : bytes.getByte(offset);
-        if (version < FIRST_VERSION || version > VERSION) {
-            throw new RaftException("the members of this group are written in version " + version
-                + ", this program reads up to version " + VERSION + ": start the program that the other members run");
+        final int format = length < HEADER_BYTES ? 0 : bytes.getByte(offset);
+        if (format < FIRST_FORMAT || format > VERSIONED_FORMAT) {
+            throw new RaftException("the members of this group are written in version " + format
+                + ", this program reads up to version " + VERSIONED_FORMAT
+                + ": start the program that the other members run");
         }
         Levels.requireKnown(bytes.getByte(offset + 1) & 0xFF, Levels.newest());
         try {
@@ -261,7 +297,7 @@ public record Membership(int level, List<Member> members, Duration lease, long f
     }
 
     /**
-     * Decodes bytes whose version and level the caller has checked. A wrong length throws {@code RaftException}, and an
+     * Decodes bytes whose format and level the caller has checked. A wrong length throws {@code RaftException}, and an
      * invalid value {@code IllegalArgumentException}.
      */
     private static Membership decodeSound(DirectBuffer bytes, int offset, int length) {
@@ -270,8 +306,10 @@ public record Membership(int level, List<Member> members, Duration lease, long f
         require(count <= MOST_MEMBERS, "members: at most " + MOST_MEMBERS + ", not " + count);
         final List<Member> members = new ArrayList<>();
         final int end = offset + length - foundingBytes(level);
-        int at = offset + HEADER_BYTES;
+        final int format = bytes.getByte(offset);
+        int at = offset + headerBytes(format);
         requireWhole(at <= end);
+        final int version = format == VERSIONED_FORMAT ? bytes.getShort(offset + HEADER_BYTES, ORDER) & 0xFFFF : 0;
         final long founding = level >= Levels.FOUNDING ? bytes.getLong(end, ORDER) : NO_FOUNDING;
         for (int i = 0; i < count; i++) {
             requireWhole(end - at >= FIXED_MEMBER_BYTES);
@@ -283,7 +321,7 @@ public record Membership(int level, List<Member> members, Duration lease, long f
                 bytes.getStringWithoutLengthUtf8(at + FIXED_MEMBER_BYTES, addressLength)));
             at += FIXED_MEMBER_BYTES + addressLength;
         }
-        if (bytes.getByte(offset) < VERSION) {
+        if (format < POLICY_FORMAT) {
             requireWhole(at == end);
             return new Membership(level, members, Duration.ZERO, founding);
         }
@@ -291,7 +329,7 @@ public record Membership(int level, List<Member> members, Duration lease, long f
         for (int i = 0; i < count; i++) {
             members.set(i, members.get(i).withPriority(bytes.getByte(at + Integer.BYTES + i) & 0xFF));
         }
-        return new Membership(level, members, Duration.ofMillis(bytes.getInt(at, ORDER)), founding);
+        return new Membership(level, members, Duration.ofMillis(bytes.getInt(at, ORDER)), founding, version);
     }
 
     private static void requireWhole(boolean whole) {

@@ -12,7 +12,8 @@ import org.jspecify.annotations.Nullable;
  * Applies the replicated commands. Within one process, commands are applied in log order, each at most once; those that
  * a snapshot covers, at start or when one comes in from another node, are not applied at all: {@link #restore} brings
  * their effect. It must be deterministic: state and result may depend on the commands applied so far and on nothing
- * else, neither clock nor random numbers nor the iteration order of a hash table.
+ * else, neither clock nor random numbers nor the iteration order of a hash table. Old commands are applied again at
+ * each start, so a release that changes what one does must be {@link Versioned}.
  *
  * <p>The node calls it from one thread at a time, though not always from the same one, and what one call wrote the next
  * one sees: it needs no lock of its own, and must keep nothing in thread locals. A call may be slow. The node goes on
@@ -127,6 +128,14 @@ public interface StateMachine<R extends @Nullable Object> {
      */
     default Optional<OnDisk> onDisk() {
         return this instanceof OnDisk disk ? Optional.of(disk) : Optional.empty();
+    }
+
+    /**
+     * Returns this state machine if it implements {@link Versioned}, and otherwise empty. A wrapper must forward this
+     * call to the state machine that it wraps.
+     */
+    default Optional<Versioned> versioned() {
+        return this instanceof Versioned versioned ? Optional.of(versioned) : Optional.empty();
     }
 
     /** Holds the state of one moment for a snapshot. Later commands do not change it. */

@@ -41,6 +41,19 @@ class MembershipTest {
     }
 
     @Test
+    void aVersionHasAFormatOfItsOwnAndSurvivesEveryCopy() {
+        final Membership plain = new Membership(Levels.VERSIONS, MEMBERS.members()).withFounding(7);
+        final Membership raised = plain.withVersion(65_535);
+        final byte[] bytes = raised.encode();
+        assertEquals(2, plain.encode()[0]);
+        assertEquals("0409" + "0" + MEMBERS.members().size() + "00ffffffff", HexFormat.of().formatHex(bytes, 0, 8));
+        assertEquals(raised, Membership.decode(new UnsafeBuffer(bytes), 0, bytes.length));
+        assertEquals(raised, raised.withMembers(raised.members()).withLease(raised.lease()).withFounding(7)
+            .withLevel(Levels.VERSIONS));
+        assertThrows(IllegalArgumentException.class, () -> raised.withLevel(Levels.VERSIONS - 1));
+    }
+
+    @Test
     @DisplayName("bytes that are cut, too many or of a newer version are refused, and the message says what to do")
     void bytesThatAreNotMembersAreRefused() {
         final byte[] bytes = MEMBERS.encode();
@@ -50,10 +63,10 @@ class MembershipTest {
         }
         final byte[] longer = HexFormat.of().parseHex(BYTES + "00");
         assertThrows(RaftException.class, () -> Membership.decode(new UnsafeBuffer(longer), 0, longer.length));
-        bytes[0] = 4;
+        bytes[0] = 5;
         final RaftException newer =
             assertThrows(RaftException.class, () -> Membership.decode(new UnsafeBuffer(bytes), 0, bytes.length));
-        assertTrue(newer.getMessage().contains("version 4"), newer.getMessage());
+        assertTrue(newer.getMessage().contains("version 5"), newer.getMessage());
         assertTrue(newer.getMessage().contains("start the program"), newer.getMessage());
     }
 

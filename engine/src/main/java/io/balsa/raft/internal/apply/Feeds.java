@@ -8,6 +8,7 @@ import java.util.concurrent.CompletableFuture;
 import io.balsa.raft.Feed;
 import io.balsa.raft.core.RaftCore;
 import io.balsa.raft.internal.session.SessionEntry;
+import io.balsa.raft.internal.status.VersionHistory;
 import io.balsa.raft.internal.thread.Mailbox;
 import io.balsa.raft.shared.FileFailures;
 import io.balsa.raft.spi.RaftLog;
@@ -39,6 +40,7 @@ public final class Feeds {
     private final RaftLog log;
     private final Applier<?> applier;
     private final FeedHorizon horizon;
+    private final VersionHistory versions;
     private final Mailbox<FeedRequest> asked = new Mailbox<>(request -> request.refuse(STOPPED));
     private final Queue<FeedRequest> waiting = new ArrayDeque<>();
     private final SessionEntry sessionEntry = new SessionEntry();
@@ -53,7 +55,8 @@ public final class Feeds {
 
     /** Creates a feed at which up to {@code maxWaiting} requests may wait at once. */
     public Feeds(FeedOrigin origin, int maxWaiting, RaftCore core, RaftLog log, Applier<?> applier,
-                 StateMachine<?> machine) {
+                 StateMachine<?> machine, VersionHistory versions) {
+        this.versions = versions;
         this.origin = origin;
         this.maxWaiting = maxWaiting;
         this.core = core;
@@ -192,7 +195,7 @@ public final class Feeds {
     private boolean copy(long index, long term, byte kind, DirectBuffer buffer, int offset, int length) {
         final FeedRequest request = served;
         final int bytes = Applier.ENTRY_BYTES + length;
-        request.isFull = request.hasMoved() && request.bytes + bytes > request.maxBytes;
+        request.isFull |= request.hasMoved() && request.bytes + bytes > request.maxBytes;
         if (request.isFull || bytesLeft <= 0) {
             return false;
         }
@@ -216,6 +219,8 @@ public final class Feeds {
         request.term = term;
         request.bytes += bytes;
         bytesLeft -= bytes;
+        // All entries of a batch have one version.
+        request.isFull = kind == RaftLog.CONFIGURATION && versions.at(index).orElse(0) > 0;
         return true;
     }
 

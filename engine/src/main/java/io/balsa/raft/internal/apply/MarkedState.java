@@ -72,6 +72,8 @@ public final class MarkedState {
      * @throws RaftException when the state contradicts the mark, or the state machine offers no view
      */
     public void begin(Optional<StateMark> mark) {
+        final int version = mark.flatMap(StateMark::members).map(entry -> entry.membership().version()).orElse(0);
+        machine.versioned().ifPresent(versioned -> versioned.onVersion(version, version));
         try {
             if (mark.isPresent()) {
                 resume(mark.get());

@@ -21,6 +21,7 @@ import io.balsa.raft.core.Administration;
 import io.balsa.raft.core.Configurations;
 import io.balsa.raft.core.RaftCore;
 import io.balsa.raft.core.Role;
+import io.balsa.raft.internal.identity.MemberVersions;
 import io.balsa.raft.internal.identity.MissingVotes;
 import io.balsa.raft.internal.identity.PeerAddresses;
 import io.balsa.raft.internal.identity.Registrar;
@@ -52,6 +53,7 @@ public final class Changes {
     private final Configurations configurations;
     private final Registrar registrar;
     private final Upgrades upgrades;
+    private final MemberVersions versions;
     private final MissingVotes missingVotes;
     private final LongPredicate precedeUpgrade;
     private final Transport transport;
@@ -103,8 +105,10 @@ public final class Changes {
      *     precede the upgrade's entry; it returns false if the upgrade is to wait longer
      */
     public Changes(RaftCore core, Configurations configurations, Registrar registrar, Upgrades upgrades,
-                   MissingVotes missingVotes, Transport transport, PeerAddresses addresses, int longestEntry,
-                   Duration electionTimeout, Reads reads, ForwardedChanges forwarded, LongPredicate precedeUpgrade) {
+                   MemberVersions versions, MissingVotes missingVotes, Transport transport, PeerAddresses addresses,
+                   int longestEntry, Duration electionTimeout, Reads reads, ForwardedChanges forwarded,
+                   LongPredicate precedeUpgrade) {
+        this.versions = versions;
         this.electionTimeout = electionTimeout;
         this.reads = reads;
         this.forwarded = forwarded;
@@ -276,7 +280,7 @@ public final class Changes {
     private boolean advance(Asked one, long nowNs) {
         final Members newest = (Members) configurations.newest();
         final long index = configurations.newestIndex();
-        if (isDone(one.change, newest)) {
+        if (isDone(one, newest)) {
             // A change that has begun was checked then. Its member may have announced another address since.
             return index <= core.commitIndex() && (one.begun || stillLeads(one))
                 && (one.begun || WantedAddress.checkListed(one.change, newest.membership(), transport))
@@ -303,7 +307,11 @@ public final class Changes {
      * An upgrade ends at the newest {@linkplain Levels level} of this node, whose storage may know fewer levels than
      * its program.
      */
-    private boolean isDone(ChangeFields change, Members newest) {
+    private boolean isDone(Asked one, Members newest) {
+        final ChangeFields change = one.change;
+        if (change.isRaise()) {
+            return one.begun ? newest.version() >= change.member() : newest.version() == change.member();
+        }
         return change.kind() == ChangeKind.UPGRADE ? newest.level() >= Math.max(upgrades.target(), Levels.MEMBERS)
             : change.isDone(newest.membership());
     }
@@ -334,7 +342,7 @@ public final class Changes {
      * Leaves {@code one.begun} false if the change has to wait. Throws {@code IllegalArgumentException} to refuse it.
      */
     private void begin(Asked one, Members newest, long nowNs) {
-        if (one.change.kind() == ChangeKind.UPGRADE) {
+        if (one.change.kind() == ChangeKind.UPGRADE && !one.change.isRaise()) {
             final List<String> reasons = upgrades.obstacles(newest.membership(), nowNs);
             refuseIf(!reasons.isEmpty(), upgrades.foundingTrouble().orElse(ChangeRefusals.LEVEL_STAYS + newest.level()
                 + ": " + String.join(", ", reasons) + "; start the newest program on all nodes, then ask again"));
@@ -352,6 +360,12 @@ public final class Changes {
         refuseIf(newest.level() == Levels.FIRST && upgrades.awaitsFounders(newest.voters(), nowNs),
             ChangeRefusals.AWAITS_FOUNDERS + ": start the newest program on all nodes, and ask again; if the group is"
                 + " at level 1 even then, upgrade it first");
+        if (one.change.isRaise()) {
+            final Optional<String> refusal = versions.refuseRaise(one.change.member(), nowNs);
+            refuseIf(refusal.isPresent(), refusal.orElse(""));
+            write(one, new Members(newest.membership().withVersion(one.change.member())), nowNs);
+            return;
+        }
         if (one.change.isPolicy()) {
             refuseIf(newest.level() < Levels.LEADER_POLICY, ForwardedChanges.NEEDS_UPGRADE);
             final Members wanted = new Members(one.change.from(newest.membership()));
@@ -387,7 +401,7 @@ public final class Changes {
      */
     private boolean checkUpgradeDelay(Asked one, int[] founders, long nowNs) {
         one.foundersDeadlineNs = Math.min(one.foundersDeadlineNs, nowNs + upgrades.riseNs());
-        return upgrades.levelOfNewGroup(founders, nowNs) > Levels.FIRST
+        return registrar.mayRise(nowNs)
             || (nowNs < one.foundersDeadlineNs && upgrades.awaitsFounders(founders, nowNs));
     }
 

@@ -11,6 +11,8 @@ import io.balsa.raft.internal.peer.ChangeFields;
 import io.balsa.raft.internal.peer.Links;
 import io.balsa.raft.internal.peer.Outbox;
 import io.balsa.raft.internal.peer.PartAssembly;
+import io.balsa.raft.internal.status.VersionRange;
+import io.balsa.raft.shared.ChangeRefusals;
 import io.balsa.raft.spi.Levels;
 import io.balsa.raft.spi.Membership;
 import io.balsa.raft.spi.RaftException;
@@ -72,6 +74,10 @@ public final class ForwardedChanges {
             outcome.complete(new ChangeOutcome.NotLeader(core.leaderId()));
         } else if (fields.isPolicy() && credentials.speaks(row) < Levels.LEADER_POLICY) {
             outcome.complete(new ChangeOutcome.Refused(NEEDS_UPGRADE));
+        } else if (fields.isRaise() && credentials.versions().of(row).range().newest() == 0) {
+            outcome.complete(new ChangeOutcome.Refused(ChangeRefusals.VERSION_STAYS + "0: node " + core.leaderId()
+                + ChangeRefusals.KNOWS + VersionRange.UNDECLARED + "; start a release that knows version "
+                + fields.member() + " on all members, then ask again"));
         } else if (!fields.isPolicy() && !Membership.holdsAddress(fields.address())) {
             outcome.complete(new ChangeOutcome.Refused(
                 "the address of node " + fields.member() + " is too long: " + fields.address()));

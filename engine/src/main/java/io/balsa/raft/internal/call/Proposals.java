@@ -5,6 +5,7 @@ import java.time.Duration;
 import java.util.Objects;
 import java.util.concurrent.TimeUnit;
 import java.util.function.BooleanSupplier;
+import java.util.function.Supplier;
 
 import io.balsa.raft.Completion;
 import io.balsa.raft.Outcome;
@@ -12,6 +13,7 @@ import io.balsa.raft.RaftConfig;
 import io.balsa.raft.ReadCompletion;
 import io.balsa.raft.Reading;
 import io.balsa.raft.core.RaftCore;
+import io.balsa.raft.internal.identity.FirstVersion;
 import io.balsa.raft.internal.status.Stages;
 import io.balsa.raft.spi.BufferGrowth;
 import io.balsa.raft.spi.MemoryBudget;
@@ -81,6 +83,7 @@ public class Proposals<R> {
     /** The last result of {@code finishCommands}. While it is true, commands from the ring buffer are refused. */
     private boolean drained;
     private @Nullable BooleanSupplier admission;
+    private @Nullable Supplier<FirstVersion.Admission> founding;
     /** How long a new command would wait for those before it; 0 while the state machine keeps up. */
     private volatile long waitNs;
 
@@ -242,6 +245,11 @@ public class Proposals<R> {
         admission = host;
     }
 
+    /** Lets {@code verdicts} hold back or refuse the commands of a new group. It is called before the first cycle. */
+    public void awaitFirstVersion(Supplier<FirstVersion.Admission> verdicts) {
+        founding = verdicts;
+    }
+
     /**
      * Handles up to {@code limit} commands and reads from the ring buffer, and returns their number. A command that
      * finds the log busy stays there, and holds up the reads behind it too.
@@ -384,10 +392,14 @@ public class Proposals<R> {
     }
 
     /**
-     * Returns whether the leader can append a command of this length now, or null if the log lacks the memory. If the
-     * log has room, it asks {@code admission}, whose refusal gives {@code BUSY}.
+     * Returns whether the leader can append a command of this length now, or null if the log lacks the memory or the
+     * group a version. If the log has room, it asks {@code admission}, whose refusal gives {@code BUSY}.
      */
     public RaftLog.@Nullable Room roomFor(int commandLength) {
+        final FirstVersion.Admission verdict = founding == null ? FirstVersion.Admission.TAKE : founding.get();
+        if (verdict != FirstVersion.Admission.TAKE) {
+            return verdict == FirstVersion.Admission.HOLD ? RaftLog.Room.BUSY : null;
+        }
         try {
             final RaftLog.Room room = log.roomFor(commandLength);
             wasLogBusy |= room == RaftLog.Room.BUSY;

@@ -6,6 +6,7 @@ import io.balsa.raft.core.Configurations;
 import io.balsa.raft.core.Rows;
 import io.balsa.raft.internal.peer.Links;
 import io.balsa.raft.internal.status.Members;
+import io.balsa.raft.internal.status.VersionRange;
 import io.balsa.raft.spi.Levels;
 import io.balsa.raft.spi.Membership;
 import io.balsa.raft.wire.Wish;
@@ -14,8 +15,8 @@ import io.balsa.raft.wire.Wish;
  * Decides whose votes and acknowledgements count, from the peers' handshakes and the newest membership.
  *
  * <p>A peer must have the listed storage id: a directory that was wiped, or restored from a copy, has forgotten its
- * promises. It must also know the group's {@linkplain Levels level}, or it could acknowledge entries that it cannot
- * read.
+ * promises. It must also know the group's {@linkplain Levels level} and {@linkplain PeerVersions version}, or it could
+ * acknowledge entries that it cannot read.
  */
 public final class Credentials implements Rows.Table {
     /** Handshake flag, in the envelope's reserved field, which older programs ignore: the sender has sessions. */
@@ -37,6 +38,8 @@ public final class Credentials implements Rows.Table {
     private final Links links;
     private final Configurations configurations;
     private final int ownLevel;
+    private final VersionRange ownVersions;
+    private final PeerVersions versions;
     private final int[] speaks = new int[Rows.MAX];
     private final boolean[] recovers = new boolean[Rows.MAX];
     private final boolean[] lacksSessions = new boolean[Rows.MAX];
@@ -48,11 +51,14 @@ public final class Credentials implements Rows.Table {
     /** The storage id that the newest membership lists for each peer, by {@linkplain Rows row}. */
     private final long[] namedStoreId = new long[Rows.MAX];
     private int level = Levels.FIRST;
+    private int version;
     private boolean hasChanged = true;
 
     /** {@code ownLevel} is the newest level that this member's program and storage know. */
-    public Credentials(Links links, Configurations configurations, int ownLevel) {
+    public Credentials(Links links, Configurations configurations, int ownLevel, VersionRange ownVersions) {
         this.ownLevel = ownLevel;
+        this.ownVersions = ownVersions;
+        versions = new PeerVersions(links.rows());
         this.links = links;
         this.configurations = configurations;
         links.rows().register(this);
@@ -71,11 +77,13 @@ public final class Credentials implements Rows.Table {
         namedStoreId[row] = Membership.ANY_STORE;
     }
 
-    /** Adopts the newest membership, and throws if this member does not know its level. */
+    /** Adopts the newest membership, and throws if this member is too old for its level or version. */
     public void configured(Members members) {
         Levels.requireKnown(members.level(), ownLevel);
+        ownVersions.requireNotTooOld(members.version());
         hasChanged = true;
         level = members.level();
+        version = members.version();
         Arrays.fill(namedStoreId, Membership.ANY_STORE);
         for (final Membership.Member member : members.membership().members()) {
             final int row = links.rowOf(member.id());
@@ -102,6 +110,22 @@ public final class Credentials implements Rows.Table {
         if (isLevelCredible(row)) { // no leader sends this node the entry of a level that it does not know
             Levels.requireKnown(committedLevel[row], ownLevel);
         }
+    }
+
+    /** Records the versions of a peer's present incarnation, and throws if the group has left this program behind. */
+    void onVersions(int row, PeerVersions.Claim claim) {
+        versions.onHello(row, claim);
+        if (isLevelCredible(row)) {
+            ownVersions.requireNotTooOld(claim.committed());
+        }
+    }
+
+    public PeerVersions versions() {
+        return versions;
+    }
+
+    VersionRange ownVersions() {
+        return ownVersions;
     }
 
     /**
@@ -148,13 +172,18 @@ public final class Credentials implements Rows.Table {
      * id.
      */
     public boolean count(int row) {
-        return knowsLevel(row)
+        return canRead(row)
             && (namedStoreId[row] == Membership.ANY_STORE || namedStoreId[row] == links.storeId(row) || recovers[row]);
     }
 
-    /** Returns whether this peer's program knows the group's level. */
-    public boolean knowsLevel(int row) {
-        return level == Levels.FIRST || speaks[row] >= level;
+    /** Returns whether this peer's program knows the group's level and version. */
+    public boolean canRead(int row) {
+        return (level == Levels.FIRST || speaks[row] >= level) && knowsVersion(row);
+    }
+
+    /** Returns whether this peer's program knows the group's version, which a group at level 1 has yet to choose. */
+    public boolean knowsVersion(int row) {
+        return level == Levels.FIRST || versions.of(row).range().contains(version);
     }
 
     /** Returns whether this peer's storage id differs from the listed one, outside an unsafe recovery. */

@@ -81,7 +81,7 @@ public final class FoundingFence implements Rows.Table {
         founders.stream().sorted().forEach(id -> appendShort(hello, id));
     }
 
-    private static void appendShort(HelloEncoder hello, int value) {
+    static void appendShort(HelloEncoder hello, int value) {
         hello.buffer().putShort(hello.limit(), (short) value, ByteOrder.LITTLE_ENDIAN);
         hello.limit(hello.limit() + Short.BYTES);
     }

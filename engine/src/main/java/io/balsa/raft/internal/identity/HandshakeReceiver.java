@@ -155,7 +155,9 @@ public final class HandshakeReceiver {
     /** Handles the handshake of a known peer, and returns false if it is malformed, outdated or refused. */
     public boolean take(MessageHeaderDecoder header, EnvelopeDecoder envelope, int row, DirectBuffer buffer, int offset,
                         int length, long nowNs) {
-        if (!isWellFormed(header, buffer, offset, length)) {
+        final PeerVersions.Claim versions =
+            isWellFormed(header, buffer, offset, length) ? PeerVersions.claimOf(hello, offset + length) : null;
+        if (versions == null) {
             answerAnyIncarnation(row, nowNs);
             return false;
         }
@@ -187,6 +189,7 @@ public final class HandshakeReceiver {
             answerAnyIncarnation(row, nowNs);
             return false;
         }
+        credentials.onVersions(row, versions);
         fence.onHello(row, claim);
         if (founding.isPresent()) {
             founding.get().onHello(row, founders);

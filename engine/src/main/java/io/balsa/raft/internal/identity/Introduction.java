@@ -23,6 +23,7 @@ public final class Introduction implements Outbox.HandshakeWriter {
     private final RaftCore core;
     private final Configurations configurations;
     private final Credentials credentials;
+    private final MemberVersions versions;
     private final StorageFence fence;
     private final Optional<FoundingFence> founding;
     private final PeerAddresses addresses;
@@ -40,12 +41,13 @@ public final class Introduction implements Outbox.HandshakeWriter {
      * @param recovers whether this member is in an unsafe recovery
      * @param address this member's address for its peers
      */
-    public Introduction(RaftCore core, Configurations configurations, Credentials credentials, StorageFence fence,
-                        Optional<FoundingFence> founding, PeerAddresses addresses, Reinstatement reinstatement,
-                        boolean recovers, String address) {
+    public Introduction(RaftCore core, Configurations configurations, Credentials credentials, MemberVersions versions,
+                        StorageFence fence, Optional<FoundingFence> founding, PeerAddresses addresses,
+                        Reinstatement reinstatement, boolean recovers, String address) {
         final Identity identity = reinstatement.identity();
         this.reinstatement = reinstatement;
         this.founding = founding;
+        this.versions = versions;
         this.fence = fence;
         this.core = core;
         this.configurations = configurations;
@@ -75,13 +77,21 @@ public final class Introduction implements Outbox.HandshakeWriter {
         if (founding.isPresent()) {
             founding.get().appendTo(hello);
         }
+        if (statesVersions()) {
+            versions.own().appendTo(hello);
+        }
+    }
+
+    private boolean statesVersions() {
+        return credentials.ownVersions().newest() > 0;
     }
 
     @Override
     public long flags() {
         final Members committed = (Members) configurations.at(configurations.committedIndex(core.commitIndex()));
         return ((long) committed.level() << Credentials.LEVEL_SHIFT) | fence.flags() | reinstatement.flags()
-            | (founding.isPresent() ? FoundingFence.STATES_FOUNDERS : 0);
+            | (founding.isPresent() ? FoundingFence.STATES_FOUNDERS : 0)
+            | (statesVersions() ? PeerVersions.STATES_VERSIONS : 0);
     }
 
     private Wish wish() {

@@ -28,6 +28,7 @@ public final class Registrar {
     private final PeerAddresses addresses;
     private final Member self;
     private final Upgrades upgrades;
+    private final FirstVersion firstVersion;
     private final long founding;
     private long movedNs;
     private long polledNs;
@@ -39,7 +40,9 @@ public final class Registrar {
      * founding if this member raises the group to {@link Levels#FOUNDING}.
      */
     public Registrar(RaftCore core, Configurations configurations, Links links, Credentials credentials,
-                     StorageFence fence, PeerAddresses addresses, Member self, Upgrades upgrades, long founding) {
+                     StorageFence fence, PeerAddresses addresses, Member self, Upgrades upgrades,
+                     FirstVersion firstVersion, long founding) {
+        this.firstVersion = firstVersion;
         this.founding = founding;
         this.fence = fence;
         this.core = core;
@@ -58,13 +61,16 @@ public final class Registrar {
             final Members newest = newest();
             if (newest.level() >= Levels.MEMBERS) {
                 writeChanges(newest, nowNs);
-            } else {
-                final int level = upgrades.levelOfNewGroup(newest.voters(), nowNs);
-                if (level > newest.level()) {
-                    core.administration().change(at(level), nowNs);
-                }
+            } else if (mayRise(nowNs)) {
+                core.administration().change(at(upgrades.levelOfNewGroup(newest.voters(), nowNs)), nowNs);
             }
         }
+    }
+
+    /** Returns whether a group at level 1 is about to get its first membership without an operator. */
+    public boolean mayRise(long nowNs) {
+        final int level = upgrades.levelOfNewGroup(newest().voters(), nowNs);
+        return level > Levels.FIRST && firstVersion.choose(level).isPresent();
     }
 
     private void writeChanges(Members newest, long nowNs) {
@@ -85,9 +91,16 @@ public final class Registrar {
         return (Members) configurations.newest();
     }
 
-    /** Returns the present members at this {@linkplain Levels level}, with their known storage ids and addresses. */
+    /**
+     * Returns the present members at this {@linkplain Levels level}, with their known storage ids and addresses. The
+     * version stays, unless this is the group's first membership.
+     *
+     * @throws IllegalArgumentException when no first version suits all founders
+     */
     public Members at(int level) {
-        final Membership raised = newest().membership().withLevel(level);
+        final int version = newest().level() > Levels.FIRST ? newest().version() : firstVersion.choose(level)
+            .orElseThrow(() -> new IllegalArgumentException(firstVersion.describeFounders()));
+        final Membership raised = newest().membership().withLevel(level).withVersion(version);
         final boolean lacksId = level >= Levels.FOUNDING && raised.founding() == Membership.NO_FOUNDING;
         return updated(new Members(lacksId ? raised.withFounding(founding) : raised), true);
     }

@@ -9,6 +9,7 @@ import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 
 import io.balsa.raft.Change;
+import io.balsa.raft.internal.status.VersionRange;
 import io.balsa.raft.spi.Levels;
 import io.balsa.raft.spi.Membership;
 import io.balsa.raft.spi.Membership.Member;
@@ -17,8 +18,9 @@ import io.balsa.raft.wire.ChangeRequestDecoder;
 import io.balsa.raft.wire.ChangeRequestEncoder;
 
 /**
- * Holds a {@link Change}, a lease or priorities as the message does. Fields that its kind lacks are 0 or empty. A lease
- * has its milliseconds in {@code member}; priorities are lines such as {@code 0=2} in {@code address}.
+ * Holds a {@link Change}, a lease, priorities or a raise as the message does. Fields that its kind lacks are 0 or
+ * empty. A lease has its milliseconds in {@code member}; priorities are lines such as {@code 0=2} in {@code address}. A
+ * raise is an {@code UPGRADE} with its version in {@code member}, which older leaders would mistake.
  *
  * <p>Otherwise {@code member} is the id of the node that the change concerns, and {@code leaving} that of the node
  * which it replaces.
@@ -46,6 +48,14 @@ public record ChangeFields(ChangeKind kind, int member, int leaving, String addr
             .toList());
         return new ChangeFields(ChangeKind.PRIORITIES, 0, 0, checked.members().stream()
             .map(one -> one.id() + "=" + one.priority() + "\n").collect(Collectors.joining()));
+    }
+
+    /** Returns a raise to {@code version}, or throws an {@link IllegalArgumentException} if that is out of range. */
+    public static ChangeFields ofVersion(int version) {
+        if (version < 1 || version > VersionRange.MAX_VERSION) {
+            throw new IllegalArgumentException("version: 1 to " + VersionRange.MAX_VERSION + ", not " + version);
+        }
+        return new ChangeFields(ChangeKind.UPGRADE, version, 0, "");
     }
 
     public static ChangeFields of(Change change) {
@@ -78,6 +88,11 @@ public record ChangeFields(ChangeKind kind, int member, int leaving, String addr
             new ChangeFields(request.kind(), request.member(), request.leaving(), request.address());
         return read.kind != ChangeKind.PRIORITIES || PRIORITIES.matcher(read.address).matches() ? Optional.of(read)
             : Optional.empty();
+    }
+
+    /** Returns whether this change raises the group to the version in {@code member}. */
+    public boolean isRaise() {
+        return kind == ChangeKind.UPGRADE && member > 0;
     }
 
     /** Returns whether this change sets the lease or the priorities, which leaves the members as they are. */

@@ -99,10 +99,12 @@ public final class SnapshotSender implements Rows.Table {
      * Continues the transfer to the follower in this {@linkplain Rows row}. It is called in every cycle while that
      * follower needs a snapshot.
      *
+     * @param leastIndex the follower can restore no snapshot that ends before this index
      * @param room how many unwritten bytes the follower buffers
      */
-    public void send(int row, long term, long nextIndex, int room, long nowNs) {
-        if ((transfers[row] == null || transfers[row].snapshot.index() < nextIndex) && !begin(row, nowNs)) {
+    public void send(int row, long term, long nextIndex, long leastIndex, int room, long nowNs) {
+        if ((transfers[row] == null || transfers[row].snapshot.index() < Math.max(nextIndex, leastIndex))
+            && !begin(row, leastIndex, nowNs)) {
             return;
         }
         final Transfer transfer = transfers[row];
@@ -128,11 +130,11 @@ public final class SnapshotSender implements Rows.Table {
         }
     }
 
-    private boolean begin(int row, long nowNs) {
+    private boolean begin(int row, long leastIndex, long nowNs) {
         if (failedNs[row] != NEVER && nowNs - failedNs[row] < silenceNs) {
             return false;
         }
-        final Optional<Snapshot> snapshot = snapshots.toSend(!links.isSilent(row, silenceNs, nowNs));
+        final Optional<Snapshot> snapshot = snapshots.toSend(leastIndex, !links.isSilent(row, silenceNs, nowNs));
         if (snapshot.isEmpty()) {
             return false;
         }

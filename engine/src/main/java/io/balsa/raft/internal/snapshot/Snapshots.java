@@ -12,6 +12,7 @@ import io.balsa.raft.core.Configurations;
 import io.balsa.raft.internal.status.Members;
 import io.balsa.raft.internal.status.NodeEvents;
 import io.balsa.raft.internal.status.SnapshotMeters;
+import io.balsa.raft.internal.status.VersionHistory;
 import io.balsa.raft.internal.thread.OffLoop;
 import io.balsa.raft.shared.FileFailures;
 import io.balsa.raft.spi.BufferGrowth;
@@ -36,6 +37,9 @@ import io.balsa.raft.spi.StorageException;
  * {@link OnDemand} only.
  */
 public final class Snapshots {
+    /** The pause before another attempt to store a new version. A quiet group would never make one. */
+    private static final long RETRY_NS = 10_000_000_000L;
+
     private final RaftConfig config;
     private final RaftLog log;
     private final SnapshotStore store;
@@ -43,6 +47,7 @@ public final class Snapshots {
     private final NodeEvents events;
     private final SnapshotMeters meters = new SnapshotMeters();
     private Optional<Configurations> configurations = Optional.empty();
+    private VersionHistory versions = new VersionHistory();
     private final SnapshotRequests requests = new SnapshotRequests();
     private final HeldLog held = new HeldLog();
     private final WritingTurn turn = new WritingTurn();
@@ -67,6 +72,10 @@ public final class Snapshots {
     private long bytesSinceDue;
     private long dueAtBytes;
     private boolean freezeIsWanted;
+    /** The members as of the entry that is being frozen. The log forgets them if a snapshot arrives meanwhile. */
+    private Optional<Membership.Entry> freezingMembers = Optional.empty();
+    private boolean offersNoView;
+    private long retryNs;
     private boolean renewing;
     private boolean writing;
     private boolean compactionIsDue;
@@ -116,8 +125,31 @@ public final class Snapshots {
     }
 
     /** Sets the configurations from which each later snapshot takes its membership. */
-    public void nameMembersBy(Configurations newestFirst) {
+    public void nameMembersBy(Configurations newestFirst, VersionHistory theirVersions) {
         configurations = Optional.of(newestFirst);
+        versions = theirVersions;
+    }
+
+    /** Returns the version from which the next start would replay: that of the newest snapshot or forced mark. */
+    public int storedVersion() {
+        final long covered = coveredIndex();
+        return covered == 0 ? versions.first() : ((Members) configurations.orElseThrow().at(covered)).version();
+    }
+
+    private long coveredIndex() {
+        return Math.max(markIndex, newest.isPresent() ? newest.get().index() : 0);
+    }
+
+    /**
+     * Asks for a snapshot if the state has a newer version than the stored one, so that a later release can drop the
+     * old rules. A state on disk has its next checkpoint for that. Called once in a heartbeat interval.
+     */
+    public void storeVersion(int appliedVersion, long nowNs) {
+        if (appliedVersion > 0 && onDemand == null && !writing && !offersNoView && appliedVersion > storedVersion()
+            && (failure.isEmpty() || nowNs >= retryNs)) {
+            freezeIsWanted = true;
+            retryNs = nowNs + RETRY_NS;
+        }
     }
 
     /** Lets marks take the place of periodic snapshots. {@code forcedIndex} is that of the newest forced mark, or 0. */
@@ -284,20 +316,21 @@ public final class Snapshots {
      * Returns the snapshot with which a transfer begins, or nothing while this member still writes one that had to wait
      * for its turn. A former leader may have sent a part of that one, and the follower resumes only the same file.
      *
+     * @param leastIndex the index of a raise that the snapshot must cover, or 0; {@link #storeVersion} provides one
      * @param answers whether the follower is alive; the core asks for dead ones too
      */
-    Optional<Snapshot> toSend(boolean answers) {
+    Optional<Snapshot> toSend(long leastIndex, boolean answers) {
         if (onDemand != null) {
-            return answers ? demand() : Optional.empty();
+            return answers ? demand(Math.max(leastIndex, log.firstIndex() - 1)) : Optional.empty();
         }
         writeNow();
-        // A leader whose log has lost its front has a snapshot that stands for it.
-        return writing && turn.isWorthWaitingFor() ? Optional.empty() : Optional.of(newest.orElseThrow());
+        return writing && turn.isWorthWaitingFor() ? Optional.empty()
+            : newest.filter(snapshot -> snapshot.index() >= leastIndex);
     }
 
-    /** Returns a snapshot that the log continues, or has one written. */
-    private Optional<Snapshot> demand() {
-        final Optional<Snapshot> usable = newest.filter(snapshot -> snapshot.index() >= log.firstIndex() - 1);
+    /** Returns a snapshot that reaches {@code leastIndex}, or has one written. */
+    private Optional<Snapshot> demand(long leastIndex) {
+        final Optional<Snapshot> usable = newest.filter(snapshot -> snapshot.index() >= leastIndex);
         if (usable.isEmpty() && !writing) {
             onDemand.onMissing();
         }
@@ -337,6 +370,18 @@ public final class Snapshots {
         }
     }
 
+    /** Notes that the state after entry {@code index} is about to be frozen. */
+    public void onFreezing(long index) {
+        freezingMembers = membersAt(index);
+    }
+
+    /** Refuses the snapshot that is due, in place of a freeze. */
+    public void refuseDue(String why) {
+        freezeIsWanted = false;
+        requests.serve();
+        requests.refuse(why);
+    }
+
     /** Schedules the write of the state that was frozen after entry {@code index}. */
     public void frozen(long index, long term, long stateHash, Optional<StateMachine.View> view) {
         // A second attempt is at an entry of its own, and waiting may be what used up the heap.
@@ -347,6 +392,7 @@ public final class Snapshots {
             onDemand.onFrozen(index, isRequested);
         }
         if (view.isEmpty()) {
+            offersNoView = true;
             dueAtBytes = Long.MAX_VALUE;
             requests.refuse("this state machine offers no view of its state to be written; implement freeze and"
                 + " restore");
@@ -360,9 +406,8 @@ public final class Snapshots {
             // After a late freeze the next is due at the same entry as the other members' again.
             bytesSinceDue = isUrgent ? 0 : bytesSinceDue;
             bytesWhenFrozen = bytesSinceNewest - bytesSinceDue;
-            final Optional<Membership.Entry> members = membersAt(index);
-            waiting = new Frozen(index, term, stateHash, view.get(), members);
-            final SortedSet<Integer> ids = idsOf(members);
+            waiting = new Frozen(index, term, stateHash, view.get(), freezingMembers);
+            final SortedSet<Integer> ids = idsOf(freezingMembers);
             turn.onFrozen(isUrgent ? 0 : ids.headSet(config.nodeId()).size(), Math.max(1, ids.size()), everyBytes);
             if (turn.hasCome(0)) {
                 writeNow();
@@ -462,7 +507,7 @@ public final class Snapshots {
         if (!compactionIsDue) {
             return;
         }
-        final long covered = Math.max(markIndex, newest.isPresent() ? newest.get().index() : 0);
+        final long covered = coveredIndex();
         final long needed = Math.min(held.lowestIndex(), onDemand == null ? Long.MAX_VALUE : onDemand.heldIndex());
         final long index = Math.min(covered, needed);
         if (index > durableIndex) {

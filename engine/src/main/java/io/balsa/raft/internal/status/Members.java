@@ -44,6 +44,10 @@ public final class Members implements Configuration {
         return membership.level();
     }
 
+    public int version() {
+        return membership.version();
+    }
+
     /** Returns the storage id listed for this server; {@link Membership#ANY_STORE} if none is listed. */
     public long storeOf(int server) {
         final List<Member> members = membership.members();

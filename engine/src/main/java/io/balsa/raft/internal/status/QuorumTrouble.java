@@ -16,8 +16,8 @@ import io.balsa.raft.spi.Durability;
 /**
  * Explains why this member cannot help to form a quorum, if an operator must act: too many members ended without a
  * clean stop under {@link Durability#MEMORY_QUORUM}, members differ in their durability or in their founding members,
- * the group was founded twice, a new hosted group waits for a founder, or listed voters cannot regain their right to
- * vote.
+ * the group was founded twice, a new hosted group waits for a founder, listed voters cannot regain their right to vote,
+ * or a member does not know the group's version.
  */
 public final class QuorumTrouble implements Rows.Table {
     private static final int NO_STRANGER = -1;
@@ -51,6 +51,7 @@ public final class QuorumTrouble implements Rows.Table {
     private long missingVotesSinceNs;
     /** Whether {@code missingVotes} may advise an unsafe recovery, which must rest on fresh handshakes. */
     private boolean mayNeedRecovery;
+    private Optional<String> versionTrouble = Optional.empty();
     private boolean suspected;
     private long suspectedSinceNs;
     private Optional<String> explanation = Optional.empty();
@@ -130,6 +131,11 @@ public final class QuorumTrouble implements Rows.Table {
         }
     }
 
+    /** Records why the members' versions keep one of them, or a new group, from serving. */
+    public void onVersions(Optional<String> found) {
+        versionTrouble = found;
+    }
+
     /** Notes a founder that tries to lead, for whose id this log lists another storage id. */
     public void onRivalFounder(int nodeId, long nowNs) {
         onStranger(nodeId, nowNs);
@@ -150,8 +156,8 @@ public final class QuorumTrouble implements Rows.Table {
             stranger = NO_STRANGER; // it was stopped, or restarted with the right settings
         }
         mayNeedRecovery = waits && durability != Durability.FORCED && missingVotes.isPresent();
-        if (missingFounders.isEmpty() && stranger == NO_STRANGER && !someDiffer()) { // the usual case allocates nothing
-            suspected = false;
+        if (missingFounders.isEmpty() && stranger == NO_STRANGER && !someDiffer() && versionTrouble.isEmpty()) {
+            suspected = false; // the usual case allocates nothing
             report(Optional.empty(), nowNs);
             return;
         }
@@ -201,7 +207,7 @@ public final class QuorumTrouble implements Rows.Table {
             return Optional.of("the durability is different at node " + idsOf(row -> differs[row]) + " than here, where"
                 + " it is " + durability + ": its messages are dropped. " + cureOfDurability());
         }
-        return foundingTrouble;
+        return foundingTrouble.or(() -> versionTrouble);
     }
 
     /** A directory keeps its durability, so one side needs a new one. That must be a side that holds no entries. */
