@@ -200,6 +200,12 @@ final class AgentGroup {
         nodesMayStop = true;
     }
 
+    /** Closes node {@code id}, which takes no more turns until it {@linkplain #restarts restarts}. */
+    void stops(int id) {
+        agent(id).close();
+        stopped[id - 1] = true;
+    }
+
     /** Why node {@code id} stopped by itself, or nothing. */
     String failureOf(int id) {
         return agent(id).status().failure().orElse("");

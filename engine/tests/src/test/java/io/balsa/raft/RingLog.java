@@ -30,6 +30,8 @@ final class RingLog implements RaftLog {
     volatile boolean stalled;
     /** No force ends, but unlike with {@code stalled} the log cannot tell before it begins one. */
     volatile boolean hangs;
+    /** Compactions drop nothing, as while the log is shorter than {@code keepLogBytes}. */
+    boolean keepsAll;
     /** A read that begins at or before this index finds no free descriptor. */
     long unopenedUpTo;
     int refusedReads;
@@ -177,7 +179,7 @@ final class RingLog implements RaftLog {
 
     @Override
     public boolean compact(long index, long keepBytes) {
-        if (index >= firstIndex) {
+        if (index >= firstIndex && !keepsAll) {
             if (index > reportedIndex) {
                 throw new AssertionError("compaction up to " + index + ", which is not durable");
             }

@@ -19,7 +19,7 @@ public final class PeerVersions implements Rows.Table {
 
     private static final int CLAIM_BYTES = 5 * Short.BYTES;
 
-    private final Claim[] claims = new Claim[Rows.MAX];
+    private final @Nullable Claim[] claims = new Claim[Rows.MAX];
 
     /**
      * Holds what a handshake says.
@@ -44,7 +44,7 @@ public final class PeerVersions implements Rows.Table {
 
     @Override
     public void clear(int row) {
-        claims[row] = Claim.NONE;
+        claims[row] = null;
     }
 
     /**
@@ -85,6 +85,7 @@ public final class PeerVersions implements Rows.Table {
 
     /** Returns the claim of this peer's last handshake. Without one, the peer seems to know version 0 only. */
     public Claim of(int row) {
-        return claims[row];
+        final Claim claim = claims[row];
+        return claim == null ? Claim.NONE : claim;
     }
 }
