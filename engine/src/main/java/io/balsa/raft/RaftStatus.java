@@ -114,7 +114,8 @@ public record RaftStatus(int nodeId, Role role, long term, int leaderId, long la
      * @param agreedIndex the newest index at which a majority of voters found one digest, as far as known here; 0 if
      *                    none
      * @param agreedHash  that digest
-     * @param mismatch    on the leader: which voters differ and since when, while no majority has decided who is right
+     * @param mismatch    present while voters differ and no majority has decided who is right, so that the group
+     *                    refuses commands and reads; the leader's names them
      */
     public record StateCheck(long index, long hash, long agreedIndex, long agreedHash, Optional<String> mismatch) {
         /** Nothing was digested yet, or the state machine has no digest. */

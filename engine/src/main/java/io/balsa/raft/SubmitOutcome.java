@@ -64,8 +64,9 @@ public sealed interface SubmitOutcome<R extends @Nullable Object> {
 
     /** Says why a command was rejected without being sent. */
     enum Reason {
-        /** The time ran out before a leader could be given the command, or this member was removed. */
-        NO_LEADER("this member reached no leader in time, still catches up, or was removed; its status() says which"),
+        /** The time ran out before a leader took the command, this member was removed, or the states differ. */
+        NO_LEADER("this member reached no leader in time, still catches up, or was removed, or the members' states"
+            + " differ; its status() says which"),
         /**
          * The time ran out while the group waited for a founding member or an upgrade, or a member ran without
          * {@link ExactlyOnce}.

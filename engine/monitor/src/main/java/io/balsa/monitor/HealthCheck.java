@@ -43,6 +43,9 @@ final class HealthCheck {
         if (metrics.pendingForce().stalled()) {
             return Health.notReady("the disk has stalled");
         }
+        if (status.stateCheck().mismatch().isPresent()) {
+            return Health.notReady("the members' states differ");
+        }
         if (!answered && targets.isEmpty()) {
             return new Health(nowNs - answeredNs < HUNG_NS, false, "the Raft loop does not answer");
         }

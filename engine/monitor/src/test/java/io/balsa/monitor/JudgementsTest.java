@@ -28,6 +28,7 @@ class JudgementsTest {
 
     private final HealthCheck check = new HealthCheck();
     private RaftMetrics.PendingForce force = RaftMetrics.PendingForce.NONE;
+    private Optional<String> mismatch = Optional.empty();
     private boolean votes = true;
     private boolean namedVoter = true;
     private List<RaftMetrics.Follower> followers = List.of();
@@ -45,6 +46,14 @@ class JudgementsTest {
         assertEquals("ready", judge(1, 10, 10));
         assertEquals("ready", judge(3, NO_LEADER, 10));
         assertEquals(Health.notReady("no leader"), check.judge(reading(600, NO_LEADER, 10), 600 * SECOND));
+    }
+
+    @Test
+    void aMemberIsUnreadyWhileTheStatesDiffer() {
+        mismatch = Optional.of("the voters' states differ");
+        assertEquals("the members' states differ", judge(1, 10, 10));
+        mismatch = Optional.empty();
+        assertEquals("ready", judge(2, 10, 10));
     }
 
     @Test
@@ -124,7 +133,8 @@ class JudgementsTest {
         final Membership group = new Membership(2, List.of(new Membership.Member(0, namedVoter, false, false, 1, "")));
         final RaftStatus status = new RaftStatus(0, Role.FOLLOWER, 1, 1, applied, applied, applied, applied, votes, 1,
             Durability.FORCED, Optional.empty(), 0, List.of(), 0, 0, RaftStatus.Snapshots.NONE,
-            RaftStatus.StateCheck.NONE, RaftStatus.SlowApplies.NONE, List.of(), Optional.empty(),
+            new RaftStatus.StateCheck(0, 0, 0, 0, mismatch),
+            RaftStatus.SlowApplies.NONE, List.of(), Optional.empty(),
             new Membership.Entry(1, group), false);
         return new RaftMetrics(status, second * SECOND, 0,
             leaderCommit == NO_LEADER ? OptionalLong.empty() : OptionalLong.of(leaderCommit), null, null, Map.of(),

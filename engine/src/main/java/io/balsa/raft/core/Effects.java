@@ -81,6 +81,11 @@ public interface Effects {
         throw new UnsupportedOperationException("leadership cannot be handed over here");
     }
 
+    /** Returns whether the members are known to have different states. A leader then takes no commands. */
+    default boolean statesDiffer() {
+        return false;
+    }
+
     /**
      * Returns the last index that the follower {@code to} can only get by a snapshot, because its program no longer
      * knows the rules of the entries up to there. The default returns 0.

@@ -292,10 +292,16 @@ public final class RaftCore {
 
     /**
      * Returns whether this server leads and takes commands. A leader refuses them while it is <i>leaving</i>: its own
-     * removal is committed, or a leadership transfer drains the log or has sent TimeoutNow.
+     * removal is committed, or a leadership transfer drains the log or has sent TimeoutNow. It also refuses them while
+     * {@link #statesDiffer}.
      */
     public boolean takesCommands() {
-        return state.is(Role.LEADER) && !leadership.isLeaving();
+        return state.is(Role.LEADER) && !leadership.isLeaving() && !statesDiffer();
+    }
+
+    /** Returns whether the members are known to have different states, so that no answer can be trusted. */
+    public boolean statesDiffer() {
+        return effects.statesDiffer();
     }
 
     /**
@@ -306,8 +312,11 @@ public final class RaftCore {
         leadership.streamUpTo(index);
     }
 
-    /** Returns the id of the leader, or of its successor if this leader is leaving; -1 if none is known. */
+    /** Returns the id of the leader, or of its successor if this leader is leaving; -1 if none would serve. */
     public int leaderHint() {
+        if (statesDiffer()) {
+            return RaftState.NOBODY;
+        }
         return state.is(Role.LEADER) && leadership.isLeaving() ? leadership.successor() : state.leaderId;
     }
 

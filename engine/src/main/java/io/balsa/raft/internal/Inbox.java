@@ -469,6 +469,9 @@ public final class Inbox implements Transport.FrameHandler {
         }
         links.recordPromise(row, appendEntries.term(), appendEntries.durableIndex());
         checks.agreed(appendEntries.agreedIndex(), appendEntries.agreedHash());
+        if (leaderTerm >= core.currentTerm()) {
+            checks.onLeaderSays((envelope.reserved() & Outbox.STATES_DIFFER) != 0);
+        }
         append(appendEntries.term(), appendEntries.round(), appendEntries.prevLogIndex(), appendEntries.prevLogTerm(),
             appendEntries.leaderCommit());
     }

@@ -177,6 +177,11 @@ final class NodeEffects implements Effects, Rows.Table {
     }
 
     @Override
+    public boolean statesDiffer() {
+        return checks.statesDiffer();
+    }
+
+    @Override
     public long leastSnapshotIndex(int to) {
         return newest.version() == 0 ? 0
             : versions.indexOfRaiseTo(credentials.versions().of(links.rowOf(to)).range().oldest());

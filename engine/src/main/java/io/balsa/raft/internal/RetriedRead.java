@@ -54,6 +54,9 @@ public final class RetriedRead {
     }
 
     private static String timeoutCause(RaftStatus status) {
+        if (status.stateCheck().mismatch().isPresent()) {
+            return status.stateCheck().mismatch().get();
+        }
         final RaftStatus.Snapshots snapshots = status.snapshots();
         final String wait = "; wait, or ask another member";
         if (snapshots.receiving() > 0) {

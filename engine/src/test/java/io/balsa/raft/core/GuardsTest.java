@@ -69,7 +69,7 @@ class GuardsTest {
                     core.onTime(TIMEOUT);
                 }
                 if (method.getReturnType() == boolean.class) {
-                    return true;
+                    return method.getName().equals("hasApplied");
                 }
                 return method.getReturnType() == long.class ? Effects.NOT_NOW : null;
             });

@@ -148,7 +148,7 @@ class HashVersionsTest {
     }
 
     @Test
-    void twoThatDifferBesideAnotherVersionAreReportedAndGoOn() {
+    void twoThatDifferBesideAnotherVersionAreReportedAndKeepRunning() {
         found(Levels.HASH_VERSIONS);
         restart(1, 1, 0);
         restart(2, 2, 1);

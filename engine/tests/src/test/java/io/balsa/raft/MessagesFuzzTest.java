@@ -47,7 +47,7 @@ class MessagesFuzzTest {
             .refusal(RaftException.class, "the members of this group are damaged")
             .refusal(RaftException.class, "it is an older copy")
             .refusal(RaftException.class, "differs from that of the majority")
-            .refusal(RaftException.class, "no majority agrees");
+            .refusal(RaftException.class, "start a release that knows version");
     }
 
     @Test

@@ -2,7 +2,15 @@ package io.balsa.raft;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertInstanceOf;
 import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import java.io.DataInputStream;
+import java.io.DataOutputStream;
+import java.io.IOException;
+import java.io.InputStream;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
 
 import io.balsa.raft.core.Role;
 import io.balsa.raft.core.RowTables;
@@ -42,6 +50,17 @@ class StateChecksTest {
         public long stateHash() {
             return state;
         }
+
+        @Override
+        public Optional<View> freeze() {
+            final long frozen = state;
+            return Optional.of(out -> new DataOutputStream(out).writeLong(frozen));
+        }
+
+        @Override
+        public void restore(InputStream in) throws IOException {
+            state = new DataInputStream(in).readLong();
+        }
     }
 
     private static StateMachine<Long> sound() {
@@ -57,14 +76,15 @@ class StateChecksTest {
                 }
             }
             return sound();
-        });
+        }, AgentGroup.MANUAL_SNAPSHOTS);
         group.nodesMayStop();
         return group;
     }
 
-    /** Offers commands to this node until its log has reached {@code index}, or it has stopped. */
+    /** Offers commands to this node until its log has reached {@code index}, or it has stopped or refuses. */
     private static void fill(AgentGroup group, int id, long index) {
-        while (group.failureOf(id).isEmpty() && group.agent(id).status().appliedIndex() < index) {
+        while (group.failureOf(id).isEmpty() && group.agent(id).status().appliedIndex() < index
+            && group.agent(id).status().stateCheck().mismatch().isEmpty()) {
             final AgentGroup.Answers answers = AgentGroup.offer(group.agent(id), 100, 64);
             group.runsUntil(() -> answers.committed + answers.indeterminate + answers.rejected == 100,
                 "all are answered");
@@ -72,7 +92,9 @@ class StateChecksTest {
     }
 
     private static void assertGoesOn(AgentGroup group, int leader, int... others) {
-        fill(group, leader, group.agent(leader).status().lastIndex() + 3 * EVERY);
+        final long goalIndex = group.agent(leader).status().lastIndex() + 3 * EVERY;
+        fill(group, leader, goalIndex);
+        assertTrue(group.agent(leader).status().appliedIndex() >= goalIndex);
         group.runsFor(200);
         final RaftStatus status = group.agent(leader).status();
         assertEquals(Role.LEADER, status.role());
@@ -123,47 +145,110 @@ class StateChecksTest {
         assertGoesOn(group, next, 5 - next);
     }
 
+    private static void assertNobodyServes(AgentGroup group, int... ids) {
+        group.runsFor(200);
+        for (final int id : ids) {
+            final RaftAgent<Long> agent = group.agent(id);
+            assertEquals("", group.failureOf(id));
+            assertTrue(agent.status().stateCheck().mismatch().orElse("").endsWith("with stateHashEvery(0)"));
+            final AgentGroup.Answers answers = AgentGroup.offer(agent, 1, 64);
+            final CompletableFuture<LookOutcome<Integer>> stale = agent.look(() -> id, Reading.STALE);
+            final CompletableFuture<LookOutcome<Integer>> fresh = agent.look(() -> id, Reading.ANYWHERE);
+            group.runsFor(5);
+            assertEquals(1, answers.rejected);
+            assertInstanceOf(LookOutcome.NotReadable.class, stale.getNow(null));
+            assertInstanceOf(LookOutcome.NotReadable.class, fresh.getNow(null));
+        }
+    }
+
     @Test
-    @DisplayName("of two nodes that differ nobody can tell who is right: the leader says so and stops")
+    @DisplayName("of two nodes that differ nobody can tell who is right, so neither serves, whoever leads")
     void ofTwoNobodyCanTell() {
         final AgentGroup group = group(2, 1_500, 2);
         group.elect(1);
         fill(group, 1, 3 * EVERY);
-        assertTrue(group.failureOf(1).startsWith("the voters' states differ since some entry in (1024, 2048] (node 1"),
-            group.failureOf(1));
-        assertTrue(group.failureOf(1).contains("no majority agrees: this leader stops, since it cannot tell who is "
-            + "right"), group.failureOf(1));
-        assertEquals("", group.failureOf(2));
+        assertNobodyServes(group, 1, 2);
+        group.runsFor(1_000);
+        group.elect(2);
+        assertNobodyServes(group, 1, 2);
+        group.runsFor(2_000);
+        final long lastIndex = group.agent(2).status().lastIndex();
+        group.runsFor(2_000);
+        assertEquals(lastIndex, group.agent(2).status().lastIndex(), "the fresh checks come to an end");
     }
 
     @Test
-    @DisplayName("three nodes, three states: the leader stops")
+    @DisplayName("three nodes, three states: none serves, and none stops")
     void allThreeDiffer() {
         final AgentGroup group = group(3, 1_500, 1, 2);
         group.elect(1);
         fill(group, 1, 3 * EVERY);
-        assertTrue(group.failureOf(1).contains("no majority agrees"), group.failureOf(1));
-        assertEquals("", group.failureOf(2) + group.failureOf(3));
+        assertNobodyServes(group, 1, 2, 3);
     }
 
-    @Test
-    @DisplayName("two differ while the third is away: the leader shows it and goes on; the third decides")
-    void theThirdDecides() {
+    private static AgentGroup twoThatDifferWithoutTheThird() {
         final AgentGroup group = group(3, 1_500, 2);
         group.elect(1);
         group.network.cut(1, 3);
         group.network.cut(2, 3);
         fill(group, 1, 3 * EVERY);
+        assertNobodyServes(group, 1, 2);
+        return group;
+    }
+
+    @Test
+    @DisplayName("two differ while the third is away: both refuse until the third decides")
+    void theThirdDecides() {
+        final AgentGroup group = twoThatDifferWithoutTheThird();
         final String seen = group.agent(1).status().stateCheck().mismatch().orElseThrow();
         assertTrue(seen.matches("the voters' states differ since some entry in \\(1024, \\d+] \\(node 1: [0-9a-f]+, "
-            + "node 2: [0-9a-f]+, node 3: not known\\)"), seen);
+            + "node 2: [0-9a-f]+, node 3: not known\\): no majority agrees.*"), seen);
         assertEquals(EVERY, group.agent(1).status().stateCheck().agreedIndex());
-        assertEquals("", group.failureOf(1) + group.failureOf(2));
         group.network.heal();
         group.runsUntil(() -> !group.failureOf(2).isEmpty(), "node 2 learns that it is alone");
-        assertTrue(group.failureOf(2).contains("differs from that of the majority"), group.failureOf(2));
+        assertTrue(group.failureOf(2).contains("If a new release changed what apply does"), group.failureOf(2));
         assertGoesOn(group, 1, 3);
         assertTrue(group.agent(1).status().stateCheck().mismatch().isEmpty());
+    }
+
+    @Test
+    @DisplayName("a third that returns by a snapshot has no hash to report, and gets a fresh check")
+    void theThirdDecidesAfterARestore() {
+        final AgentGroup group = twoThatDifferWithoutTheThird();
+        group.runsFor(1_000);
+        final CompletableFuture<Long> snapshot = group.agent(1).takeSnapshot();
+        group.runsUntil(snapshot::isDone, "the log is compacted");
+        group.runsFor(10);
+        group.network.heal();
+        group.runsUntil(() -> !group.failureOf(2).isEmpty(), "node 2 learns that it is alone");
+        assertEquals(1, group.agent(3).status().snapshots().installed());
+        assertGoesOn(group, 1, 3);
+    }
+
+    @Test
+    @DisplayName("the refusal ends when the node that differed returns with the right program")
+    void aMendedNodeEndsTheRefusal() {
+        final AgentGroup group = twoThatDifferWithoutTheThird();
+        group.restarts(2, sound());
+        group.runsFor(500);
+        assertGoesOn(group, 1, 2);
+    }
+
+    @Test
+    @DisplayName("the refusal ends when the voter that differs is removed")
+    void aRemovedVoterIsNoEvidence() {
+        final long[] voters = {0b11};
+        final StateChecks checks =
+            new StateChecks(1, new Rows(2, 3), 10, () -> voters[0], rows -> Long.bitCount(rows) > 1, new NodeEvents());
+        checks.setLeading(true);
+        checks.computed(10, 7);
+        checks.reported(0, 10, 8);
+        checks.computed(20, 9);
+        checks.review();
+        assertTrue(checks.statesDiffer());
+        voters[0] = 0b10;
+        checks.review();
+        assertFalse(checks.statesDiffer());
     }
 
     @Test

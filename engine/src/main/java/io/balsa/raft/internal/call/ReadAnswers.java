@@ -42,15 +42,15 @@ public final class ReadAnswers implements Rows.Table {
     }
 
     /**
-     * Records a peer's question, or refuses it at once if this node does not lead. {@code aNumber} is the peer's number
-     * for the question, which the answer echoes. A new question replaces the peer's earlier one. A repeated question
-     * keeps its {@linkplain RaftCore#requestRead ticket}, since its round may be under way.
+     * Records a peer's question, or refuses it at once if this node does not lead or the states differ. {@code aNumber}
+     * is the peer's number for the question, which the answer echoes. A new question replaces the peer's earlier one. A
+     * repeated question keeps its {@linkplain RaftCore#requestRead ticket}, since its round may be under way.
      */
     public void onQuestion(int row, long aNumber) {
         if ((waiting >>> row & 1) != 0 && number[row] == aNumber && incarnation[row] == links.boot(row)) {
             return;
         }
-        final long aTicket = core.requestRead();
+        final long aTicket = core.statesDiffer() ? RaftCore.NOT_LEADER : core.requestRead();
         if (aTicket == RaftCore.NOT_LEADER) {
             outbox.readAnswer(row, aNumber, DOES_NOT_LEAD);
             return;

@@ -95,7 +95,9 @@ public final class Reads {
     void ask(int slot, long maxAgeNs) {
         count++;
         callers.meters().readAsked(slot, maxAgeNs);
-        if (core.belonging().isOut()) {
+        if (core.statesDiffer()) {
+            callers.notReadable(slot, Outcome.Reason.NOT_LEADER, Outcome.Rejected.NO_LEADER);
+        } else if (core.belonging().isOut()) {
             atLeader.ask(slot); // only a leader serves it: this state falls behind, or never was the group's
         } else if (maxAgeNs == Reading.STALE.maxAgeNs()) {
             if (freshness.ageNs(nowNs) >= NEWS_NS && othersAnswer()) {

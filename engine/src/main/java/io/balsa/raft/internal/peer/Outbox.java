@@ -83,6 +83,9 @@ public final class Outbox implements Rows.Table, Shrinkable {
     /** This flag in the reserved field of a Forward says that the sender understands a ForwardRefusal. */
     public static final long TAKES_REFUSAL = 1;
 
+    /** This flag in the reserved field of an AppendEntries tells the follower {@link StateChecks#statesDiffer}. */
+    public static final long STATES_DIFFER = 1;
+
     /** This flag in the reserved field of an AppendResult says that the sender has a priority and could lead now. */
     public static final long READY_TO_LEAD = 1L << 31;
 
@@ -685,7 +688,8 @@ public final class Outbox implements Rows.Table, Shrinkable {
     }
 
     private void beginAppend(int row, long term, long round, long prevLogIndex, long prevLogTerm, long leaderCommit) {
-        address(appendEntries.wrapAndApplyHeader(frame, 0, header).envelope(), row);
+        address(appendEntries.wrapAndApplyHeader(frame, 0, header).envelope(), row)
+            .reserved(checks.statesDiffer() ? STATES_DIFFER : 0);
         appendEntries.term(term).round(round).prevLogIndex(prevLogIndex).prevLogTerm(prevLogTerm)
             .leaderCommit(leaderCommit).agreedIndex(checks.agreedIndex()).agreedHash(checks.agreedHash())
             .durableIndex(durableIndex.getAsLong());

@@ -19,6 +19,10 @@ import io.balsa.raft.spi.StateMachine;
  * a majority has at one index is <i>agreed</i>, and the leader sends it to all members. A member with a different hash
  * stops, since it would serve a state that the others never had.
  *
+ * <p>Where two voters differ and no majority decides, the <i>states differ</i>: the leader says so to all members, and
+ * none serves commands or reads. They keep running, since a restart would forget the evidence. Only two comparable
+ * hashes count. Members report just their newest, so a missing agreement is normal.
+ *
  * <p>The hash at a committed index is independent of term and leader, so reports stay valid across elections. A hash of
  * another {@linkplain HashVersions version} counts as unknown.
  */
@@ -30,6 +34,11 @@ public final class StateChecks implements Rows.Table {
     private static final int MEMBERS = Rows.MAX + 1;
     private static final int SELF = Rows.MAX;
     private static final long NO_HASH = StateMachine.NO_HASH;
+
+    private static final String WAY_OUT = ": no majority agrees, so the group refuses commands and reads. Start the"
+        + " voters that are down, which may decide it. If a new release changed what apply does, go back to the former"
+        + " one; otherwise look for nondeterminism. To serve regardless, restart all members with stateHashEvery(0)";
+    private static final Optional<String> TOLD = Optional.of("the voters' states differ, as the leader says" + WAY_OUT);
 
     private final int every;
     private final int nodeId;
@@ -53,7 +62,9 @@ public final class StateChecks implements Rows.Table {
     /** The last index at which this member's hash was the agreed one. */
     private long verifiedIndex;
     private boolean leading;
+    /** The newest check at which this leader has found that the states differ, or 0. */
     private long mismatchIndex;
+    /** Says why this member serves nobody: its own finding as leader, or else its last leader's word. */
     private Optional<String> mismatch = Optional.empty();
     private volatile String warningToLog;
 
@@ -104,16 +115,42 @@ public final class StateChecks implements Rows.Table {
         return agreedHash;
     }
 
-    /** Sets whether this member leads. Only a leader acts on a disagreement, since only it gets further reports. */
+    /** Sets whether this member leads. Only a leader finds a disagreement, since only it gets further reports. */
     public void setLeading(boolean leader) {
+        if (leader && !leading) {
+            mismatch = Optional.empty();
+            Arrays.fill(reportedIndex, 0); // so that it judges the voters' next reports, although it has seen them
+        }
+        mismatchIndex = leader == leading ? mismatchIndex : 0;
         leading = leader;
+    }
+
+    /** Returns whether this member must refuse commands and reads. */
+    public boolean statesDiffer() {
+        return mismatch.isPresent();
+    }
+
+    /** Records whether the leader of the current term says that the states differ. */
+    public void onLeaderSays(boolean differ) {
+        if (differ != mismatch.isPresent() && !leading) {
+            mismatch = differ ? TOLD : Optional.empty();
+        }
+    }
+
+    /** Ends a disagreement whose evidence is gone, as with a removed voter. Called once in a heartbeat interval. */
+    public void review() {
+        if (mismatchIndex > 0) {
+            final int slot = slotOf(mismatchIndex);
+            if (slotIndex[slot] == mismatchIndex && !hasDifferingVoters(slot)) {
+                endMismatch();
+            }
+        }
     }
 
     /**
      * Records the hash of this member's state after {@code index}.
      *
-     * @throws RaftException when it differs from the agreed hash, or this leader finds that no majority agrees; this
-     *     node must stop
+     * @throws RaftException when it differs from the agreed hash; this node must stop
      */
     public void computed(long index, long hash) {
         if (hash != NO_HASH) {
@@ -152,9 +189,37 @@ public final class StateChecks implements Rows.Table {
             requireAgreed(slot, index);
         } else if (isMajority.test(votersFor(slot, hash))) {
             agree(slot, index, hash);
-        } else if (leading && votersFor(slot, hash) != votersOfVersion(slot, hash)) {
-            disagree(slot, index, votersOfVersion(slot, hash) == members());
+        } else if (leading && index > agreedIndex && index >= mismatchIndex) {
+            if (hasDifferingVoters(slot)) {
+                disagree(slot, index);
+            } else if (mismatchIndex > 0 && (votersIn(slotOf(mismatchIndex)) & ~votersIn(slot)) == 0) {
+                endMismatch(); // all who differed have reported again, and no two of them contradict each other now
+            }
         }
+    }
+
+    private boolean hasDifferingVoters(int slot) {
+        for (long rest = votersIn(slot); rest != 0; rest &= rest - 1) {
+            final long hash = hashes[slot * MEMBERS + Long.numberOfTrailingZeros(rest)];
+            if (votersFor(slot, hash) != votersOfVersion(slot, hash)) {
+                return true;
+            }
+        }
+        return false;
+    }
+
+    private long votersIn(int slot) {
+        return members() & ~votersFor(slot, NO_HASH);
+    }
+
+    private void endMismatch() {
+        mismatchIndex = 0;
+        mismatch = Optional.empty();
+        warningToLog = null;
+    }
+
+    private int slotOf(long index) {
+        return (int) (index / every) & SLOTS - 1;
     }
 
     /** Returns the slot of {@code index}, and evicts an older check from it; -1 for an invalid or outdated report. */
@@ -162,7 +227,7 @@ public final class StateChecks implements Rows.Table {
         if (every == 0 || index <= 0 || index % every != 0 || hash == NO_HASH) {
             return -1;
         }
-        final int slot = (int) (index / every) & SLOTS - 1;
+        final int slot = slotOf(index);
         if (index > slotIndex[slot]) {
             slotIndex[slot] = index;
             agreedHashAt[slot] = NO_HASH;
@@ -199,8 +264,8 @@ public final class StateChecks implements Rows.Table {
             agreedIndex = index;
             agreedHash = hash;
         }
-        if (agreedIndex >= mismatchIndex) {
-            mismatch = Optional.empty();
+        if (mismatchIndex > 0 && agreedIndex >= mismatchIndex) {
+            endMismatch();
         }
         requireAgreed(slot, index);
     }
@@ -214,24 +279,20 @@ public final class StateChecks implements Rows.Table {
             throw new RaftException("the state of this node differs from that of the majority since some entry in "
                 + range(index) + " (state hash " + Long.toHexString(own) + ", the majority has "
                 + Long.toHexString(agreedHashAt[slot]) + "): this node stops, since it would serve what the others "
-                + "never had; look for nondeterminism in its state machine, fix it and restart the node, which replays "
-                + "the log; if stateHash itself was changed, raise stateHashVersion");
+                + "never had. If a new release changed what apply does, start the former one, and let the new one "
+                + "declare a version; if it changed stateHash, raise stateHashVersion; otherwise look for "
+                + "nondeterminism. Once the program is right, a node that still differs needs an empty directory and "
+                + "BalsaNode.rebuild(true)");
         }
     }
 
     /** Handles differing hashes without a majority. The voters that have yet to report may still form one. */
-    private void disagree(int slot, long index, boolean allHaveReported) {
+    private void disagree(int slot, long index) {
         final String found = "the voters' states differ since some entry in " + range(index) + " (" + describe(slot)
-            + ")";
-        if (mismatch.isEmpty()) {
+            + ")" + WAY_OUT;
+        if (mismatchIndex == 0) {
             events.diverged(verifiedIndex, index, hashes[slot * MEMBERS + SELF], NO_HASH);
-        }
-        if (allHaveReported) {
-            throw new RaftException(found + " and no majority agrees: this leader stops, since it cannot tell who is "
-                + "right; compare the versions of the state machine on all nodes, fix it and start them again");
-        }
-        if (mismatch.isEmpty()) {
-            warningToLog = found + "; when the others have reported, those that differ from a majority will stop";
+            warningToLog = found;
         }
         mismatchIndex = index;
         mismatch = Optional.of(found);

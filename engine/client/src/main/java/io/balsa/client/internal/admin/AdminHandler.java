@@ -44,8 +44,7 @@ public final class AdminHandler {
     public static AdminHandler serve(ServedGroup group, AdministeredMember member) {
         final AdminHandler handler = new AdminHandler(member);
         group.on(AdminOperations.STATUS, request -> handler.status())
-            .on(AdminOperations.SURVEY,
-                request -> handler.afterRead(Reading.LEADER, index -> member.aside(handler::survey)))
+            .on(AdminOperations.SURVEY, request -> handler.surveyAfterRead())
             .on(AdminOperations.CHANGE, job(handler.jobs, handler::change))
             .on(AdminOperations.HAND_OVER, job(handler.jobs, handler::handOver))
             .on(AdminOperations.SNAPSHOT, job(handler.jobs, request -> handler.snapshot()))
@@ -89,6 +88,15 @@ public final class AdminHandler {
             }));
             case ReadOutcome.TimedOut late -> completedFuture(Result.elsewhere("no majority confirms its leader"));
         });
+    }
+
+    /**
+     * A group whose states differ refuses the read, but must let an operator remove the member at fault. The fence of
+     * an outdated survey only gets its change refused.
+     */
+    private CompletableFuture<Result> surveyAfterRead() {
+        return member.aside(() -> member.status().stateCheck().mismatch().isPresent()).thenCompose(differ -> differ
+            ? member.aside(this::survey) : afterRead(Reading.LEADER, index -> member.aside(this::survey)));
     }
 
     private Result survey() {
