@@ -70,11 +70,13 @@ class AdminMessagesTest {
         }
     }
 
-    /** The last is of a level that this version does not know. */
+    /** Some have a version, and the last are of a level that this release does not know. */
     private static List<Membership> aboveLevelFive() {
         return IntStream.rangeClosed(Levels.LEADER_POLICY + 1, Levels.newest() + 1)
             .mapToObj(level -> SURVEY.status().members().membership().withLevel(level)
                 .withFounding(level < Levels.FOUNDING ? Membership.NO_FOUNDING : -9))
+            .flatMap(members -> members.level() < Levels.VERSIONS ? Stream.of(members)
+                : Stream.of(members, members.withVersion(1), members.withVersion(0xFFFF)))
             .toList();
     }
 
