@@ -17,6 +17,7 @@ import io.balsa.raft.spi.OnDisk;
 import io.balsa.raft.spi.StateMachine;
 import io.balsa.raft.spi.StorageException;
 import io.balsa.raft.spi.Timed;
+import io.balsa.raft.spi.Versioned;
 import org.agrona.DirectBuffer;
 
 /**
@@ -148,6 +149,11 @@ class EncodedMachine<C, R, S> implements StateMachine<R> {
     @Override
     public Optional<OnDisk> onDisk() {
         return machine instanceof OnDisk disk ? Optional.of(disk) : Optional.empty();
+    }
+
+    @Override
+    public Optional<Versioned> versioned() {
+        return machine instanceof Versioned declared ? Optional.of(declared) : Optional.empty();
     }
 
     /**
