@@ -14,4 +14,9 @@ public interface Group {
 
     /** Transfers leadership to {@code to}, or if that is empty, to the member with the most complete log. */
     GroupMembers handOver(OptionalInt to);
+
+    /** Returns the version of the state machine's rules that came with the last call's members. */
+    default int version() {
+        return 0;
+    }
 }

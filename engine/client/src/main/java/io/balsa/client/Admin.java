@@ -19,6 +19,7 @@ import io.balsa.client.internal.caller.Response;
 import io.balsa.raft.Change;
 import io.balsa.raft.ChangeOutcome;
 import io.balsa.raft.OpenSnapshot;
+import io.balsa.raft.RaftMetrics;
 import io.balsa.raft.RaftNode;
 import io.balsa.raft.RaftStatus;
 import org.jspecify.annotations.NullMarked;
@@ -79,6 +80,24 @@ public final class Admin {
      */
     public ChangeOutcome setPriorities(Map<Integer, Integer> priorities, Duration timeout) {
         return calls.change(new WantedChange.OfPriorities(priorities), timeout);
+    }
+
+    /**
+     * Raises the group to a version of its state machine's rules. See {@link RaftNode#raiseVersion}; the outcomes are
+     * those of {@link #change}. Repeat the call after {@code Unknown}.
+     *
+     * @throws IllegalArgumentException when {@code version} is not 1 to 65,535
+     */
+    public ChangeOutcome raiseVersion(int version, Duration timeout) {
+        return calls.change(new WantedChange.OfVersion(version), timeout);
+    }
+
+    /**
+     * Returns the group's version, and what each member knows and has stored. The answer is that of a leader that a
+     * majority has confirmed since this call began. A leader of Balsa 1.3.0 or older lists only itself.
+     */
+    public RaftMetrics.Versions versions(Duration timeout) {
+        return calls.versions(timeout);
     }
 
     /**

@@ -11,6 +11,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.OptionalInt;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
@@ -384,7 +385,19 @@ public final class BalsaClient implements AutoCloseable {
         return ClientRunner.await(runner.call(agent -> agent.feed(position, maxBytes, timeoutNs)));
     }
 
-    /** Returns the calls that administer the group: status, members, hand-over, snapshots and backups. */
+    /**
+     * Returns the version of the group's rules after the entry {@code index}, as
+     * {@link io.balsa.raft.RaftNode#versionAt} does. It needs the right {@code feed}.
+     *
+     * @return empty if that entry is not committed, or every member that answers has only a snapshot of it
+     * @throws ClientException when the time runs out, or the ports refuse, as those of Balsa 1.3.0 and older do
+     */
+    public OptionalInt versionAt(long index, Duration timeout) {
+        final long timeoutNs = TimeUnit.NANOSECONDS.convert(timeout);
+        return ClientRunner.await(runner.call(agent -> agent.versionAt(index, timeoutNs)));
+    }
+
+    /** Returns the calls that administer the group: status, members, versions, hand-over, snapshots and backups. */
     public Admin admin() {
         return new Admin(runner);
     }

@@ -30,6 +30,9 @@ record RaftSeries(RaftMetrics metrics, MetricSink sink) {
         if (!metrics.replies().equals(RaftMetrics.Replies.NONE)) {
             replies(metrics.replies());
         }
+        if (metrics.versions().members().values().stream().anyMatch(member -> member.newest() > 0)) {
+            versions(metrics.versions());
+        }
         snapshots(status.snapshots());
         metrics.followers().forEach(this::follower);
         clocks(metrics.clockOffsets());
@@ -107,6 +110,30 @@ record RaftSeries(RaftMetrics metrics, MetricSink sink) {
         sink.gauge("raft_replies_bytes", "Replies that are kept for repeated commands.", replies.bytes());
         sink.gauge("raft_replies_max_bytes", "The bound on kept replies.", replies.mostBytes());
         sink.counter("raft_replies_dropped_total", "Replies dropped for that bound.", replies.dropped());
+    }
+
+    private void versions(RaftMetrics.Versions versions) {
+        sink.gauge("raft_version", "The committed version of the state machine's rules.", versions.committed());
+        sink.gauge("raft_version_requested", "The newest version in the log; above raft_version during a raise.",
+            versions.requested());
+        versions.oldestStored().ifPresent(version -> sink.gauge("raft_version_stored_by_all",
+            "The oldest version that a member has stored; a release may drop the rules below it.", version));
+        versions.members().forEach((id, member) -> {
+            if (id == metrics.status().nodeId()) {
+                memberVersions("raft_", "node", member);
+            } else if (metrics.status().role() == Role.LEADER) {
+                memberVersions("raft_peer_", "follower", member, "peer", id.toString());
+            }
+        });
+    }
+
+    private void memberVersions(String prefix, String who, RaftMetrics.Versions.Member member, String... labels) {
+        sink.gauge(prefix + "version_oldest", "The oldest version that the " + who + " knows.", member.oldest(),
+            labels);
+        sink.gauge(prefix + "version_newest", "The newest version that the " + who + " knows.", member.newest(),
+            labels);
+        sink.gauge(prefix + "version_stored", "The version from which the " + who + " would replay.", member.stored(),
+            labels);
     }
 
     private void reads(String consistency, Durations durations) {

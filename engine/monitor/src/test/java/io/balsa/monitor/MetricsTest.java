@@ -15,6 +15,7 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.OptionalInt;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.regex.Pattern;
@@ -26,6 +27,8 @@ import io.balsa.raft.ChangeOutcome;
 import io.balsa.raft.ExactlyOnce;
 import io.balsa.raft.LookOutcome;
 import io.balsa.raft.Outcome;
+import io.balsa.raft.RaftMetrics;
+import io.balsa.raft.RaftMetrics.Versions;
 import io.balsa.raft.RaftNode;
 import io.balsa.raft.Reading;
 import io.balsa.raft.SessionLimits;
@@ -151,6 +154,32 @@ class MetricsTest {
             assertEquals(List.of(60.0, 100.0, 1.0), List.of(own.get("raft_replies_bytes"),
                 own.get("raft_replies_max_bytes"), own.get("raft_replies_dropped_total")));
         }
+    }
+
+    @Test
+    @Tag("system")
+    void versionsShowOnceAMemberDeclaresOne() {
+        final RaftMetrics plain;
+        try (Watched one = Watched.alone(dir, machine, true).ready()) {
+            plain = one.node().metrics();
+        }
+        assertEquals(Map.of(), versionSeries(plain, plain.versions()));
+        assertEquals(Map.of("raft_version", 3.0, "raft_version_requested", 4.0, "raft_version_stored_by_all", 2.0,
+            "raft_version_oldest", 1.0, "raft_version_newest", 5.0, "raft_version_stored", 3.0,
+            "raft_peer_version_oldest{peer=\"7\"}", 0.0, "raft_peer_version_newest{peer=\"7\"}", 6.0,
+            "raft_peer_version_stored{peer=\"7\"}", 2.0),
+            versionSeries(plain, new Versions(3, 4,
+                Map.of(0, new Versions.Member(1, 5, 3), 7, new Versions.Member(0, 6, 2)), OptionalInt.of(2))));
+    }
+
+    private static Map<String, Double> versionSeries(RaftMetrics rest, Versions versions) {
+        final PrometheusText text = new PrometheusText();
+        new RaftSeries(new RaftMetrics(rest.status(), 0, 0, rest.leaderCommitIndex(), rest.elections(), rest.calls(),
+            rest.stages(), rest.disk(), rest.followers(), rest.clockOffsets(), rest.leases(), rest.replies(),
+            rest.pendingForce(), 0, versions), text).write(Health.notReady("unused"), false, Optional.empty());
+        final Map<String, Double> found = series(text.toString());
+        found.keySet().removeIf(name -> !name.contains("version"));
+        return found;
     }
 
     private static Map<String, Double> series(String text) {

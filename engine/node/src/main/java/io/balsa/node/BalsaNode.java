@@ -7,6 +7,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.OptionalInt;
 import java.util.OptionalLong;
 import java.util.Set;
 import java.util.SortedMap;
@@ -66,6 +67,7 @@ public final class BalsaNode {
     private ClusterIds clusterIds = ClusterIds.NONE;
     private String groupName = Storage.DEFAULT_GROUP_NAME;
     private long generation;
+    private OptionalInt foundingVersion = OptionalInt.empty();
     private boolean bootstrap;
     private boolean joining;
     private boolean rebuild;
@@ -195,6 +197,18 @@ public final class BalsaNode {
      */
     public BalsaNode bootstrap(boolean bootstrap) {
         this.bootstrap = bootstrap;
+        return this;
+    }
+
+    /**
+     * Lets a new group begin at this {@linkplain io.balsa.raft.spi.Versioned version} at most, so that an older release
+     * can still run it. By default it begins at the newest version that all its founders know. The lowest number of any
+     * founder counts. It is not stored, so give it at each start until the group has served; later it has no effect.
+     *
+     * @see RaftConfig#foundingVersion()
+     */
+    public BalsaNode foundingVersion(int version) {
+        foundingVersion = OptionalInt.of(version);
         return this;
     }
 
@@ -564,6 +578,7 @@ public final class BalsaNode {
             Hosting.setDefaults(builder, log);
         }
         raftChange.ifPresent(change -> change.accept(builder));
+        foundingVersion.ifPresent(builder::foundingVersion);
         return builder;
     }
 

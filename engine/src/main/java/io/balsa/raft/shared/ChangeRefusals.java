@@ -29,6 +29,12 @@ public final class ChangeRefusals {
     private ChangeRefusals() {
     }
 
+    /** Refuses a raise in the name of a leader that declares no version, and so may not understand the request. */
+    public static String ofUndeclaredLeader(int leader, int version) {
+        return VERSION_STAYS + "0: node " + leader + KNOWS + "version 0 only; start a release that knows version "
+            + version + " on all members, then ask again";
+    }
+
     /** Returns whether the obstacle ends once the members run and other changes are complete. */
     public static boolean isTemporary(String reason) {
         return TEMPORARY.stream().anyMatch(reason::startsWith)

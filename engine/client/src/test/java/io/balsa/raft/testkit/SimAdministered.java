@@ -12,6 +12,7 @@ import io.balsa.raft.ChangeOutcome;
 import io.balsa.raft.Leadership;
 import io.balsa.raft.LookOutcome;
 import io.balsa.raft.OpenSnapshot;
+import io.balsa.raft.RaftMetrics;
 import io.balsa.raft.RaftStatus;
 import io.balsa.raft.ReadOutcome;
 import io.balsa.raft.Reading;
@@ -38,6 +39,7 @@ record SimAdministered(SimProcess<?> process, Schedule schedule) implements Admi
             case WantedChange.OfMembers members -> process.agent().change(members.change(), fence);
             case WantedChange.OfLease lease -> process.agent().setLease(lease.length(), fence);
             case WantedChange.OfPriorities ranks -> process.agent().setPriorities(ranks.priorities(), fence);
+            case WantedChange.OfVersion raise -> throw new AssertionError("no script of these ports raises a version");
         };
     }
 
@@ -54,6 +56,11 @@ record SimAdministered(SimProcess<?> process, Schedule schedule) implements Admi
     @Override
     public RaftStatus status() {
         return process.agent().status();
+    }
+
+    @Override
+    public RaftMetrics.Versions versions() {
+        return RaftMetrics.Versions.NONE; // an agent offers no metrics
     }
 
     @Override

@@ -11,7 +11,6 @@ import io.balsa.raft.internal.peer.ChangeFields;
 import io.balsa.raft.internal.peer.Links;
 import io.balsa.raft.internal.peer.Outbox;
 import io.balsa.raft.internal.peer.PartAssembly;
-import io.balsa.raft.internal.status.VersionRange;
 import io.balsa.raft.shared.ChangeRefusals;
 import io.balsa.raft.spi.Levels;
 import io.balsa.raft.spi.Membership;
@@ -75,9 +74,8 @@ public final class ForwardedChanges {
         } else if (fields.isPolicy() && credentials.speaks(row) < Levels.LEADER_POLICY) {
             outcome.complete(new ChangeOutcome.Refused(NEEDS_UPGRADE));
         } else if (fields.isRaise() && credentials.versions().of(row).range().newest() == 0) {
-            outcome.complete(new ChangeOutcome.Refused(ChangeRefusals.VERSION_STAYS + "0: node " + core.leaderId()
-                + ChangeRefusals.KNOWS + VersionRange.UNDECLARED + "; start a release that knows version "
-                + fields.member() + " on all members, then ask again"));
+            outcome.complete(
+                new ChangeOutcome.Refused(ChangeRefusals.ofUndeclaredLeader(core.leaderId(), fields.member())));
         } else if (!fields.isPolicy() && !Membership.holdsAddress(fields.address())) {
             outcome.complete(new ChangeOutcome.Refused(
                 "the address of node " + fields.member() + " is too long: " + fields.address()));

@@ -3,6 +3,7 @@ package io.balsa.client.internal.admin;
 import java.time.Duration;
 import java.util.Collections;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalInt;
 import java.util.concurrent.CompletableFuture;
@@ -20,7 +21,9 @@ import io.balsa.raft.ChangeFence;
 import io.balsa.raft.ChangeOutcome;
 import io.balsa.raft.OpenSnapshot;
 import io.balsa.raft.Outcome;
+import io.balsa.raft.RaftMetrics.Versions;
 import io.balsa.raft.RaftStatus;
+import io.balsa.raft.shared.ChangeRefusals;
 
 /** Carries out the calls of {@link io.balsa.client.Admin}, each as a sequence of requests. */
 public final class AdminCalls {
@@ -33,7 +36,7 @@ public final class AdminCalls {
     private final RandomGenerator random;
 
     /** A leader that a majority has confirmed, and its port. */
-    private record Leader(Endpoint port, ChangeFence fence, RaftStatus status) {
+    private record Leader(Endpoint port, ChangeFence fence, RaftStatus status, Optional<Versions> versions) {
     }
 
     /** Draws the numbers of jobs from {@code random}. */
@@ -66,10 +69,17 @@ public final class AdminCalls {
         return leader(new TimedCall(line, timeout), timeout).status();
     }
 
+    /** Returns the versions as the leader knows them. A leader that sends none knows version 0 only. */
+    public Versions versions(Duration timeout) {
+        final Leader leader = leader(new TimedCall(line, timeout), timeout);
+        return leader.versions().orElseGet(() -> new Versions(0, 0,
+            Map.of(leader.status().nodeId(), new Versions.Member(0, 0, 0)), OptionalInt.of(0)));
+    }
+
     private static Leader leader(TimedCall call, Duration timeout) {
         final Response response = call.ask(Optional.empty(), AdminOperations.SURVEY, Fields.NONE, timeout);
         final Survey survey = Survey.decode(TimedCall.reply(response));
-        return new Leader(response.member(), survey.fence(), survey.status());
+        return new Leader(response.member(), survey.fence(), survey.status(), survey.versions());
     }
 
     /**
@@ -85,6 +95,11 @@ public final class AdminCalls {
         boolean mayHaveBegun = false;
         try {
             while (true) {
+                if (change instanceof WantedChange.OfVersion(int version) && leader.versions().isEmpty()) {
+                    return mayHaveBegun ? new ChangeOutcome.Unknown(Outcome.Cause.LEADERSHIP_LOST)
+                        : new ChangeOutcome.Refused(
+                            ChangeRefusals.ofUndeclaredLeader(leader.status().nodeId(), version));
+                }
                 final JobAnswer answer = job(call, leader, AdminOperations.CHANGE, fence, 0, wanted);
                 if (answer.verdict() == Verdict.DONE) {
                     return answer.change();

@@ -2,6 +2,7 @@ package io.balsa.client.internal.admin;
 
 import static java.util.concurrent.CompletableFuture.completedFuture;
 
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Function;
 import java.util.function.LongFunction;
@@ -100,7 +101,7 @@ public final class AdminHandler {
     }
 
     private Result survey() {
-        return member.changeFence().map(fence -> new Survey(fence, member.status()))
+        return member.changeFence().map(fence -> new Survey(fence, member.status(), Optional.of(member.versions())))
             .filter(survey -> survey.status().term() == survey.fence().term()
                 && survey.status().leaderId() == survey.status().nodeId())
             .map(survey -> Result.done(0, survey.encode())).orElseGet(() -> Result.elsewhere(NOT_LEADING.why()));

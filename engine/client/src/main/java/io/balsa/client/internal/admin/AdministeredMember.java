@@ -8,6 +8,7 @@ import io.balsa.raft.ChangeFence;
 import io.balsa.raft.ChangeOutcome;
 import io.balsa.raft.Leadership;
 import io.balsa.raft.OpenSnapshot;
+import io.balsa.raft.RaftMetrics;
 import io.balsa.raft.RaftNode;
 import io.balsa.raft.RaftStatus;
 import io.balsa.raft.ReadOutcome;
@@ -36,6 +37,9 @@ public interface AdministeredMember extends Downloads.Scheduler {
 
     /** Waits for the loop. */
     RaftStatus status();
+
+    /** Returns that part of the node's metrics. Waits for the loop. */
+    RaftMetrics.Versions versions();
 
     /** Waits for the loop. */
     Optional<ChangeFence> changeFence();

@@ -15,6 +15,7 @@ import io.balsa.raft.ChangeFence;
 import io.balsa.raft.ChangeOutcome;
 import io.balsa.raft.Leadership;
 import io.balsa.raft.OpenSnapshot;
+import io.balsa.raft.RaftMetrics;
 import io.balsa.raft.RaftNode;
 import io.balsa.raft.RaftStatus;
 import io.balsa.raft.ReadOutcome;
@@ -64,6 +65,7 @@ final class RunningMember implements AdministeredMember {
             case WantedChange.OfMembers members -> node.changeAsync(members.change(), fence);
             case WantedChange.OfLease lease -> node.setLeaseAsync(lease.length(), fence);
             case WantedChange.OfPriorities ranks -> node.setPrioritiesAsync(ranks.priorities(), fence);
+            case WantedChange.OfVersion raise -> fence.raiseVersion(node, raise.version());
         };
     }
 
@@ -81,6 +83,11 @@ final class RunningMember implements AdministeredMember {
     @Override
     public RaftStatus status() {
         return node.status();
+    }
+
+    @Override
+    public RaftMetrics.Versions versions() {
+        return node.metrics().versions();
     }
 
     @Override

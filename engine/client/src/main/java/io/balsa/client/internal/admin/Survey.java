@@ -1,23 +1,35 @@
 package io.balsa.client.internal.admin;
 
+import java.util.Optional;
+
 import io.balsa.client.internal.message.MessageReader;
 import io.balsa.client.wire.LeaderSurveyDecoder;
 import io.balsa.client.wire.LeaderSurveyEncoder;
 import io.balsa.client.wire.MessageHeaderDecoder;
 import io.balsa.client.wire.MessageHeaderEncoder;
 import io.balsa.raft.ChangeFence;
+import io.balsa.raft.RaftMetrics;
 import io.balsa.raft.RaftStatus;
 import org.agrona.ExpandableArrayBuffer;
 
-/** Holds what a leader knows after a majority has confirmed it. The status is no older than the fence. */
-record Survey(ChangeFence fence, RaftStatus status) {
+/**
+ * Holds what a leader knows after a majority has confirmed it. The status is no older than the fence.
+ *
+ * @param versions follows the last field of the schema, where older clients pass over it
+ */
+record Survey(ChangeFence fence, RaftStatus status, Optional<RaftMetrics.Versions> versions) {
+    /** Describes a leader of release 1.3.0 or older, which sends no versions. */
+    Survey(ChangeFence fence, RaftStatus status) {
+        this(fence, status, Optional.empty());
+    }
+
     byte[] encode() {
         final byte[] bytes = StatusMessage.encode(status);
         final LeaderSurveyEncoder out = new LeaderSurveyEncoder()
             .wrapAndApplyHeader(new ExpandableArrayBuffer(), 0, new MessageHeaderEncoder())
             .membersIndex(fence.membersIndex()).term(fence.term()).turn(fence.turn())
             .putStatus(bytes, 0, bytes.length);
-        return Fields.finish(out.buffer(), out.limit());
+        return Fields.finish(out.buffer(), out.limit(), versions.map(VersionsField::encode).orElse(Fields.NONE));
     }
 
     static Survey decode(byte[] bytes) {
@@ -26,6 +38,7 @@ record Survey(ChangeFence fence, RaftStatus status) {
         final LeaderSurveyDecoder fields =
             new LeaderSurveyDecoder().wrapAndApplyHeader(in.buffer(), 0, new MessageHeaderDecoder());
         return new Survey(new ChangeFence(fields.membersIndex(), fields.term(), fields.turn()),
-            StatusMessage.decode(in.data()));
+            StatusMessage.decode(in.data()),
+            Optional.of(in.optionalData()).filter(field -> field.length > 0).map(VersionsField::decode));
     }
 }

@@ -44,6 +44,15 @@ public sealed interface WantedChange {
         }
     }
 
+    /** Wants a later version of the state machine's rules. Ports up to 1.3.0 cannot read it. */
+    record OfVersion(int version) implements WantedChange {
+        public OfVersion {
+            if (version < 1 || version > Character.MAX_VALUE) {
+                throw new IllegalArgumentException("version: 1 to 65535, not " + version);
+            }
+        }
+    }
+
     /** Returns the message. */
     default byte[] encode() {
         final WantedChangeEncoder out =
@@ -59,6 +68,7 @@ public sealed interface WantedChange {
             case OfMembers(Change.Upgrade()) -> finish(out, 6, "", Map.of());
             case OfLease(Duration length) -> finish(out.leaseMs((int) length.toMillis()), 7, "", Map.of());
             case OfPriorities(Map<Integer, Integer> priorities) -> finish(out, 8, "", priorities);
+            case OfVersion(int version) -> finish(out.member(version), 9, "", Map.of());
         };
     }
 
@@ -90,6 +100,7 @@ public sealed interface WantedChange {
             case 6 -> new OfMembers(Change.upgrade());
             case 7 -> new OfLease(Duration.ofMillis(fields.leaseMs()));
             case 8 -> new OfPriorities(priorities(ByteBuffer.wrap(in.data()).order(LITTLE_ENDIAN)));
+            case 9 -> new OfVersion(fields.member());
             default -> throw new MalformedException("kind of change");
         };
     }

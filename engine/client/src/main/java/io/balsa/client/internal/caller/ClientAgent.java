@@ -4,6 +4,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.OptionalInt;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.LongSupplier;
@@ -196,6 +197,14 @@ public final class ClientAgent {
                 feed.completeExceptionally(e);
             }
         });
+    }
+
+    /** Asks for the group's version after an entry. It is empty if the members that answer do not know it. */
+    public CompletableFuture<OptionalInt> versionAt(long index, long timeoutNs) {
+        final CompletableFuture<Response> asked =
+            requester.ask(PortOperation.VERSION_AT, Codec.LONG.encode(index), timeoutNs);
+        return Cancellation.passBack(asked, asked.thenApply(response -> response.result().status() == Result.Status.GONE
+            ? OptionalInt.empty() : OptionalInt.of(Codec.LONG.decodeStrictly(response.orElseThrow()).intValue())));
     }
 
     /** Repeats the requests that are due, and sends the streams' commands. */

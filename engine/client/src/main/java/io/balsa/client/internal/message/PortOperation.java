@@ -22,6 +22,8 @@ public record PortOperation(int number, Right right) {
     public static final PortOperation CLOSE_SESSION = new PortOperation(8, Right.SUBMIT);
     /** As {@link #QUERY}, for one of the {@link PollRounds} of a waiting query. Ports up to 1.2.0 refuse it. */
     public static final PortOperation POLL = new PortOperation(9, Right.QUERY);
+    /** Takes an index and gives its version, both as {@code Codec.LONG} writes them. Ports up to 1.3.0 refuse it. */
+    public static final PortOperation VERSION_AT = new PortOperation(10, Right.FEED);
     /** Asks a port to answer when it closes. This needs no right, since the answer tells nothing of a group. */
     public static final int CLOSE_WATCH = 14;
 

@@ -1,21 +1,26 @@
 package io.balsa.client.internal.port;
 
 import java.time.Duration;
+import java.util.OptionalInt;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 
 import io.balsa.client.internal.Cancellation;
 import io.balsa.client.internal.Quota;
 import io.balsa.client.internal.message.FeedMessages;
+import io.balsa.client.internal.message.MessageReader;
 import io.balsa.client.internal.message.PortOperation;
 import io.balsa.client.internal.message.PortRequest;
 import io.balsa.client.internal.message.Result;
 import io.balsa.raft.Feed;
+import io.balsa.raft.LookOutcome;
+import io.balsa.raft.Reading;
 import io.balsa.raft.spi.Causes;
+import io.balsa.raft.spi.Codec;
 import io.balsa.raft.spi.RaftException;
 import org.jspecify.annotations.Nullable;
 
-/** Answers clients' requests for the feed at a member. */
+/** Answers clients' requests for the feed, and for the versions of its entries, at a member. */
 public final class FeedHandler {
     /** The member gathers all batches side by side, so a new request gets its share of this many bytes. */
     private static final int SHARED_BYTES = 4 << 20;
@@ -30,7 +35,26 @@ public final class FeedHandler {
 
     /** Offers the feed for the group. */
     public static void serve(ServedGroup group, LocalMember<?> member) {
-        group.on(PortOperation.FEED, new FeedHandler(member)::handle);
+        final FeedHandler handler = new FeedHandler(member);
+        group.on(PortOperation.FEED, handler::handle).on(PortOperation.VERSION_AT, handler::versionAt);
+    }
+
+    /** The consumer may have had the entry from another member, so this one catches up before it gives up. */
+    private CompletableFuture<Result> versionAt(PortRequest request) {
+        MessageReader.require(request.body().length == Long.BYTES, "index");
+        final long index = Codec.LONG.decode(request.body());
+        final OptionalInt known = member.versionAt(index);
+        if (known.isPresent()) {
+            return CompletableFuture.completedFuture(versionResult(known));
+        }
+        final CompletableFuture<LookOutcome<Boolean>> read = member.look(() -> true, Reading.ANYWHERE);
+        return Cancellation.passBack(read, read.thenApply(outcome -> outcome instanceof LookOutcome.Seen
+            ? versionResult(member.versionAt(index)) : Result.elsewhere("it cannot catch up now: " + outcome)));
+    }
+
+    private static Result versionResult(OptionalInt version) {
+        return version.isPresent() ? Result.done(0, Codec.LONG.encode((long) version.getAsInt()))
+            : Result.gone("the entry is not committed, or this member has only a snapshot of it");
     }
 
     private CompletableFuture<Result> handle(PortRequest request) {

@@ -3,6 +3,7 @@ package io.balsa.client.internal.port;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
+import java.util.OptionalInt;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Supplier;
 
@@ -57,6 +58,11 @@ public interface LocalMember<R extends @Nullable Object> {
     /** As {@link RaftNode#feedAsync}. */
     CompletableFuture<Feed<byte[]>> feed(Feed.Position position, int maxBytes, Duration timeout);
 
+    /** As {@link RaftNode#versionAt}. By default no version is known. */
+    default OptionalInt versionAt(long index) {
+        return OptionalInt.empty();
+    }
+
     /** Returns the calls of a node. */
     static <R extends @Nullable Object> LocalMember<R> of(RaftNode<R> node) {
         return new LocalMember<>() {
@@ -104,6 +110,11 @@ public interface LocalMember<R extends @Nullable Object> {
             @Override
             public CompletableFuture<Feed<byte[]>> feed(Feed.Position position, int maxBytes, Duration timeout) {
                 return node.feedAsync(position, maxBytes, timeout);
+            }
+
+            @Override
+            public OptionalInt versionAt(long index) {
+                return node.versionAt(index);
             }
         };
     }

@@ -15,6 +15,8 @@ import java.util.Arrays;
 import java.util.HexFormat;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
+import java.util.OptionalInt;
 import java.util.function.Consumer;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
@@ -23,6 +25,7 @@ import io.balsa.aeron.ClientGrant.Right;
 import io.balsa.client.internal.message.PortOperation;
 import io.balsa.raft.Change;
 import io.balsa.raft.ChangeOutcome;
+import io.balsa.raft.RaftMetrics.Versions;
 import io.balsa.raft.RaftStatus;
 import io.balsa.raft.spi.Levels;
 import io.balsa.raft.spi.Membership;
@@ -33,11 +36,24 @@ import org.junit.jupiter.api.Test;
 
 /** The messages of administration come back equal, and damaged ones are refused. */
 class AdminMessagesTest {
+    private static final Survey WITH_VERSIONS = new Survey(SURVEY.fence(), SURVEY.status(),
+        Optional.of(new Versions(2, 0xFFFF, Map.of(7, new Versions.Member(3, 0xFFFE, 4)), OptionalInt.of(1))));
+
     @Test
     void eachComesBackEqual() {
         assertEquals(SURVEY, Survey.decode(SURVEY.encode()));
         assertEquals(OFFER, BackupOffer.decode(OFFER.encode()));
         CHANGES.forEach(change -> assertEquals(change, WantedChange.decode(change.encode())));
+    }
+
+    @Test
+    void theVersionsFollowTheSurveyOfOlderPorts() {
+        assertEquals(HexFormat.of().formatHex(SURVEY.encode()) + "12000000" + "0200ffff010000000100"
+            + "07000300feff0400", HexFormat.of().formatHex(WITH_VERSIONS.encode()));
+        assertEquals(WITH_VERSIONS, Survey.decode(WITH_VERSIONS.encode()));
+        damage(VersionsField.encode(WITH_VERSIONS.versions().orElseThrow()), VersionsField::decode);
+        final WantedChange raise = new WantedChange.OfVersion(0xFFFF);
+        assertEquals(raise, WantedChange.decode(raise.encode()));
     }
 
     /** The first clients read the recorded message, which is of level 5, and pass over what follows. */
@@ -93,6 +109,8 @@ class AdminMessagesTest {
     @Test
     void whatNoMembershipCanHoldIsNotSent() {
         assertThrows(IllegalArgumentException.class, () -> AdminLab.lease(-1));
+        assertThrows(IllegalArgumentException.class, () -> new WantedChange.OfVersion(0));
+        assertThrows(IllegalArgumentException.class, () -> new WantedChange.OfVersion(0x10000));
         assertThrows(IllegalArgumentException.class, () -> new WantedChange.OfPriorities(Map.of(0, 256)));
         assertThrows(IllegalArgumentException.class,
             () -> new WantedChange.OfMembers(Change.add(1, "x".repeat(256))).encode());
@@ -112,7 +130,7 @@ class AdminMessagesTest {
     @Test
     @Tag("fuzz")
     void anyBytesAreReadOrRefused() {
-        fuzz("admin-survey", Survey::decode, List.of(SURVEY.encode()));
+        fuzz("admin-survey", Survey::decode, List.of(SURVEY.encode(), WITH_VERSIONS.encode()));
         fuzz("admin-offer", BackupOffer::decode, List.of(OFFER.encode()));
         fuzz("admin-answer", JobAnswer::decode, List.of(JobAnswer.PENDING.encode()));
         fuzz("admin-request", bytes -> WantedChange.decode(JobRequest.decode(bytes).change()),

@@ -5,11 +5,13 @@ import static java.util.concurrent.CompletableFuture.completedFuture;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.OptionalInt;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.BiConsumer;
 import java.util.function.BiFunction;
 import java.util.function.BiPredicate;
 import java.util.function.Function;
+import java.util.function.LongFunction;
 import java.util.function.LongSupplier;
 import java.util.function.Supplier;
 
@@ -59,6 +61,7 @@ public final class ScriptedMember implements LocalMember<String> {
         (id, command) -> new SubmitOutcome.Applied<>(100 + id.sequence(), Codec.STRING.decode(command));
     public Function<Feed.Position, CompletableFuture<Feed<byte[]>>> feeds =
         position -> completedFuture(new Feed.Batch<>(List.of(), position));
+    public LongFunction<OptionalInt> versions = entry -> OptionalInt.empty();
 
     public final ServedGroup group;
     public final QueryHandler queries;
@@ -161,6 +164,11 @@ public final class ScriptedMember implements LocalMember<String> {
         }
         closed.add(session);
         return completedFuture(new SubmitOutcome.Applied<>(index, session));
+    }
+
+    @Override
+    public OptionalInt versionAt(long entry) {
+        return versions.apply(entry);
     }
 
     @Override

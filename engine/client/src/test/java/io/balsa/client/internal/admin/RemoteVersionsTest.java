@@ -1,0 +1,137 @@
+package io.balsa.client.internal.admin;
+
+import static io.balsa.client.internal.admin.SentAdminMessages.SURVEY;
+import static io.balsa.harness.Poll.PATIENCE;
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertInstanceOf;
+
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayDeque;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.OptionalInt;
+import java.util.Queue;
+import java.util.SplittableRandom;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.Function;
+import java.util.stream.Stream;
+
+import io.balsa.aeron.Endpoint;
+import io.balsa.client.BalsaClient;
+import io.balsa.client.ClientPort;
+import io.balsa.client.internal.caller.Requester;
+import io.balsa.client.internal.caller.Response;
+import io.balsa.client.internal.message.Result;
+import io.balsa.node.BalsaNode;
+import io.balsa.raft.ChangeFence;
+import io.balsa.raft.ChangeOutcome;
+import io.balsa.raft.ExactlyOnce;
+import io.balsa.raft.Feed;
+import io.balsa.raft.RaftMetrics.Versions;
+import io.balsa.raft.RaftNode;
+import io.balsa.raft.spi.Codec;
+import io.balsa.raft.spi.StateMachine;
+import io.balsa.raft.spi.Versioned;
+import io.balsa.raft.testkit.FreePorts;
+import org.agrona.DirectBuffer;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/** Raises and reads the version of a group's rules through client ports. */
+class RemoteVersionsTest {
+    private static final WantedChange RAISE = new WantedChange.OfVersion(1);
+
+    /** Knows versions 0 to 2, and replies with the one in force. */
+    private static final class Rules implements StateMachine<Long>, Versioned {
+        private long version;
+
+        @Override
+        public Long apply(long index, long term, DirectBuffer command, int offset, int length) {
+            return version;
+        }
+
+        @Override
+        public int newestVersion() {
+            return 2;
+        }
+
+        @Override
+        public void onVersion(int from, int to) {
+            version = to;
+        }
+    }
+
+    /** Returns calls whose requests get these replies in turn. One request more fails the test. */
+    private static AdminCalls answeredBy(byte[]... replies) {
+        final Queue<byte[]> left = new ArrayDeque<>(Stream.of(replies).toList());
+        return new AdminCalls(new AdminLine() {
+            @Override
+            public Response await(Function<Requester, CompletableFuture<Response>> request) {
+                return new Response(new Endpoint("h", 1), Result.done(0, left.remove()));
+            }
+
+            @Override
+            public long nowNs() {
+                return 0;
+            }
+        }, new SplittableRandom(1));
+    }
+
+    @Test
+    void anOldLeaderIsNamedAndNotAsked() {
+        assertEquals(new ChangeOutcome.Refused("the group stays at version 0: node 1 knows version 0 only; start a"
+            + " release that knows version 1 on all members, then ask again"),
+            answeredBy(SURVEY.encode()).change(RAISE, PATIENCE));
+        assertEquals(Map.of(1, new Versions.Member(0, 0, 0)), answeredBy(SURVEY.encode()).versions(PATIENCE).members());
+    }
+
+    @Test
+    void aRaiseThatItsPredecessorMayHaveBegunStaysUnknown() {
+        assertInstanceOf(ChangeOutcome.Unknown.class,
+            answeredBy(new Survey(SURVEY.fence(), SURVEY.status(), Optional.of(Versions.NONE)).encode(),
+                JobAnswer.because(JobAnswer.Verdict.UNDECIDED, "it has lost the lead").encode(), SURVEY.encode())
+                .change(RAISE, PATIENCE));
+    }
+
+    @Test
+    @Tag("system")
+    void aLateRaiseIsFencedAndAConsumerLearnsOfTheWantedOne(@TempDir Path dir) {
+        final String address = "127.0.0.1:" + FreePorts.neighbours(1);
+        try (RaftNode<Long> node =
+            BalsaNode.development(dir).foundingVersion(0).start(ExactlyOnce.of(new Rules(), Codec.LONG));
+             ClientPort port = ClientPort.on(address).serve(node).start();
+             BalsaClient client = BalsaClient.of(List.of(address)).cluster("development").open()) {
+            node.enableFeed(PATIENCE).orElseThrow();
+            final ChangeFence early = node.changeFence().orElseThrow();
+            assertInstanceOf(ChangeOutcome.Done.class, client.admin().setLease(Duration.ofMillis(1), PATIENCE));
+            assertEquals(ChangeFence.PASSED, AdministeredMember.of(node).change(RAISE, early).join());
+            assertEquals(0, node.submit(new byte[1], PATIENCE).orElseThrow());
+
+            assertInstanceOf(ChangeOutcome.Refused.class, client.admin().raiseVersion(3, PATIENCE));
+            assertEquals(2, assertInstanceOf(ChangeOutcome.Done.class, client.admin().raiseVersion(2, PATIENCE))
+                .members().version());
+            assertEquals(2, node.submit(new byte[1], PATIENCE).orElseThrow());
+            assertEquals(new Versions(2, 2, Map.of(0, new Versions.Member(0, 2, 0)), OptionalInt.of(0)),
+                client.admin().versions(PATIENCE), "a state without snapshots never stores the raise");
+
+            final List<Integer> versionsOfCommands = new ArrayList<>();
+            int version = 0;
+            for (Feed.Position position = Feed.Position.START; versionsOfCommands.size() < 2;) {
+                final Feed.Batch<?> batch =
+                    assertInstanceOf(Feed.Batch.class, client.feed(position, 1 << 20, PATIENCE));
+                for (int i = 0; i < batch.entries().size(); i++) {
+                    versionsOfCommands.add(version);
+                }
+                position = batch.next();
+                version = client.versionAt(position.index(), PATIENCE).orElseThrow();
+            }
+            assertEquals(List.of(0, 2), versionsOfCommands);
+            assertEquals(OptionalInt.empty(), client.versionAt(Long.MAX_VALUE, PATIENCE));
+            assertEquals(Optional.empty(), port.failure());
+        }
+    }
+}
