@@ -77,7 +77,7 @@ groups:
         expr: max_over_time(raft_state_diverged[1h]) == 1
         labels: {severity: critical}
         annotations:
-          summary: "{{ with $labels.group }}Group {{ . }}: {{ end }}{{ $labels.instance }} has seen state hashes differ. Its log names the member to rebuild."
+          summary: "{{ with $labels.group }}Group {{ . }}: {{ end }}{{ $labels.instance }} has seen state hashes differ. Its log says what to do."
       - alert: BalsaSnapshotFailing
         expr: raft_snapshot_failing == 1
         for: 10m

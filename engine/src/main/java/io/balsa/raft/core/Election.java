@@ -110,9 +110,13 @@ final class Election implements Rows.Table {
         outdatedRows |= log.isCoveredBy(lastLogIndex, lastLogTerm) ? 0 : bitOf(from);
     }
 
-    /** Returns whether this server forms a majority with candidates whose logs are older. A sole voter does. */
-    boolean outranksAMajority() {
-        return electorate.isMajority(Electorate.SELF | outdatedRows);
+    /**
+     * Returns whether only this server can win, as a sole voter can. That is so once all other voters have campaigned
+     * with older logs, but for one, which is taken for the lost leader.
+     */
+    boolean hasNoRival() {
+        return Long.bitCount(electorate.others() & ~outdatedRows) <= 1
+            && electorate.isMajority(Electorate.SELF | outdatedRows);
     }
 
     long heardFromLeaderNs() {

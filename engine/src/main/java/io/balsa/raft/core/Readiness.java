@@ -42,6 +42,6 @@ final class Readiness {
      * others is pointless. The delay is finite, since all may be unready.
      */
     long handicapNs(long nowNs) {
-        return isReady(nowNs) || election.outranksAMajority() ? 0 : HANDICAP * timeoutNs;
+        return isReady(nowNs) || election.hasNoRival() ? 0 : HANDICAP * timeoutNs;
     }
 }

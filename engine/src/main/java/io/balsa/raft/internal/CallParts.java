@@ -50,7 +50,7 @@ final class CallParts<R> {
         final long heartbeatNs = config.heartbeatInterval().toNanos();
         final long electionTimeoutNs = config.electionTimeout().toNanos();
         slots = new Slots(config.maxPending(), resources.firstSlots());
-        callers = new Callers(slots, new CallMeters(state.clock));
+        callers = new Callers(slots, new CallMeters(state.clock), core::statesDiffer);
         backlog = new Backlog(() -> configurations.newest().voters().length, electionTimeoutNs);
         reads = new Reads(core, configurations, peers.links, peers.outbox, callers, heartbeatNs, electionTimeoutNs);
         time = state.applier.call() instanceof TimedCall<R> call

@@ -34,8 +34,8 @@ public interface Versioned {
      * state machine may migrate its state. A new group rises from 0 before its first command, even if 0 is below
      * {@link #oldestVersion}.
      *
-     * <p>If {@code from == to}, the state machine must only note the version. That call precedes all others, and each
-     * restore. A state on disk gets it after {@link OnDisk#open}.
+     * <p>If {@code from == to}, the state machine must only note the version. That call precedes the first command
+     * or read, and each restore. A state on disk gets it after {@link OnDisk#open}.
      */
     void onVersion(int from, int to);
 

@@ -178,6 +178,37 @@ class StateChecksTest {
     }
 
     @Test
+    @DisplayName("a new leader goes on refusing, although the other node has lost its hash in a restart")
+    void anElectionEndsNoRefusal() {
+        final AgentGroup group = twoThatDifferWithoutTheThird();
+        group.runsFor(1_000);
+        final CompletableFuture<Long> snapshot = group.agent(1).takeSnapshot();
+        group.runsUntil(snapshot::isDone, "the snapshot is written");
+        group.restarts(1, sound());
+        group.stops(3);
+        group.runsFor(100);
+        group.winsElection(2);
+        assertNobodyServes(group, 1, 2);
+        group.runsFor(1_000);
+        assertTrue(group.agent(2).status().stateCheck().mismatch().orElse("").contains("node 1: "));
+    }
+
+    @Test
+    @DisplayName("the answer that reveals the difference confirms no read")
+    void aReadThatWaitsIsRefusedToo() {
+        final AgentGroup group = group(2, 1_500, 2);
+        group.elect(1);
+        fill(group, 1, 2 * EVERY - 200);
+        final AgentGroup.Answers answers = AgentGroup.offer(group.agent(1), 300, 64);
+        group.runsUntil(() -> group.agent(2).status().appliedIndex() >= 2 * EVERY, "node 2 has its hash");
+        assertTrue(group.agent(1).status().stateCheck().mismatch().isEmpty());
+        final CompletableFuture<LookOutcome<Integer>> read =
+            group.agent(1).look(() -> answers.committed, Reading.LEADER);
+        group.runsUntil(read::isDone, "the read is answered");
+        assertInstanceOf(LookOutcome.NotReadable.class, read.join());
+    }
+
+    @Test
     @DisplayName("three nodes, three states: none serves, and none stops")
     void allThreeDiffer() {
         final AgentGroup group = group(3, 1_500, 1, 2);
@@ -239,14 +270,15 @@ class StateChecksTest {
     void aRemovedVoterIsNoEvidence() {
         final long[] voters = {0b11};
         final StateChecks checks =
-            new StateChecks(1, new Rows(2, 3), 10, () -> voters[0], rows -> Long.bitCount(rows) > 1, new NodeEvents());
+            new StateChecks(1, new Rows(2, 3), 10, () -> voters[0], rows -> rows == (voters[0] | 1L << 63),
+                new NodeEvents());
         checks.setLeading(true);
         checks.computed(10, 7);
         checks.reported(0, 10, 8);
         checks.computed(20, 9);
         checks.review();
         assertTrue(checks.statesDiffer());
-        voters[0] = 0b10;
+        voters[0] = 0;
         checks.review();
         assertFalse(checks.statesDiffer());
     }

@@ -461,6 +461,9 @@ class VersionsTest {
         assertTrue(group.agent(1).status().quorumTrouble().orElseThrow()
             .contains("node 1 knows version 0 only, node 2 knows versions 1 to 2"));
         assertEquals(Levels.FIRST, group.agent(1).leadership().level());
+        final AgentGroup.Answers answers = AgentGroup.offer(group.agent(1), 1, 8);
+        group.runsFor(10);
+        assertEquals(1, answers.rejected, "node 2 could not apply it");
     }
 
     @Test

@@ -1,5 +1,7 @@
 package io.balsa.raft.internal.call;
 
+import java.util.function.BooleanSupplier;
+
 import io.balsa.raft.Completion;
 import io.balsa.raft.Outcome;
 import io.balsa.raft.ReadCompletion;
@@ -17,10 +19,13 @@ public final class Callers {
 
     private final Slots slots;
     private final CallMeters meters;
+    private final BooleanSupplier statesDiffer;
     private boolean isolated;
     private volatile Throwable thrown;
 
-    public Callers(Slots slots, CallMeters meters) {
+    /** While {@code statesDiffer}, a read is refused even at the end of its wait. */
+    public Callers(Slots slots, CallMeters meters, BooleanSupplier statesDiffer) {
+        this.statesDiffer = statesDiffer;
         this.slots = slots;
         this.meters = meters;
     }
@@ -58,6 +63,10 @@ public final class Callers {
     }
 
     void readable(int slot, long readIndex) {
+        if (statesDiffer.getAsBoolean()) {
+            notReadable(slot, Outcome.Reason.NOT_LEADER, Outcome.Rejected.NO_LEADER);
+            return;
+        }
         meters.readable(slot);
         tell(slot, Answer.READABLE, readIndex, null);
     }

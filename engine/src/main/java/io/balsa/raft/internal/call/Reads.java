@@ -178,7 +178,11 @@ public final class Reads {
      */
     public void tell() {
         requests.tell();
-        answers.tell();
+        if (core.statesDiffer()) {
+            answers.leadershipLost();
+        } else {
+            answers.tell();
+        }
     }
 
     /** Completes the reads that {@code anAppliedIndex} satisfies, and returns their number. */

@@ -71,14 +71,14 @@ public final class FirstVersion {
         return lowest <= highest ? OptionalInt.of(highest) : OptionalInt.empty();
     }
 
-    /** Returns whether {@link #admit} can ever say more than {@code TAKE}. */
+    /** Returns whether {@link #admit} can ever say more than {@code TAKE}. A first membership may yet be truncated. */
     public boolean mayHoldCommands() {
-        return newest().level() == Levels.FIRST && (mayBeginLater || oldest > 0);
+        return newest().level() == Levels.FIRST || members.own().range().newest() > 0;
     }
 
-    /** After the wait, a program that knows version 0 serves under that, and any other refuses. */
+    /** After the wait the group serves under version 0, unless a founder is known to lack that. */
     public Admission admit(long nowNs) {
-        if (!mayHoldCommands()) {
+        if (newest().level() > Levels.FIRST) {
             return Admission.TAKE;
         }
         if (heldSinceNs == NEVER) {
@@ -88,7 +88,15 @@ public final class FirstVersion {
         if (mayBeginLater && nowNs - heldSinceNs < waitNs) {
             return Admission.HOLD;
         }
-        return oldest > 0 ? Admission.REFUSE : Admission.TAKE;
+        return lacksVersionZero() ? Admission.REFUSE : Admission.TAKE;
+    }
+
+    private boolean lacksVersionZero() {
+        boolean isLacking = oldest > 0;
+        for (final int founder : newest().voters()) {
+            isLacking |= members.needsLaterVersion(founder);
+        }
+        return isLacking;
     }
 
     /** Says why this leader's group cannot begin at any version, if that is so. */
@@ -96,11 +104,7 @@ public final class FirstVersion {
         if (core.role() != Role.LEADER || newest().level() > Levels.FIRST) {
             return Optional.empty();
         }
-        boolean needsLaterVersion = oldest > 0;
-        for (final int founder : newest().voters()) {
-            needsLaterVersion |= members.needsLaterVersion(founder);
-        }
-        return needsLaterVersion && choose(Levels.newest()).isEmpty() ? Optional.of(describeFounders())
+        return lacksVersionZero() && choose(Levels.newest()).isEmpty() ? Optional.of(describeFounders())
             : Optional.empty();
     }
 

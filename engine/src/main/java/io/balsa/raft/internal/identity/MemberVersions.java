@@ -29,6 +29,8 @@ import io.balsa.raft.spi.Membership.Member;
  * group from a raise, which cannot follow it, and what an operator sees. {@link Credentials} does the fencing.
  */
 public final class MemberVersions {
+    private static final int MAX_PAUSE_TIMEOUTS = 64;
+
     private final RaftCore core;
     private final Configurations configurations;
     private final Links links;
@@ -39,6 +41,10 @@ public final class MemberVersions {
     private final int founding;
     private final long timeoutNs;
     private long askedNs;
+    private long pauseNs;
+    /** The versions that this member has last announced. */
+    private int toldCommitted;
+    private int toldStored;
 
     /** {@code stored} returns the version from which this member's next start would replay. */
     public MemberVersions(RaftConfig config, RaftCore core, Configurations configurations, Links links,
@@ -102,14 +108,24 @@ public final class MemberVersions {
     }
 
     /**
-     * Asks the members that have yet to store the committed version for another handshake, once in an election timeout.
-     * The same handshake tells a member that was rolled back to stop.
+     * Asks the members that have yet to store the committed version for another handshake, which also tells a member
+     * that was rolled back to stop. The pauses grow, since a machine without snapshots never stores a version.
      */
     public void poll(long nowNs) {
-        if (history.committed() == 0 || nowNs - askedNs < timeoutNs) {
+        if (history.committed() == 0) {
+            return;
+        }
+        if (toldCommitted != history.committed() || toldStored != stored.getAsInt()) {
+            toldCommitted = history.committed();
+            toldStored = stored.getAsInt();
+            pauseNs = timeoutNs;
+            links.repeatHandshake();
+        }
+        if (nowNs - askedNs < pauseNs) {
             return;
         }
         askedNs = nowNs;
+        pauseNs = Math.min(2 * pauseNs, MAX_PAUSE_TIMEOUTS * timeoutNs);
         for (int row = 0; row < links.rows().count(); row++) {
             if (!links.isFree(row) && credentials.versions().of(row).stored() < history.committed()
                 && newest().isMember(links.id(row))) {
@@ -118,22 +134,27 @@ public final class MemberVersions {
         }
     }
 
-    /** Names a member that this leader can send nothing to because of its versions, and the remedy. */
+    /**
+     * Names a member that is fenced or gets nothing because of its versions, and the remedy. One that is too old may
+     * have cost the group its leader, so any member names it.
+     */
     public Optional<String> describeUnfit() {
-        if (core.role() != Role.LEADER || newest().level() == Levels.FIRST) {
+        if (newest().level() == Levels.FIRST) {
             return Optional.empty();
         }
+        final boolean leads = core.role() == Role.LEADER;
         for (int row = 0; row < links.rows().count(); row++) {
             if (links.isFree(row) || !links.isKnown(row)) {
                 continue;
             }
             final VersionRange range = credentials.versions().of(row).range();
-            if (!credentials.knowsVersion(row) && newest().isMember(links.id(row))) {
+            if (!credentials.knowsVersion(row) && (leads || range.newest() < newest().version())
+                && newest().isMember(links.id(row))) {
                 return Optional.of("node " + links.id(row) + ChangeRefusals.KNOWS + range + ", and the group is at"
                     + " version " + newest().version() + ": it gets no entries, does not count, and its state is stale."
                     + " Start a release there that knows version " + newest().version());
             }
-            if (range.oldest() > 0 && range.oldest() <= history.committed() && stored.getAsInt() < range.oldest()
+            if (leads && range.oldest() <= history.committed() && stored.getAsInt() < range.oldest()
                 && core.nextIndex(row) <= history.indexOfRaiseTo(range.oldest())) {
                 return Optional.of("node " + links.id(row) + ChangeRefusals.KNOWS + range + ", and waits for a snapshot"
                     + " of such a version, which this leader lacks. If none is being written, see why snapshots fail,"

@@ -35,9 +35,10 @@ public final class StateChecks implements Rows.Table {
     private static final int SELF = Rows.MAX;
     private static final long NO_HASH = StateMachine.NO_HASH;
 
-    private static final String WAY_OUT = ": no majority agrees, so the group refuses commands and reads. Start the"
-        + " voters that are down, which may decide it. If a new release changed what apply does, go back to the former"
-        + " one; otherwise look for nondeterminism. To serve regardless, restart all members with stateHashEvery(0)";
+    private static final String WAY_OUT = ": no majority agrees, so the group refuses commands and reads. If a new"
+        + " release changed what apply does, go back to the former one; otherwise look for nondeterminism. Copy the"
+        + " directories, and start the voters that are down, which decide it, or remove the member at fault. To serve"
+        + " regardless, an embedder restarts all members with stateHashEvery(0)";
     private static final Optional<String> TOLD = Optional.of("the voters' states differ, as the leader says" + WAY_OUT);
 
     private final int every;
@@ -115,14 +116,24 @@ public final class StateChecks implements Rows.Table {
         return agreedHash;
     }
 
-    /** Sets whether this member leads. Only a leader finds a disagreement, since only it gets further reports. */
+    /**
+     * Sets whether this member leads. Only a leader finds a disagreement, since only it gets further reports. A new
+     * leader that has refused goes on refusing until a check clears the group.
+     */
     public void setLeading(boolean leader) {
-        if (leader && !leading) {
-            mismatch = Optional.empty();
-            Arrays.fill(reportedIndex, 0); // so that it judges the voters' next reports, although it has seen them
+        if (leader == leading) {
+            return;
         }
-        mismatchIndex = leader == leading ? mismatchIndex : 0;
         leading = leader;
+        mismatchIndex = 0;
+        if (leader) {
+            Arrays.fill(reportedIndex, 0); // so that it judges the voters' next reports, although it has seen them
+            if (every == 0) {
+                endMismatch();
+            } else if (mismatch.isPresent()) { // the voter that differed may have restarted, and lost its hash
+                mismatchIndex = Math.max(checkIndex, nextAfter(agreedIndex));
+            }
+        }
     }
 
     /** Returns whether this member must refuse commands and reads. */
@@ -134,6 +145,7 @@ public final class StateChecks implements Rows.Table {
     public void onLeaderSays(boolean differ) {
         if (differ != mismatch.isPresent() && !leading) {
             mismatch = differ ? TOLD : Optional.empty();
+            warningToLog = mismatch.orElse(null);
         }
     }
 
@@ -141,7 +153,7 @@ public final class StateChecks implements Rows.Table {
     public void review() {
         if (mismatchIndex > 0) {
             final int slot = slotOf(mismatchIndex);
-            if (slotIndex[slot] == mismatchIndex && !hasDifferingVoters(slot)) {
+            if (slotIndex[slot] == mismatchIndex && !hasDifferingVoters(slot) && isMajority.test(votersIn(slot))) {
                 endMismatch();
             }
         }
@@ -157,6 +169,8 @@ public final class StateChecks implements Rows.Table {
             checkIndex = index;
             stateHash = hash;
             record(SELF, index, hash);
+        } else if (mismatchIndex > 0) {
+            endMismatch(); // no check could clear a group whose machines have dropped their hash
         }
     }
 
@@ -192,7 +206,8 @@ public final class StateChecks implements Rows.Table {
         } else if (leading && index > agreedIndex && index >= mismatchIndex) {
             if (hasDifferingVoters(slot)) {
                 disagree(slot, index);
-            } else if (mismatchIndex > 0 && (votersIn(slotOf(mismatchIndex)) & ~votersIn(slot)) == 0) {
+            } else if (mismatchIndex > 0 && isMajority.test(votersIn(slot))
+                && (votersIn(slotOf(mismatchIndex)) & ~votersIn(slot)) == 0) {
                 endMismatch(); // all who differed have reported again, and no two of them contradict each other now
             }
         }
@@ -281,8 +296,8 @@ public final class StateChecks implements Rows.Table {
                 + Long.toHexString(agreedHashAt[slot]) + "): this node stops, since it would serve what the others "
                 + "never had. If a new release changed what apply does, start the former one, and let the new one "
                 + "declare a version; if it changed stateHash, raise stateHashVersion; otherwise look for "
-                + "nondeterminism. Once the program is right, a node that still differs needs an empty directory and "
-                + "BalsaNode.rebuild(true)");
+                + "nondeterminism. Once the program is right, a node that still differs needs its directory moved "
+                + "aside, and BalsaNode.rebuild(true)");
         }
     }
 

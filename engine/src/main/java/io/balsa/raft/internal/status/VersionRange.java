@@ -33,7 +33,7 @@ public record VersionRange(int oldest, int newest) {
         if (version > newest) {
             throw new RaftException("this group was raised to version " + version + " of its rules, and this program"
                 + " knows " + this + ": start a release that knows version " + version + "; the directory needs no"
-                + " repair");
+                + " repair, and if that raise failed, such a release drops it");
         }
     }
 
@@ -41,8 +41,8 @@ public record VersionRange(int oldest, int newest) {
     public void requireNotTooNew(int version) {
         if (version < oldest) {
             throw new RaftException("this member's data need version " + version + " of the rules, and this program"
-                + " knows " + this + ": start a release that knows version " + version + ", raise the group to version "
-                + oldest + ", and wait until this member has stored that; the directory needs no repair");
+                + " knows " + this + ": start a release that knows version " + version + ", and keep it until the"
+                + " group is at version " + oldest + " and this member has stored that; the directory needs no repair");
         }
     }
 
