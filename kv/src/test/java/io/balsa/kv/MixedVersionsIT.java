@@ -20,25 +20,38 @@ import java.util.Comparator;
 import java.util.HexFormat;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
+import java.util.OptionalInt;
 import java.util.Random;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.concurrent.FutureTask;
+import java.util.function.IntFunction;
 import java.util.stream.LongStream;
 import java.util.stream.Stream;
 
 import io.balsa.aeron.ClusterKey;
+import io.balsa.client.Admin;
+import io.balsa.client.BalsaClient;
+import io.balsa.client.ClientPort;
 import io.balsa.harness.Child;
 import io.balsa.harness.Exit;
 import io.balsa.harness.Jvm;
 import io.balsa.harness.Launch;
+import io.balsa.harness.Poll;
 import io.balsa.kv.server.RespSocket;
 import io.balsa.mmap.LogDump;
 import io.balsa.mmap.MmapStorage;
 import io.balsa.node.ExitStatus;
+import io.balsa.raft.ChangeOutcome;
+import io.balsa.raft.Outcome;
+import io.balsa.raft.RaftNode;
 import io.balsa.raft.spi.Levels;
 import io.balsa.raft.spi.Storage.Identity;
 import io.balsa.raft.spi.Storage.Standing;
+import io.balsa.raft.spi.Trees;
+import io.balsa.raft.spi.Versioned;
+import io.balsa.raft.testkit.FreePorts;
 import org.junit.jupiter.api.DisplayName;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -160,15 +173,85 @@ class MixedVersionsIT {
     private void assertLinksAnswerEachOther(String commit) throws Exception {
         buildTheFormerVersion(commit);
         final Launch launch = Jvm.withFlags(EchoLinks.class).with(dir);
-        final List<String> withFormerJar = launch.words().stream()
-            .map(word -> word.equals(Jvm.CLASS_PATH) ? former + File.pathSeparator + word : word).toList();
-        assertNotEquals(launch.words(), withFormerJar);
         try (Child todays = launch.errorsTo(Redirect.INHERIT).start();
-             Child older = Launch.of(withFormerJar).errorsTo(Redirect.INHERIT).start()) {
+             Child older = startWithTheFormerJar(launch)) {
             todays.send(older.output().readLine());
             older.send(todays.output().readLine());
             assertEquals("true true", todays.output().readLine() + " " + older.output().readLine());
         }
+    }
+
+    private Child startWithTheFormerJar(Launch launch) throws IOException {
+        final List<String> withFormerJar = launch.words().stream()
+            .map(word -> word.equals(Jvm.CLASS_PATH) ? former + File.pathSeparator + word : word).toList();
+        assertNotEquals(launch.words(), withFormerJar);
+        return Launch.of(withFormerJar).errorsTo(Redirect.INHERIT).start();
+    }
+
+    /** Knows version 1, which counts as version 0 does. */
+    private static final class SecondRelease extends CountingMember implements Versioned {
+        @Override
+        public int newestVersion() {
+            return 1;
+        }
+
+        @Override
+        public void onVersion(int from, int to) {
+            // There is nothing to migrate.
+        }
+    }
+
+    @Test
+    @DisplayName("1.3.0 blocks a raise by name, can return before it, and is fenced after it")
+    void theLastReleaseKnowsOnlyVersionZero() throws Exception {
+        buildTheFormerVersion("e4ef2f68");
+        final int first = FreePorts.neighbours(9);
+        final List<String> ports = CountingMember.clientPorts(first);
+        final IntFunction<RaftNode<Long>> todays =
+            id -> CountingMember.member(id, first, dir).bootstrap(true).foundingVersion(0).start(new SecondRelease());
+        final Launch member = Jvm.withFlags(CountingMember.class, Jvm.QUICK_START).with(first, dir);
+        try (RaftNode<Long> one = todays.apply(1);
+             RaftNode<Long> two = todays.apply(2);
+             ClientPort onePort = ClientPort.on(ports.get(1)).serve(one).start();
+             ClientPort twoPort = ClientPort.on(ports.get(2)).serve(two).start();
+             BalsaClient client = BalsaClient.of(ports).open()) {
+            final Admin admin = client.admin();
+            final long count;
+            try (RaftNode<Long> zero = todays.apply(0)) {
+                Poll.await("the group is founded", () -> zero.leadership().level() == Levels.newest());
+                count = Poll.awaitValue("a command is committed", () -> admin.handOver(OptionalInt.of(1), PATIENCE)
+                    .isEmpty() && one.propose(new byte[1], PATIENCE) instanceof Outcome.Committed<Long> done
+                        ? Optional.of(done.reply()) : Optional.empty());
+                zero.read(() -> true, PATIENCE);
+                zero.takeSnapshot().join();
+            }
+            try (Child old = startWithTheFormerJar(member)) {
+                assertEquals("count " + count, ask(old, "count"));
+                for (final int leader : List.of(0, 1)) {
+                    Poll.await("the raise is refused", () -> admin.handOver(OptionalInt.of(leader), PATIENCE).isEmpty()
+                        && admin.raiseVersion(1, PATIENCE) instanceof ChangeOutcome.Refused(String reason)
+                        && reason.contains(": node 0 knows version 0 only; start a release that knows version 1"));
+                }
+                old.endInput();
+                assertEquals(0, old.awaitExit());
+            }
+            try (RaftNode<Long> zero = todays.apply(0)) {
+                Poll.await("the raise is done", () -> zero.raiseVersion(1, PATIENCE) instanceof ChangeOutcome.Done);
+            }
+            Trees.delete(dir.resolve("member0"));
+            try (Child old = startWithTheFormerJar(member)) {
+                assertEquals("level 9", ask(old, "level"));
+                Poll.await("the leader names it", () -> admin.leaderStatus(PATIENCE).quorumTrouble().orElse("")
+                    .contains("node 0 knows version 0 only, and the group is at version 1"));
+                assertEquals(0, admin.status(ports.getFirst(), PATIENCE).lastIndex());
+            }
+            assertEquals(Optional.empty(), onePort.failure().or(twoPort::failure));
+        }
+    }
+
+    private static String ask(Child member, String line) throws IOException {
+        member.send(line);
+        return member.output().readLine();
     }
 
     @Test

@@ -3,6 +3,7 @@ package io.balsa.cli;
 import java.util.ArrayList;
 import java.util.List;
 
+import com.google.gson.JsonObject;
 import io.balsa.admin.Group;
 import io.balsa.admin.Json;
 import io.balsa.node.GroupMembers;
@@ -24,7 +25,7 @@ public final class MemberCommand extends ParentCommand {
     private static final String ADDRESS_HELP = "where its peers reach it";
 
     /** Returns a line for each member, and one for the whole where there is something to say. */
-    static List<String> lines(GroupMembers group, boolean showsLevel) {
+    static List<String> lines(GroupMembers group, int version, boolean showsLevel) {
         final List<String> lines = new ArrayList<>();
         for (final GroupMembers.Member member : group.members()) {
             lines.add("node " + member.id() + " " + Json.name(member.role())
@@ -32,12 +33,21 @@ public final class MemberCommand extends ParentCommand {
                 + (member.id() == group.leader() ? " leads" : ""));
         }
         final String changing = "a change of members is under way";
-        if (showsLevel || group.level() < Levels.newest()) {
-            lines.add("level " + group.level() + (group.changing() ? ", " + changing : ""));
+        if (showsLevel || version > 0 || group.level() < Levels.newest()) {
+            lines.add("level " + group.level() + (version > 0 ? ", version " + version : "")
+                + (group.changing() ? ", " + changing : ""));
         } else if (group.changing()) {
             lines.add(changing);
         }
         return lines;
+    }
+
+    private static String json(GroupMembers group, int version) {
+        final JsonObject fields = Json.tree(group);
+        if (version > 0) {
+            fields.addProperty("version", version);
+        }
+        return Json.write(fields);
     }
 
     /** Makes one call, and prints the members. */
@@ -48,12 +58,19 @@ public final class MemberCommand extends ParentCommand {
         @Option(names = "--json", description = "print one JSON object")
         private boolean json;
 
+        private int version;
+
         abstract GroupMembers call(Group group);
 
         @Override
         public void run() {
-            final GroupMembers group = options.ask(this::call);
-            (json ? List.of(Json.write(group)) : lines(group, this instanceof Upgrade)).forEach(System.out::println);
+            final GroupMembers members = options.ask(group -> {
+                final GroupMembers after = call(group);
+                version = group.version();
+                return after;
+            });
+            (json ? List.of(json(members, version)) : lines(members, version, this instanceof Upgrade))
+                .forEach(System.out::println);
         }
     }
 

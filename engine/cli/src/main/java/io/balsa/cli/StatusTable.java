@@ -6,6 +6,8 @@ import java.util.Comparator;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Optional;
+import java.util.SortedMap;
+import java.util.TreeMap;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
@@ -23,6 +25,10 @@ public final class StatusTable {
         List.of("node", "role", "term", "leader", "first", "last", "durable", "commit", "applied", "snapshot", "taken",
             "installed", "voter", "keys", "fill", "peers");
     private static final String UNKNOWN = "-";
+
+    /** Holds the field that the status of an embedded group's member adds: the newest version in its log. */
+    private record Rules(int version) {
+    }
 
     private StatusTable() {
     }
@@ -51,6 +57,7 @@ public final class StatusTable {
             .map(row -> hasStore ? row : withoutStore(row)).toList());
         nodes.stream().filter(node -> node.level() > 0).max(Comparator.comparingLong(NodeStatus::membersIndex))
             .map(StatusTable::members).ifPresent(lines::add);
+        versions(answers).ifPresent(lines::add);
         nodes.stream().filter(node -> !node.seal().equals(SealStatus.NONE))
             .forEach(node -> lines.add("node " + node.id() + ": " + node.seal().describe()));
         nodes.forEach(node -> addTroubles(node, lines));
@@ -91,6 +98,22 @@ public final class StatusTable {
             + node.members().stream().map(member -> member.id() + " " + Json.name(member.role()))
                 .collect(Collectors.joining(", "))
             + (node.changing() ? " (a change is under way)" : "");
+    }
+
+    /** Names the version in each log, if one is above 0. It needs no leader, so it shows a raise that is stuck. */
+    private static Optional<String> versions(List<StatusAnswer> answers) {
+        final SortedMap<Integer, List<Integer>> nodes = new TreeMap<>();
+        for (final StatusAnswer answer : answers) {
+            if (answer instanceof StatusAnswer.Answered answered) {
+                nodes.computeIfAbsent(Json.read(answered.json(), Rules.class).version(), any -> new ArrayList<>())
+                    .add(answered.status().orElseThrow().id());
+            }
+        }
+        return nodes.isEmpty() || nodes.lastKey() == 0 ? Optional.empty()
+            : Optional.of(nodes.reversed().entrySet().stream()
+                .map(some -> "version " + some.getKey() + " in the log of node "
+                    + some.getValue().stream().map(String::valueOf).collect(Collectors.joining(", ")))
+                .collect(Collectors.joining("; ")));
     }
 
     private static void addTroubles(NodeStatus node, List<String> lines) {

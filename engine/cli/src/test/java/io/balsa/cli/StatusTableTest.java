@@ -4,6 +4,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import java.util.ArrayList;
 import java.util.List;
+import java.util.stream.Stream;
 
 import io.balsa.admin.StatusAnswer;
 import io.balsa.raft.spi.Levels;
@@ -49,6 +50,14 @@ final class StatusTableTest {
         assertEquals(List.of("voter  keys  fill  peers", "yes    1200  99%   -", "-      -     -     silent"),
             lines.subList(0, 3).stream().map(line -> line.substring(lines.getFirst().indexOf("voter"))).toList());
         assertEquals("node 0 has a full store", lines.getLast());
+    }
+
+    @Test
+    void aRaiseThatOneLogHoldsShowsWithoutALeader() {
+        final String node = "{\"role\":\"follower\",\"leader\":-1,\"voter\":true,\"id\":";
+        assertEquals("version 1 in the log of node 1; version 0 in the log of node 0, 2",
+            StatusTable.lines(Stream.of("0}", "1,\"version\":1}", "2}")
+                .<StatusAnswer>map(rest -> new StatusAnswer.Answered("h:7400", node + rest)).toList()).getLast());
     }
 
     @Test

@@ -141,7 +141,7 @@ final class CommandLinesTest {
         "snapshot     | one of take, list and verify",
         "backup       | one of save, verify, restore and rescue",
         "log          | one of dump, verify and stats",
-        "group        | one of status, member, leader, priority, lease, snapshot, backup and keygen",
+        "group        | one of status, member, leader, priority, lease, version, snapshot, backup and keygen",
         "group backup | one of save, verify and restore",
     })
     void aMissingSubcommandIsNamed(String line, String missing) {

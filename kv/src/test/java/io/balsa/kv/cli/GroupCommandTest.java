@@ -111,6 +111,11 @@ final class GroupCommandTest {
         assertEquals("lease 250ms\n", prints(remote("lease 250ms")));
         assertEquals("no lease\n", prints(remote("lease 0ms")));
         assertEquals("node 0 leads\n", prints(remote("leader move 0")));
+        assertEquals("version 0\nnode 0 knows version 0 only, has stored version 0\n", prints(remote("version")));
+        assertEquals("""
+            {"version":0,"requested":0,"storedByAll":0,\
+            "members":[{"id":0,"connected":true,"oldest":0,"newest":0,"stored":0}]}
+            """, prints(remote("version --json")));
     }
 
     @Test
@@ -120,6 +125,9 @@ final class GroupCommandTest {
         assertEnds(ExitStatus.USAGE, "node 7 is no member", remote("member move 7 " + peer));
         assertEnds(ExitStatus.USAGE, "0 to 255", remote("priority 0=256"));
         assertEnds(ExitStatus.USAGE, "lacks the right admin", remote("status").replace("@operator", "@reader"));
+        assertEnds(ExitStatus.USAGE, "lacks the right admin", remote("version 1").replace("@operator", "@reader"));
+        assertEnds(ExitStatus.USAGE, "node 0 knows version 0 only", remote("version 1"));
+        assertEnds(ExitStatus.USAGE, "1 to 65535", remote("version 0"));
         assertEnds(ExitStatus.USAGE, "ordinary", remote("member list").replace("orders", "ordinary"));
         assertEnds(ExitStatus.USAGE, "cannot be read", remote("snapshot").replace("@operator", "@missing"));
         assertEnds(ExitStatus.USAGE, "somewhere", "member list --cluster somewhere");
@@ -135,6 +143,7 @@ final class GroupCommandTest {
 
         port.close();
         assertEnds(ExitStatus.UNAVAILABLE, "answered", remote("member cancel").replace(" 2m", " 100ms"));
+        assertEnds(ExitStatus.UNAVAILABLE, "answered", remote("version 1").replace(" 2m", " 100ms"));
         assertEquals(ExitStatus.UNAVAILABLE, run(remote("status").replace(" 2m", " 100ms")));
     }
 

@@ -10,7 +10,8 @@ import picocli.CommandLine.Command;
 /** Administers a group that a program embeds. */
 @Command(name = "group", description = "Administers a group that your own program embeds, through its client ports.",
     subcommands = {GroupStatusCommand.class, MemberCommand.class, LeaderCommand.class, PolicyCommands.Priority.class,
-        PolicyCommands.Lease.class, GroupSnapshotCommand.class, GroupBackupCommand.class, ClientKeygenCommand.class})
+        PolicyCommands.Lease.class, GroupVersionCommand.class, GroupSnapshotCommand.class, GroupBackupCommand.class,
+        ClientKeygenCommand.class})
 public final class GroupCommand extends ParentCommand {
     /** Returns the command, whose shared subcommands find their group by its client ports. */
     public static CommandLine commandLine() {

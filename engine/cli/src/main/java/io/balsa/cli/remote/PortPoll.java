@@ -171,6 +171,9 @@ final class PortPoll implements AutoCloseable {
         if (founding != Membership.NO_FOUNDING && status.members().index() <= status.commitIndex()) {
             fields.addProperty("founding", Long.toHexString(founding));
         }
+        if (status.members().membership().version() > 0) {
+            fields.addProperty("version", status.members().membership().version());
+        }
         return Json.write(fields);
     }
 }

@@ -11,13 +11,30 @@ import io.balsa.client.AdminException;
 import io.balsa.node.GroupMembers;
 import io.balsa.raft.Change;
 import io.balsa.raft.ChangeOutcome;
+import io.balsa.raft.RaftStatus;
 import io.balsa.raft.spi.Membership;
 
 /** Lets the shared commands reach a group through its client ports. */
-record RemoteGroup(Admin admin, Duration timeout) implements Group {
+final class RemoteGroup implements Group {
+    private final Admin admin;
+    private final Duration timeout;
+    private int version;
+
+    RemoteGroup(Admin admin, Duration timeout) {
+        this.admin = admin;
+        this.timeout = timeout;
+    }
+
     @Override
     public GroupMembers list() {
-        return GroupMembers.of(admin.leaderStatus(timeout));
+        final RaftStatus status = admin.leaderStatus(timeout);
+        version = status.members().membership().version();
+        return GroupMembers.of(status);
+    }
+
+    @Override
+    public int version() {
+        return version;
     }
 
     @Override
@@ -35,7 +52,7 @@ record RemoteGroup(Admin admin, Duration timeout) implements Group {
     }
 
     /** Lists the members after a step that has succeeded, which a failure of the listing must not hide. */
-    static GroupMembers listAfter(String step, Supplier<GroupMembers> list) {
+    static <T> T listAfter(String step, Supplier<T> list) {
         try {
             return list.get();
         } catch (AdminException e) {

@@ -3,25 +3,34 @@ package io.balsa.cli.remote;
 import static io.balsa.harness.Poll.PATIENCE;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import java.io.ByteArrayOutputStream;
+import java.io.InputStream;
+import java.io.OutputStream;
 import java.io.PrintStream;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.stream.Stream;
 
 import io.balsa.cli.AmountConverters;
 import io.balsa.client.ClientPort;
+import io.balsa.harness.Poll;
 import io.balsa.node.BalsaHost;
 import io.balsa.node.BalsaNode;
 import io.balsa.raft.Outcome;
 import io.balsa.raft.RaftNode;
+import io.balsa.raft.spi.RaftException;
+import io.balsa.raft.spi.StateMachine;
+import io.balsa.raft.spi.Versioned;
 import io.balsa.raft.testkit.FreePorts;
 import io.balsa.raft.testkit.Registers;
+import org.agrona.DirectBuffer;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -76,6 +85,82 @@ final class HostedGroupCommandTest {
         final RaftNode<Long> node = member.raft(raft -> raft.electionTimeout(Duration.ofSeconds(15))).start(state);
         port.add(more -> more.serve(node));
         return node;
+    }
+
+    /** Knows the versions up to its own, and has no state. */
+    private record Rules(int newestVersion) implements StateMachine<Long>, Versioned {
+        @Override
+        public Long apply(long index, long term, DirectBuffer command, int offset, int length) {
+            return index;
+        }
+
+        @Override
+        public void onVersion(int from, int to) {
+            // There is nothing to migrate.
+        }
+
+        @Override
+        public Optional<View> freeze() {
+            return Optional.of(OutputStream::flush);
+        }
+
+        @Override
+        public void restore(InputStream state) {
+            // A snapshot is empty.
+        }
+    }
+
+    private RaftNode<Long> deploy(ClientPort port, int host, BalsaNode member, int newestVersion) {
+        final RaftNode<Long> node =
+            member.raft(raft -> raft.advertise(address(4 + host))).start(new Rules(newestVersion));
+        port.add(more -> more.serve(node));
+        return node;
+    }
+
+    private void awaitVersions(String group, String expected) {
+        new Poll(Duration.ofMillis(100), () -> ask(group, "version"))
+            .until(() -> ask(group, "version").equals(expected), PATIENCE, "the versions never show");
+    }
+
+    @Test
+    void eachGroupHasItsVersionAndAnUnfitOneFailsAlone() {
+        final Map<Integer, String> hosts = Map.of(0, address(0), 1, address(2));
+        try (BalsaHost zero = BalsaHost.of(0, hosts, dir.resolve("0")).open();
+             BalsaHost one = BalsaHost.of(1, hosts, dir.resolve("1")).open();
+             ClientPort zeroPort = ClientPort.on(address(4)).start();
+             ClientPort onePort = ClientPort.on(address(5)).start()) {
+            deploy(zeroPort, 0, zero.group("a").bootstrap(true), 2);
+            deploy(zeroPort, 0, zero.group("b").bootstrap(true), 2);
+            final RaftNode<Long> outdated = deploy(onePort, 1, one.group("a").bootstrap(true), 0);
+            deploy(onePort, 1, one.group("b").bootstrap(true).foundingVersion(1), 2);
+            Poll.await("the raise is refused", () -> failure("a", "version 2").equals("group a: the group stays at"
+                + " version 0: node 1 knows version 0 only; start a release that knows version 2 on all members, then"
+                + " ask again"));
+
+            outdated.close();
+            final RaftNode<Long> updated = deploy(onePort, 1, one.group("a"), 2);
+            Poll.await("the raise is done", () -> failure("a", "version 2").isEmpty());
+            awaitVersions("a", """
+                version 2
+                node 0 knows versions 0 to 2, has stored version 2
+                node 1 knows versions 0 to 2, has stored version 2
+                all members have stored version 2: a release may declare oldestVersion 2, and delete the older rules
+                """);
+            assertTrue(ask("a", "member list").endsWith(", version 2\n"));
+            assertTrue(ask("a", "member list --json").endsWith(",\"version\":2}\n"));
+            assertTrue(ask("a", "status").contains("\nversion 2 in the log of node 0, 1\n"));
+
+            updated.close();
+            assertTrue(assertThrows(RaftException.class, () -> deploy(onePort, 1, one.group("a"), 1)).getMessage()
+                .contains("raised to version 2"));
+            awaitVersions("b", """
+                version 1
+                node 0 knows versions 0 to 2, has stored version 1
+                node 1 knows versions 0 to 2, has stored version 1
+                all members know version 2: 'group version 2' switches to it, and ends the way back
+                all members have stored version 1: a release may declare oldestVersion 1, and delete the older rules
+                """);
+        }
     }
 
     @Test
