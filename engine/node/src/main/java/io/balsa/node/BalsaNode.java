@@ -7,7 +7,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
-import java.util.OptionalInt;
 import java.util.OptionalLong;
 import java.util.Set;
 import java.util.SortedMap;
@@ -67,7 +66,7 @@ public final class BalsaNode {
     private ClusterIds clusterIds = ClusterIds.NONE;
     private String groupName = Storage.DEFAULT_GROUP_NAME;
     private long generation;
-    private OptionalInt foundingVersion = OptionalInt.empty();
+    private int foundingVersion = Character.MAX_VALUE;
     private boolean bootstrap;
     private boolean joining;
     private boolean rebuild;
@@ -208,7 +207,7 @@ public final class BalsaNode {
      * @see RaftConfig#foundingVersion()
      */
     public BalsaNode foundingVersion(int version) {
-        foundingVersion = OptionalInt.of(version);
+        foundingVersion = version;
         return this;
     }
 
@@ -573,12 +572,12 @@ public final class BalsaNode {
     }
 
     private RaftConfig.Builder raftBuilder(Set<Integer> ids) {
-        final RaftConfig.Builder builder = RaftConfig.builder(id, ids).rebuild(rebuild);
+        final RaftConfig.Builder builder =
+            RaftConfig.builder(id, ids).rebuild(rebuild).foundingVersion(foundingVersion);
         if (hosting.isPresent()) {
             Hosting.setDefaults(builder, log);
         }
         raftChange.ifPresent(change -> change.accept(builder));
-        foundingVersion.ifPresent(builder::foundingVersion);
         return builder;
     }
 

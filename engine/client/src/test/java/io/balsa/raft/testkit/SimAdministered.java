@@ -26,6 +26,7 @@ record SimAdministered(SimProcess<?> process, Schedule schedule) implements Admi
 
     @Override
     public CompletableFuture<ReadOutcome> readable(Reading reading) {
+        process.wake(); // as a node does; a survey asks from work aside, after its request has woken the process
         return process.agent().look(() -> true, reading).thenApply(outcome -> switch (outcome) {
             case LookOutcome.Seen<Boolean> seen -> new ReadOutcome.Readable(seen.index());
             case LookOutcome.NotReadable<Boolean> no -> new ReadOutcome.NotReadable(no.reason(), no.leaderHint());
