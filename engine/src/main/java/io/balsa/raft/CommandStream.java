@@ -16,6 +16,9 @@ import org.jspecify.annotations.Nullable;
  * <p>Any thread may call it; calls that overlap are taken in either order. A stream has a session of its own, and ends
  * with its process. A caller that outlives its process names its commands with a {@link CommandId} instead.
  *
+ * <p>A command of a later {@linkplain io.balsa.raft.spi.Versioned#versionOf version} than the group's ends the stream,
+ * once the commands before it are applied. It is {@code NOT_UPGRADED}, and those behind it are {@code STOPPED}.
+ *
  * <p>A stream that has been idle for a second releases its session. Its next command takes one more round trip.
  *
  * @param <C> the commands

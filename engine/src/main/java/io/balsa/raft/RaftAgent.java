@@ -87,6 +87,8 @@ public final class RaftAgent<R> {
      * Proposes a command at the leader without allocating. See {@link RaftNode#offer}. Any thread. Returns
      * {@code RaftNode.ACCEPTED}, {@code OVERLOADED}, {@code TOO_LARGE} or {@code STOPPED}; {@code completion} is called
      * only for an accepted command.
+     *
+     * @throws IllegalArgumentException at a leader whose group lacks the command's version
      */
     public int offer(DirectBuffer buffer, int offset, int length, Completion<R> completion) {
         return proposals.offer(buffer, offset, length, completion);
@@ -124,7 +126,7 @@ public final class RaftAgent<R> {
     /**
      * Submits consecutive commands of a remote stream once, and leaves retries to that stream. See
      * {@link RaftNode#submitInOrder}. Any thread; each completes as {@link #submit(byte[], Duration)} does. The list
-     * ends with the first command that is rejected at once; later ones are not submitted.
+     * ends with the first command that is rejected at once, or waits for its version; later ones are not submitted.
      *
      * @hidden
      */
@@ -135,8 +137,11 @@ public final class RaftAgent<R> {
         batch.forEach(Objects::requireNonNull); // before any command is under way
         for (int place = 0; place < batch.size(); place++) {
             final CommandId id = new CommandId(first.session(), first.sequence() + place, first.firstUnanswered());
-            final CompletableFuture<SubmitOutcome<R>> outcome = queue(Submission.ofBatch(id, batch, place, timeout));
+            final Submission<R> outcome = queue(Submission.ofBatch(id, batch, place, timeout));
             outcomes.add(outcome);
+            if (outcome.wasEarly()) {
+                break; // the rest would overtake it, and have no effect
+            }
             if (outcome.isDone() && outcome.resultNow() instanceof SubmitOutcome.Rejected) {
                 break; // the group would pass over the rest
             }

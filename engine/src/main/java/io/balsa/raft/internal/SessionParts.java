@@ -8,6 +8,7 @@ import io.balsa.raft.RaftConfig;
 import io.balsa.raft.core.Configurations;
 import io.balsa.raft.core.RaftCore;
 import io.balsa.raft.internal.call.LevelWaits;
+import io.balsa.raft.internal.call.VersionGate;
 import io.balsa.raft.internal.identity.Credentials;
 import io.balsa.raft.internal.peer.PublishedLeadership;
 import io.balsa.raft.internal.session.ForwardedEntries;
@@ -28,7 +29,7 @@ final class SessionParts<R> {
 
     SessionParts(RaftConfig config, Storage storage, SessionMachine<R> machine, RaftCore core,
                  Configurations configurations, PeerParts peers, StateParts<R> state, CallParts<R> calls,
-                 PublishedLeadership leadership, LevelWaits levels, BooleanSupplier isCaughtUp,
+                 PublishedLeadership leadership, LevelWaits levels, VersionGate gate, BooleanSupplier isCaughtUp,
                  RandomGenerator random, Optional<Alarm> sharedAlarm) {
         this.machine = machine;
         forwarded = new ForwardedEntries(config, core, storage.log(), configurations, peers.rows, calls.proposals,
@@ -40,8 +41,8 @@ final class SessionParts<R> {
         final Alarm alarm = sharedAlarm.map(Alarm::share).orElseGet(() -> new Alarm(
             Thread.ofPlatform().daemon().name(storage.groupName() + "-" + config.nodeId() + "-alarm").factory()));
         submissions = new Submissions(config, route, machine.limits(), origin, calls.callers.meters(), state.stages,
-            leadership::get, alarm, calls.backlog);
-        streams = new Streams(config, submissions, leadership::get, levels);
+            leadership::get, alarm, calls.backlog, gate, levels);
+        streams = new Streams(config, submissions, leadership::get, levels, gate);
         state.applier.answerTo(submissions);
         forwarded.tellRefusalsTo(submissions::refused);
     }

@@ -23,6 +23,7 @@ import io.balsa.raft.internal.call.HandOvers;
 import io.balsa.raft.internal.call.LevelWaits;
 import io.balsa.raft.internal.call.Proposals;
 import io.balsa.raft.internal.call.Reads;
+import io.balsa.raft.internal.call.VersionGate;
 import io.balsa.raft.internal.peer.Attendance;
 import io.balsa.raft.internal.peer.PublishedLeadership;
 import io.balsa.raft.internal.session.OrderedStream;
@@ -128,9 +129,11 @@ public final class Wiring<R> {
         effects.answerTo(calls.proposals, calls.reads);
         levels = new LevelWaits(config, core, configurations, identity.upgrades, leadership::get, this::isCaughtUp,
             this::readBarrier);
+        final VersionGate gate = new VersionGate(stateMachine.versioned(), versions, leadership::get);
+        calls.proposals.guardBy(gate);
         sessions = stateMachine instanceof SessionMachine<R> machine
             ? new SessionParts<>(config, storage, machine, core, configurations, peers, state, calls, leadership,
-                levels, this::isCaughtUp, random, resources.alarm())
+                levels, gate, this::isCaughtUp, random, resources.alarm())
             : null;
         feeds = new Feeds(new FeedOrigin(storage.identity().clusterId(), core, configurations, this::readBarrier),
             config.maxPending(), core, log, state.applier, stateMachine, versions);

@@ -29,6 +29,13 @@ public final class PortBatch<R extends @Nullable Object> extends AbstractList<by
          * before the command's future completes, and before it applies another entry. What it throws stops the member.
          */
         void onReply(long sequence, long index, R reply);
+
+        /**
+         * Learns that the command with this sequence is rejected because a linearizable read has shown the group below
+         * its {@code version}. The loop calls it before the command's future completes. {@code why} is one line.
+         */
+        default void onEarly(long sequence, int version, String why) {
+        }
     }
 
     public PortBatch(List<byte[]> commands, boolean isOrdered, Receiver<R> receiver) {

@@ -42,7 +42,8 @@ public interface Versioned {
     /**
      * Returns the first version that can apply this command, which is 0 by default. A member rejects the command while
      * its group is below that version. Any thread may call it at any time, so it must read nothing but the command.
-     * A typed machine marks its records with {@code @Since} instead.
+     * What it throws reaches the command's caller. It is not called once the group has {@link #newestVersion}. A typed
+     * machine marks its records with {@code @Since} instead.
      */
     default int versionOf(DirectBuffer command, int offset, int length) {
         return 0;

@@ -326,6 +326,7 @@ class SnapshotsTest {
         group.restarts(1, cannot);
         group.runsFor(10);
         assertTrue(group.failureOf(1).contains("an older version wrote this"), group.failureOf(1));
+        assertTrue(group.failureOf(1).endsWith("run that release; otherwise fix restore"), "a rebuild would fail too");
         group.snapshots(1).damageNewest();
         group.restarts(1, new Ledger(0));
         group.runsFor(10);

@@ -6,6 +6,7 @@ import java.util.IdentityHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.OptionalInt;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.BooleanSupplier;
@@ -267,6 +268,11 @@ final class SimPorts<R> {
         @Override
         public CompletableFuture<SubmitOutcome<Long>> closeSession(long session, Duration timeout) {
             return agent.closeSession(session, timeout);
+        }
+
+        @Override
+        public OptionalInt versionAt(long index) {
+            return agent.versionAt(index);
         }
 
         @Override

@@ -135,13 +135,31 @@ public final class LevelWaits {
         waiting.forEach(request -> request.refuse(Reason.STOPPED));
     }
 
-    /** Tracks one caller's wait for a level. */
-    public final class Wait {
-        private final int needed;
+    /** Proves by a linearizable read that this member knows all that was committed before the first poll. */
+    public final class Barrier {
         /** The latest read, or null. */
         private CompletableFuture<LookOutcome<Boolean>> read;
         /** When {@code read} began. A failed read is repeated no sooner than {@code retryNs} after that. */
         private long readNs;
+
+        /** Returns whether a read has succeeded, and begins one if it is due. Nothing is proved at level 1. */
+        public boolean poll(long nowNs) {
+            if (read != null && read.getNow(null) instanceof LookOutcome.Seen) {
+                return true;
+            }
+            if (leadership.get().level() > Levels.FIRST
+                && (read == null || (read.isDone() && nowNs - readNs >= retryNs))) {
+                read = reads.get();
+                readNs = nowNs;
+            }
+            return false;
+        }
+    }
+
+    /** Tracks one caller's wait for a level. */
+    public final class Wait {
+        private final int needed;
+        private final Barrier barrier = new Barrier();
         /** When this member, caught up and with a leader, first saw the group at level 1; or {@code NEVER}. */
         private long atFirstLevelNs = NEVER;
         /** Since when a rise has seemed imminent, or {@code NEVER}. */
@@ -162,14 +180,7 @@ public final class LevelWaits {
 
         /** Returns {@code STAYS} only once a linearizable read has proved the known level current. */
         private Verdict pollRead(long nowNs) {
-            if (read != null && read.getNow(null) instanceof LookOutcome.Seen) {
-                return Verdict.STAYS;
-            }
-            if (read == null || (read.isDone() && nowNs - readNs >= retryNs)) {
-                read = reads.get();
-                readNs = nowNs;
-            }
-            return Verdict.OPEN;
+            return barrier.poll(nowNs) ? Verdict.STAYS : Verdict.OPEN;
         }
 
         private Verdict pollFirstLevel(Leadership known, long nowNs) {

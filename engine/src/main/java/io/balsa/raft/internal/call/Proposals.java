@@ -31,7 +31,7 @@ import org.jspecify.annotations.Nullable;
  * Both start small, and grow to their limits as the load needs it.
  *
  * <pre>
- *   ring record   type COMMAND | 0: slot (int) | 8: when it was offered (long)       | 16: command bytes
+ *   ring record   type COMMAND | 0: slot (int) | 4: awaited version (int) | 8: when offered (long) | 16: command bytes
  *                 type LONG    | as COMMAND, with the bytes in {@link LongCommands}
  *                 type READ    | 0: slot (int) | 8: how old the state may be (long)
  *   pending       FIFO of (index, slot) of this leadership's entries that are not applied yet
@@ -50,6 +50,8 @@ public class Proposals<R> {
     private static final int COMMAND = 1;
     private static final int READ = 2;
     private static final int LONG = 3;
+    /** The offset in a command's record of what {@link VersionGate#checkOffer} has returned. */
+    private static final int VERSION = 4;
     /** The offset in a record of the time of a command's offer, or of a read's {@code maxAgeNs}. */
     private static final int OFFERED = 8;
     private static final int COMMAND_OFFSET = 16;
@@ -84,6 +86,7 @@ public class Proposals<R> {
     private boolean drained;
     private @Nullable BooleanSupplier admission;
     private @Nullable Supplier<FirstVersion.Admission> founding;
+    private @Nullable VersionGate gate;
     /** How long a new command would wait for those before it; 0 while the state machine keeps up. */
     private volatile long waitNs;
 
@@ -115,7 +118,7 @@ public class Proposals<R> {
      * Copies a command for the loop. Returns {@code ACCEPTED}, after which {@code completion} is called once; or
      * {@code OVERLOADED}, {@code TOO_LARGE} or {@code STOPPED}, after which it is never called. It may block while the
      * ring buffer grows. A refusal counts in the metrics, except {@code STOPPED}. It throws if the range lies outside
-     * {@code buffer}.
+     * {@code buffer}, or the {@link VersionGate} refuses the command.
      */
     public int offer(DirectBuffer buffer, int offset, int length, Completion<R> completion) {
         Objects.requireNonNull(completion, "completion");
@@ -124,7 +127,8 @@ public class Proposals<R> {
             callers.meters().rejected(Outcome.Reason.TOO_LARGE);
             return TOO_LARGE;
         }
-        final int code = isRefusing ? STOPPED : publish(COMMAND, completion, 0, buffer, offset, length);
+        final int version = gate == null || isRefusing ? 0 : gate.checkOffer(buffer, offset, length);
+        final int code = isRefusing ? STOPPED : publish(COMMAND, completion, 0, version, buffer, offset, length);
         if (code == OVERLOADED) {
             callers.meters().rejected(Outcome.Reason.OVERLOADED);
         }
@@ -148,7 +152,7 @@ public class Proposals<R> {
      */
     public int offerRead(Reading reading, ReadCompletion completion) {
         Objects.requireNonNull(completion, "completion");
-        final int code = publish(READ, completion, reading.maxAgeNs(), null, 0, 0);
+        final int code = publish(READ, completion, reading.maxAgeNs(), 0, null, 0, 0);
         if (code == OVERLOADED) {
             callers.meters().readRefused();
         }
@@ -165,9 +169,10 @@ public class Proposals<R> {
     }
 
     /**
-     * Returns the offer's result code. {@code maxAgeNs} matters only for a read, and {@code buffer} only for a command.
+     * Returns the offer's result code. {@code maxAgeNs} matters only for a read, and the rest only for a command.
      */
-    private int publish(int type, Object waiter, long maxAgeNs, DirectBuffer buffer, int offset, int length) {
+    private int publish(int type, Object waiter, long maxAgeNs, int version, DirectBuffer buffer, int offset,
+                        int length) {
         if (stopped) {
             return STOPPED;
         }
@@ -184,7 +189,7 @@ public class Proposals<R> {
         while (record < 0) {
             link = rings.after(link);
             if (link == null && type == COMMAND && rings.isOverBudget()) {
-                return publishLong(slot, buffer, offset, length);
+                return publishLong(slot, version, buffer, offset, length);
             }
             if (link == null) {
                 slots.free(slot);
@@ -198,6 +203,7 @@ public class Proposals<R> {
             if (type == READ) {
                 ring.buffer().putLong(record + OFFERED, maxAgeNs);
             } else {
+                ring.buffer().putInt(record + VERSION, version);
                 ring.buffer().putLong(record + OFFERED, stages.stamp());
                 ring.buffer().putBytes(record + COMMAND_OFFSET, buffer, offset, length);
             }
@@ -211,7 +217,7 @@ public class Proposals<R> {
     }
 
     /** Returns {@code ACCEPTED}, or frees the slot and returns {@code OVERLOADED}. */
-    private int publishLong(int slot, DirectBuffer buffer, int offset, int length) {
+    private int publishLong(int slot, int version, DirectBuffer buffer, int offset, int length) {
         int record = -1;
         try {
             if (longCommands.add(slot, buffer, offset, length)) {
@@ -222,6 +228,7 @@ public class Proposals<R> {
                 }
                 if (link != null) {
                     link.ring.buffer().putInt(record, slot);
+                    link.ring.buffer().putInt(record + VERSION, version);
                     link.ring.buffer().putLong(record + OFFERED, stages.stamp());
                     link.ring.commit(record);
                 }
@@ -248,6 +255,11 @@ public class Proposals<R> {
     /** Lets {@code verdicts} hold back or refuse the commands of a new group. It is called before the first cycle. */
     public void awaitFirstVersion(Supplier<FirstVersion.Admission> verdicts) {
         founding = verdicts;
+    }
+
+    /** Lets {@code versions} refuse the commands of later versions. It is called before the first offer. */
+    public void guardBy(VersionGate versions) {
+        gate = versions;
     }
 
     /**
@@ -331,7 +343,8 @@ public class Proposals<R> {
         if (room != RaftLog.Room.BUSY) {
             freeHeapCopy(type, slot);
         }
-        if (room == null) { // With "case null", a new leader's first command would wait for a generated class.
+        // With "case null", a new leader's first command would wait for a generated class.
+        if (room == null || (room == RaftLog.Room.YES && lacksVersion(buffer.getInt(offset + VERSION)))) {
             callers.rejected(slot, Outcome.Reason.OVERLOADED, core.leaderId());
             return ControlledMessageHandler.Action.CONTINUE;
         }
@@ -350,6 +363,11 @@ public class Proposals<R> {
             }
         }
         return ControlledMessageHandler.Action.CONTINUE;
+    }
+
+    /** This member may have become leader, or founded its group, since the offer. A repeated offer then throws. */
+    private boolean lacksVersion(int awaited) {
+        return awaited > 0 && gate != null && !gate.mayAppend(awaited);
     }
 
     /** The slot itself stays taken. */

@@ -97,6 +97,19 @@ public final class OrderedStream<R extends @Nullable Object> {
 
         /** Cancels the attempt at {@code command}, if one is in flight. */
         void cancel(Submission<?> command, long sequence);
+
+        /** Returns the version for which a new command may have to wait, or 0. The caller's thread calls it. */
+        default int awaitedVersion(byte[] command) {
+            return 0;
+        }
+
+        /**
+         * Returns whether a command that awaits {@code version} may be sent now. If {@code isFirstUnanswered}, the
+         * route may end the stream with {@link OrderedStream#rejectAsEarly}.
+         */
+        default boolean hasVersion(int version, boolean isFirstUnanswered) {
+            return true;
+        }
     }
 
     /**
@@ -174,6 +187,7 @@ public final class OrderedStream<R extends @Nullable Object> {
             return rejected(closed ? Reason.STOPPED : Reason.TOO_LARGE);
         }
         final Submission<R> command = Submission.<R>ofStream(bytes, timeoutNs).completingOn(futures);
+        command.version = route.awaitedVersion(command.body);
         final int needed = limits.placesFor(bytes.length);
         if (!limits.take(needed, waitsForRoom && limits.holdsToRoom(timeoutNs))) {
             if (!waitsForRoom) {
@@ -189,7 +203,8 @@ public final class OrderedStream<R extends @Nullable Object> {
                 Thread.currentThread().interrupt();
                 return rejected(Reason.INTERRUPTED);
             }
-            command.waitedNs = Math.min(timeoutNs, System.nanoTime() - startNs);
+            final long waitedNs = Math.min(timeoutNs, System.nanoTime() - startNs);
+            command.waitedMs = (int) Math.min(Integer.MAX_VALUE, TimeUnit.NANOSECONDS.toMillis(waitedNs));
         }
         final boolean isFirst = arrivals.add(command);
         if (ended) { // read after the add: either the end sees this command, or this thread sees the end
@@ -300,6 +315,16 @@ public final class OrderedStream<R extends @Nullable Object> {
     }
 
     /**
+     * Ends the stream at its first unanswered command, whose version the group lacks. That command is rejected as
+     * {@code NOT_UPGRADED}, and the later ones as {@code STOPPED}. The route must know that no copy of it can ever be
+     * applied. Only the owner's thread calls it.
+     */
+    public void rejectAsEarly(RaftException reason) {
+        end(Optional.of(reason), new SubmitOutcome.Rejected<>(Reason.NOT_UPGRADED),
+            new SubmitOutcome.Rejected<>(Reason.STOPPED));
+    }
+
+    /**
      * Cancels the attempts from {@code sequence} on, so that {@code doWork} sends those commands again without a new
      * backoff. A route calls it when a member has answered the commands before {@code sequence}, and has taken no more
      * for now. Only the owner's thread calls it.
@@ -354,6 +379,10 @@ public final class OrderedStream<R extends @Nullable Object> {
         int sent = 0;
         while (!ended && cycleNs >= resumeNs
             && firstUnsent < Math.min(nextSequence, firstUnanswered + limits.maxSent())) {
+            final int version = at(firstUnsent).version;
+            if (version > 0 && !route.hasVersion(version, firstUnsent == firstUnanswered)) {
+                break;
+            }
             final long sequence = firstUnsent++;
             final Submission<?> command = at(sequence);
             if (!command.isApplied) {
@@ -516,8 +545,12 @@ public final class OrderedStream<R extends @Nullable Object> {
         end(Optional.of(new RaftException(reason)), unanswered);
     }
 
-    /** Waiting callers get {@code unanswered} if their command has a sequence, and otherwise a rejection. */
     private void end(Optional<RaftException> reason, SubmitOutcome<?> unanswered) {
+        end(reason, unanswered, unanswered);
+    }
+
+    /** The first unanswered command gets {@code first}, the other numbered ones {@code later}, the rest a rejection. */
+    private void end(Optional<RaftException> reason, SubmitOutcome<?> first, SubmitOutcome<?> later) {
         if (ended) {
             return;
         }
@@ -528,7 +561,7 @@ public final class OrderedStream<R extends @Nullable Object> {
         cancelAttempts(firstUnanswered, nextSequence); // a route may still hold commands that waited for a retry
         session.end(cycleNs);
         limits.releaseFreed();
-        while (firstUnanswered < nextSequence) {
+        for (SubmitOutcome<?> unanswered = first; firstUnanswered < nextSequence; unanswered = later) {
             final Submission<?> command = at(firstUnanswered);
             numbered[slotOf(firstUnanswered++)] = null;
             limits.release(dropBytes(command));

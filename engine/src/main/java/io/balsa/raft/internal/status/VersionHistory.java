@@ -101,6 +101,11 @@ public final class VersionHistory {
         return committed;
     }
 
+    /** Returns the version at the end of this member's log, which may be uncommitted. Any thread may call it. */
+    public int logged() {
+        return steps.getLast().version;
+    }
+
     /** Returns the version after the committed entry {@code index}, or empty if unknown. Any thread may call it. */
     public OptionalInt at(long index) {
         if (index < 0 || index > commitIndex.getAcquire()) {

@@ -3,6 +3,7 @@ package io.balsa.client.internal.caller;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 import java.util.Queue;
 import java.util.concurrent.CompletableFuture;
 
@@ -209,6 +210,10 @@ final class RemoteStream<R extends @Nullable Object> implements StreamAgent.Dire
         if (attempts.getLast().isDone) {
             return;
         }
+        if (isRejectedAsEarly(response.result())) {
+            agent.rejectAsEarly(new ClientException(response.kind(), response.result().why()));
+            return;
+        }
         final StreamMessages.Replies answered;
         try {
             answered = StreamMessages.readReplies(response.orElseThrow());
@@ -229,8 +234,21 @@ final class RemoteStream<R extends @Nullable Object> implements StreamAgent.Dire
         if (count < attempts.size() && count > 0 && !answered.expired()) {
             agent.repeatFrom(attempts.get(count).id.sequence());
         } else if (count < attempts.size()) { // the agent gives up the later attempts by itself
+            // A port may have closed the session for an earlier command, whose answer then tells the caller more.
+            final boolean hasExpired = answered.expired() && !awaitsAnswerBefore(attempts.getFirst().id.sequence());
             attempts.get(count).answer(new SubmitOutcome.Unknown<>(
-                answered.expired() ? SubmitOutcome.Cause.SESSION_EXPIRED : SubmitOutcome.Cause.TIMEOUT), 0);
+                hasExpired ? SubmitOutcome.Cause.SESSION_EXPIRED : SubmitOutcome.Cause.TIMEOUT), 0);
         }
+    }
+
+    /** A port answers so only for the first unanswered command, and once no copy of it can be applied any more. */
+    private static boolean isRejectedAsEarly(Result result) {
+        return result.status() == Result.Status.REFUSED
+            && result.rejection().equals(Optional.of(SubmitOutcome.Reason.NOT_UPGRADED));
+    }
+
+    private boolean awaitsAnswerBefore(long sequence) {
+        return underWay.stream().map(batch -> batch.attempts.getLast())
+            .anyMatch(last -> !last.isDone && last.id.sequence() < sequence);
     }
 }

@@ -136,6 +136,11 @@ public record Result(Status status, long index, byte[] body) {
             : because(lasts ? Status.REFUSED : Status.ELSEWHERE, REJECTED + reason.name());
     }
 
+    /** Returns a lasting rejection whose line begins with {@code why}. */
+    public static Result rejectedBecause(String why, Reason reason) {
+        return refused(why + "; " + REJECTED + reason.name());
+    }
+
     /** Returns the reason of {@link #rejected}, also from a line that quotes that result at its end. */
     public Optional<Reason> rejection() {
         final String line = why();

@@ -9,6 +9,7 @@ import java.util.concurrent.atomic.AtomicReferenceArray;
 import io.balsa.client.internal.message.Result;
 import io.balsa.client.internal.message.StreamMessages;
 import io.balsa.client.internal.message.StreamMessages.Reply;
+import io.balsa.raft.CommandId;
 import io.balsa.raft.LookOutcome;
 import io.balsa.raft.Reading;
 import io.balsa.raft.SubmitOutcome;
@@ -26,6 +27,7 @@ final class BatchAnswer<R extends @Nullable Object> {
     private static final int ROOM = Result.MAX_BODY - StreamMessages.REPLIES_HEADER;
 
     private final LocalMember<R> member;
+    private final CommandId first;
     private final EncodedReplies<R> replies;
     /** Null for those that are taken or cancelled. */
     private final AtomicReferenceArray<@Nullable CompletableFuture<SubmitOutcome<R>>> outcomes;
@@ -35,8 +37,10 @@ final class BatchAnswer<R extends @Nullable Object> {
     private long index;
     private boolean lacksIndex;
 
-    BatchAnswer(LocalMember<R> member, EncodedReplies<R> replies, List<CompletableFuture<SubmitOutcome<R>>> submitted) {
+    BatchAnswer(LocalMember<R> member, CommandId first, EncodedReplies<R> replies,
+                List<CompletableFuture<SubmitOutcome<R>>> submitted) {
         this.member = member;
+        this.first = first;
         this.replies = replies;
         outcomes = new AtomicReferenceArray<>(submitted.size());
         for (int place = 0; place < submitted.size(); place++) {
@@ -93,6 +97,9 @@ final class BatchAnswer<R extends @Nullable Object> {
         } else if (isUnknown(outcome, SubmitOutcome.Cause.REPLY_GONE)) {
             reply = Reply.LOST;
             lacksIndex = true;
+        } else if (replies.early().isPresent()) {
+            answerEarly(replies.early().get());
+            return false;
         } else if (applied.isEmpty()
             && (outcome instanceof SubmitOutcome.Rejected || isUnknown(outcome, SubmitOutcome.Cause.STOPPED))) {
             cancelRest();
@@ -109,6 +116,21 @@ final class BatchAnswer<R extends @Nullable Object> {
         room -= StreamMessages.REPLY_HEADER + reply.value().length;
         applied.add(reply);
         return true;
+    }
+
+    /** The stream ends only once the client has the replies of all earlier commands, and repeats this one. */
+    private void answerEarly(EarlyCommand early) {
+        if (first.sequence() > first.firstUnanswered()) {
+            finish(false);
+            return;
+        }
+        early.endStream(member, first.session()).whenComplete((answer, thrown) -> {
+            if (thrown == null) {
+                result.complete(answer);
+            } else {
+                result.completeExceptionally(thrown);
+            }
+        });
     }
 
     private static boolean isUnknown(SubmitOutcome<?> outcome, SubmitOutcome.Cause cause) {

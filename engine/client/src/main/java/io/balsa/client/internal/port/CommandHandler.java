@@ -200,7 +200,7 @@ public final class CommandHandler<R extends @Nullable Object> {
             hangWatch.onProgress();
         });
         final PortBatch<R> ordered = new PortBatch<>(admitted, true, encoded);
-        return underWay.hold(taken, () -> new BatchAnswer<>(member, encoded,
+        return underWay.hold(taken, () -> new BatchAnswer<>(member, batch.first(), encoded,
             submit(batch.first(), ordered, request.isWatched() ? FOREVER : timeout)).begin());
     }
 
@@ -241,13 +241,16 @@ public final class CommandHandler<R extends @Nullable Object> {
             return completedFuture(inDoubt(e));
         }
         return Cancellation.passBack(outcome, underWay.hold(1, () -> outcome)
-            .thenCompose(ended -> answer(ended, encoded)).exceptionally(CommandHandler::inDoubt));
+            .thenCompose(ended -> answer(id, ended, encoded)).exceptionally(CommandHandler::inDoubt));
     }
 
-    private CompletableFuture<Result> answer(SubmitOutcome<R> outcome, EncodedReplies<R> encoded) {
+    private CompletableFuture<Result> answer(CommandId id, SubmitOutcome<R> outcome, EncodedReplies<R> encoded) {
+        if (encoded.early().isPresent()) {
+            return completedFuture(encoded.early().get().refusal());
+        }
         return outcome instanceof SubmitOutcome.Rejected<R> no
             ? completedFuture(Result.rejected(no.reason(), no.reason() == Reason.TOO_LARGE))
-            : new BatchAnswer<>(member, encoded, List.of(completedFuture(outcome))).begin();
+            : new BatchAnswer<>(member, id, encoded, List.of(completedFuture(outcome))).begin();
     }
 
     private static Result inDoubt(Throwable thrown) {

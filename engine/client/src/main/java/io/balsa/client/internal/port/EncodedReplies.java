@@ -1,5 +1,6 @@
 package io.balsa.client.internal.port;
 
+import java.util.Optional;
 import java.util.concurrent.CompletionException;
 import java.util.function.IntConsumer;
 
@@ -21,6 +22,7 @@ final class EncodedReplies<R extends @Nullable Object> implements PortBatch.Rece
     private final @Nullable Reply[] replies;
     private int bytes;
     private volatile @Nullable Throwable failure;
+    private volatile Optional<EarlyCommand> early = Optional.empty();
 
     EncodedReplies(ReplyWriter<R> writer, long firstSequence, int commands, IntConsumer onReplyBytes) {
         this.writer = writer;
@@ -42,6 +44,18 @@ final class EncodedReplies<R extends @Nullable Object> implements PortBatch.Rece
         } catch (Throwable e) { // the port's codec may fail a request, but must leave the member running
             failure = e;
         }
+    }
+
+    @Override
+    public void onEarly(long sequence, int version, String why) {
+        if (sequence == firstSequence) { // the client repeats a later one at the head of a batch
+            early = Optional.of(new EarlyCommand(version, why));
+        }
+    }
+
+    /** Returns the batch's first command if it was rejected for its version. */
+    Optional<EarlyCommand> early() {
+        return early;
     }
 
     /**

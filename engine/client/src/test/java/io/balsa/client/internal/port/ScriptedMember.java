@@ -1,5 +1,6 @@
 package io.balsa.client.internal.port;
 
+import static java.nio.charset.StandardCharsets.UTF_8;
 import static java.util.concurrent.CompletableFuture.completedFuture;
 
 import java.time.Duration;
@@ -13,6 +14,7 @@ import java.util.function.BiPredicate;
 import java.util.function.Function;
 import java.util.function.LongFunction;
 import java.util.function.LongSupplier;
+import java.util.function.Predicate;
 import java.util.function.Supplier;
 
 import io.balsa.aeron.ClientGrant;
@@ -38,6 +40,7 @@ import io.balsa.raft.spi.Levels;
 public final class ScriptedMember implements LocalMember<String> {
     public static final String GROUP = "tally";
     public static final long TIMEOUT_NS = 300_000_000;
+    public static final String EARLY = "the command needs version 1";
     static final PortOperation ADMIN = new PortOperation(16, ClientGrant.Right.ADMIN);
 
     public final List<CommandId> submitted = new ArrayList<>();
@@ -50,6 +53,7 @@ public final class ScriptedMember implements LocalMember<String> {
     public int openings;
     public long interruptions;
     public BiPredicate<String, Object> allows = (caller, command) -> true;
+    public Predicate<String> isEarly = command -> false;
     public boolean readsHang;
     public boolean commandsHang;
     public CompletableFuture<SubmitOutcome<Long>> opening = completedFuture(new SubmitOutcome.Applied<>(index, 77L));
@@ -194,7 +198,10 @@ public final class ScriptedMember implements LocalMember<String> {
                     return super.complete(outcome);
                 }
             });
-            if (!commandsHang) {
+            if (isEarly.test(new String(command, UTF_8))) {
+                batch.receiver().onEarly(id.sequence(), 1, EARLY);
+                made.getLast().complete(new SubmitOutcome.Rejected<>(SubmitOutcome.Reason.NOT_UPGRADED));
+            } else if (!commandsHang) {
                 made.getLast().complete(outcomes.apply(id, command));
             }
             if (made.getLast().getNow(null) instanceof SubmitOutcome.Rejected) {
