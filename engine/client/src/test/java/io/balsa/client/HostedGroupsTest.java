@@ -25,6 +25,8 @@ import io.balsa.monitor.HttpSettings;
 import io.balsa.monitor.Monitor;
 import io.balsa.monitor.MonitorServer;
 import io.balsa.node.BalsaHost;
+import io.balsa.raft.ChangeOutcome;
+import io.balsa.raft.CommandId;
 import io.balsa.raft.CommandStream;
 import io.balsa.raft.ExactlyOnce;
 import io.balsa.raft.RaftNode;
@@ -32,8 +34,13 @@ import io.balsa.raft.Reading;
 import io.balsa.raft.SessionLimits;
 import io.balsa.raft.SubmitOutcome;
 import io.balsa.raft.spi.Codec;
+import io.balsa.raft.spi.MachineCodecs;
 import io.balsa.raft.spi.RaftException;
+import io.balsa.raft.spi.Versioned;
 import io.balsa.raft.testkit.FreePorts;
+import io.balsa.typed.RecordCodec;
+import io.balsa.typed.Since;
+import io.balsa.typed.TypedMachine;
 import io.balsa.typed.TypedNode;
 import org.agrona.CloseHelper;
 import org.junit.jupiter.api.AfterEach;
@@ -101,6 +108,65 @@ final class HostedGroupsTest {
             .contains("its member of group a has stopped"), TIMEOUT, "the port does not say why");
         start("a", false);
         assertEquals(7, waiting.join().orElseThrow());
+    }
+
+    record Tip(long cents, @Since(1) boolean isDoubled) {
+    }
+
+    private static final class Jar implements TypedMachine<Tip, Long, Long>, Versioned {
+        private long sum;
+
+        @Override
+        public int newestVersion() {
+            return 1;
+        }
+
+        @Override
+        public void onVersion(int from, int to) {
+        }
+
+        @Override
+        public Long apply(Tip tip) {
+            sum += tip.isDoubled() ? 2 * tip.cents() : tip.cents();
+            return sum;
+        }
+
+        @Override
+        public Long snapshot() {
+            return sum;
+        }
+
+        @Override
+        public void restore(Long state) {
+            sum = state;
+        }
+    }
+
+    @Test
+    void aMarkedCommandIsRejectedOnEachPathUntilTheRaise() {
+        final TypedNode<Tip, Long> node = TypedNode.start(host.group("a").bootstrap(true).raft(raft -> raft
+            .foundingVersion(0).electionTimeout(Duration.ofMillis(300)).heartbeatInterval(Duration.ofMillis(50))),
+            new Jar());
+        port.add(more -> more.serve(node));
+        final MachineCodecs<Tip, Long> codecs = RecordCodec.ofMachine(Jar.class);
+        final BalsaClient remote = client.group("a");
+        final Tip marked = new Tip(10, true);
+        final SubmitOutcome<Long> early = new SubmitOutcome.Rejected<>(SubmitOutcome.Reason.NOT_UPGRADED);
+        assertEquals(early, node.submit(marked, TIMEOUT));
+        final CommandId id = new CommandId(node.openSession(TIMEOUT).orElseThrow(), 1);
+        // A slow port gets a second copy, and the client cannot rule out that one.
+        POLL.until(() -> remote.submit(id, marked, codecs, TIMEOUT).equals(early), TIMEOUT, "it is not rejected");
+        for (final CommandStream<Tip, Long> stream : List.of(node.stream(), remote.stream(codecs, TIMEOUT))) {
+            final CompletableFuture<SubmitOutcome<Long>> before = stream.submitAsync(new Tip(1, false), TIMEOUT);
+            final CompletableFuture<SubmitOutcome<Long>> refused = stream.submitAsync(marked, TIMEOUT);
+            assertEquals(new SubmitOutcome.Rejected<>(SubmitOutcome.Reason.STOPPED),
+                stream.submitAsync(new Tip(100, false), TIMEOUT).join());
+            before.join().orElseThrow();
+            assertEquals(early, refused.join());
+            assertTrue(stream.failure().orElseThrow().contains("needs version 1 of the rules"));
+        }
+        POLL.until(() -> node.raft().raiseVersion(1, TIMEOUT) instanceof ChangeOutcome.Done, TIMEOUT, "no raise");
+        assertEquals(22, remote.submit(id, marked, codecs, TIMEOUT).orElseThrow());
     }
 
     /** The members keep no replies, so a call fails if the port drops its answer. */

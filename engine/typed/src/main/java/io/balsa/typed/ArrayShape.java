@@ -34,6 +34,15 @@ record ArrayShape(Class<?> elementType, Shape element) implements Shape {
     }
 
     @Override
+    public void findMarks(Object value, Mark.Search search) {
+        if (value instanceof Object[] all) {
+            for (final Object one : all) {
+                search.visit(one, element);
+            }
+        }
+    }
+
+    @Override
     public Object sample(RandomGenerator random, int room) {
         final Object all = Array.newInstance(elementType, room > 0 ? random.nextInt(8) : 0);
         for (int i = 0; i < Array.getLength(all); i++) {

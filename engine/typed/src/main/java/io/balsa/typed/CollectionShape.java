@@ -85,6 +85,13 @@ record CollectionShape(String place, Class<?> declared, Shape element, Supplier<
     }
 
     @Override
+    public void findMarks(Object value, Mark.Search search) {
+        for (final Object one : (Collection<?>) value) {
+            search.visit(one, element);
+        }
+    }
+
+    @Override
     public Object sample(RandomGenerator random, int room) {
         final Collection<@Nullable Object> all = empty(declared == Collection.class && random.nextBoolean());
         for (int left = room > 0 ? random.nextInt(4) : 0; left > 0; left--) {

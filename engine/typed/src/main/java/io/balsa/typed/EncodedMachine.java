@@ -19,6 +19,7 @@ import io.balsa.raft.spi.StorageException;
 import io.balsa.raft.spi.Timed;
 import io.balsa.raft.spi.Versioned;
 import org.agrona.DirectBuffer;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Adapts a {@link TypedMachine} to the engine's {@link StateMachine}: it decodes commands, and encodes replies and
@@ -37,12 +38,15 @@ class EncodedMachine<C, R, S> implements StateMachine<R> {
 
     private final TypedMachine<C, R, S> machine;
     private final Codecs<C, R, S> codecs;
+    /** Null unless the machine is {@link Versioned}. */
+    private final @Nullable TypedVersions<C, R, S> versions;
     /** Whether a state or reply that needs the exact form is refused while the group's level is too low for it. */
     private final boolean keepsToLevel;
     private final CborInput commandReader = new CborInput();
     private final CborOutput replyScratch = new CborOutput();
     private int level = Levels.EXACT_RECORDS;
     private boolean hasWarnedOfForm;
+    private boolean storesAnyVersion;
 
     private record Codecs<C, R, S>(RecordCodec<C> commands, RecordCodec<R> replies, RecordCodec<S> states) {
     }
@@ -52,6 +56,7 @@ class EncodedMachine<C, R, S> implements StateMachine<R> {
         this.machine = machine;
         this.keepsToLevel = keepsToLevel;
         codecs = (Codecs<C, R, S>) CODECS.get(machine.getClass());
+        versions = TypedVersions.of(machine, codecs.commands, codecs.replies, codecs.states);
     }
 
     /**
@@ -63,6 +68,11 @@ class EncodedMachine<C, R, S> implements StateMachine<R> {
     static <C, R, S> EncodedMachine<C, R, S> of(TypedMachine<C, R, S> machine, boolean keepsToLevel) {
         return machine instanceof Timed timed ? new WithTime<>(machine, keepsToLevel, timed)
             : new EncodedMachine<>(machine, keepsToLevel);
+    }
+
+    /** Lets snapshots hold a state that uses a {@link Since} above its version. */
+    void storeAnyVersion() {
+        storesAnyVersion = true;
     }
 
     RecordCodec<C> commands() {
@@ -111,7 +121,17 @@ class EncodedMachine<C, R, S> implements StateMachine<R> {
 
     @Override
     public R apply(long index, long term, DirectBuffer command, int offset, int length) {
-        return machine.apply(index, decode(command, offset, length, commandReader));
+        toldVersion();
+        final R reply = machine.apply(index, decode(command, offset, length, commandReader));
+        if (versions != null) {
+            versions.checkReply(index, reply);
+        }
+        return reply;
+    }
+
+    /** Returns the version of the state, and throws if a wrapper has hidden the machine's declaration. */
+    private int toldVersion() {
+        return versions == null ? 0 : versions.requireTold();
     }
 
     @Override
@@ -153,16 +173,17 @@ class EncodedMachine<C, R, S> implements StateMachine<R> {
 
     @Override
     public Optional<Versioned> versioned() {
-        return machine instanceof Versioned declared ? Optional.of(declared) : Optional.empty();
+        return Optional.ofNullable(versions);
     }
 
     /**
      * Returns a view that encodes {@code machine.snapshot()} for the present level, or the own view of a
-     * {@code TypedOnDisk}. A state that cannot be encoded fails only when the view is written, with a
-     * {@code StorageException}.
+     * {@code TypedOnDisk}. A state that cannot be encoded, or uses an addition before its version, fails only when the
+     * view is written, with a {@code StorageException}.
      */
     @Override
     public Optional<View> freeze() {
+        final int version = toldVersion();
         if (machine instanceof TypedOnDisk<?, ?> streamed) {
             return Optional.of(streamed.freeze());
         }
@@ -170,6 +191,9 @@ class EncodedMachine<C, R, S> implements StateMachine<R> {
         final boolean isExact = level >= Levels.EXACT_RECORDS;
         return Optional.of(out -> {
             try {
+                if (versions != null && !storesAnyVersion) {
+                    versions.checkState(state, version);
+                }
                 write(state, isExact, out);
             } catch (IllegalArgumentException e) { // the node goes on, and its log keeps what the snapshot would lose
                 throw new StorageException("the state of " + machine.getClass().getName() + " cannot be stored: "
@@ -194,6 +218,7 @@ class EncodedMachine<C, R, S> implements StateMachine<R> {
 
     @Override
     public void restore(InputStream state) throws IOException {
+        toldVersion();
         if (machine instanceof TypedOnDisk<?, ?> streamed) {
             streamed.restore(state);
         } else {

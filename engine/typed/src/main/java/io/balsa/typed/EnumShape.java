@@ -10,13 +10,17 @@ import org.jspecify.annotations.Nullable;
 final class EnumShape implements Shape {
     private final List<Enum<?>> constants;
     private final StoredNames names;
+    private final List<Mark> marks;
 
     EnumShape(Class<?> type) {
         constants = Stream.of(type.getEnumConstants()).<Enum<?>>map(constant -> (Enum<?>) constant).toList();
-        names = new StoredNames(type, "constant", constants.stream()
+        final List<StoredNames.Member> members = constants.stream()
             .map(constant -> new StoredNames.Member(constant.name(), Stream.of(type.getFields())
                 .filter(field -> field.getName().equals(constant.name())).toList()))
-            .toList());
+            .toList();
+        names = new StoredNames(type, "constant", members);
+        marks = members.stream().map(member -> Mark.on(type).orLater(Mark.latestOf(member.carriers().stream()
+            .map(field -> Mark.on(field, type.getSimpleName() + "." + member.declared()))))).toList();
     }
 
     @Override
@@ -28,6 +32,17 @@ final class EnumShape implements Shape {
     @Override
     public Object readPresent(CborInput in) {
         return constants.get(names.read(in));
+    }
+
+    @Override
+    @SuppressWarnings("EnumOrdinal") // it finds the mark, and is not stored
+    public void findMarks(Object value, Mark.Search search) {
+        search.add(marks.get(((Enum<?>) value).ordinal()));
+    }
+
+    @Override
+    public Mark latestMark() {
+        return Mark.latestOf(marks.stream());
     }
 
     @Override

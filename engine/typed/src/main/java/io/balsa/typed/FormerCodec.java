@@ -165,7 +165,7 @@ final class FormerCodec {
     }
 
     private IllegalArgumentException unreadable(IOException cause) {
-        final String advice = "; run the version of the program that wrote it";
+        final String advice = StoredNames.OF_OTHER_RELEASE;
         return new IllegalArgumentException(switch (cause) {
             case InvalidTypeIdException e ->
                 e.getBaseType().getRawClass().getSimpleName() + " has no record " + e.getTypeId() + advice;

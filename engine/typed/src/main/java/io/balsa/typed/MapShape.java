@@ -73,6 +73,14 @@ record MapShape(String place, Class<?> declared, Shape keys, Shape values,
     }
 
     @Override
+    public void findMarks(Object value, Mark.Search search) {
+        for (final Map.Entry<?, ?> entry : ((Map<?, ?>) value).entrySet()) {
+            search.visit(entry.getKey(), keys);
+            search.visit(entry.getValue(), values);
+        }
+    }
+
+    @Override
     public Object sample(RandomGenerator random, int room) {
         final Map<Object, @Nullable Object> all = factory.get();
         for (int left = room > 0 ? random.nextInt(4) : 0; left > 0; left--) {

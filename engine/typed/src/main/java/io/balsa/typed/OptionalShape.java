@@ -73,6 +73,13 @@ record OptionalShape(Shape content, Object absent, UnaryOperator<Object> wrap, U
     }
 
     @Override
+    public void findMarks(Object value, Mark.Search search) {
+        if (!value.equals(absent)) {
+            content.findMarks(unwrap.apply(value), search);
+        }
+    }
+
+    @Override
     public Object sample(RandomGenerator random, int room) {
         final Object value = random.nextInt(3) == 0 ? null : content.sample(random, room);
         return value == null ? absent : wrap.apply(value);

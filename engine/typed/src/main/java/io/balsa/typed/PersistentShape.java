@@ -21,6 +21,11 @@ record PersistentShape(Persistent kind, Shape plain) implements Shape {
     }
 
     @Override
+    public void findMarks(Object value, Mark.Search search) {
+        plain.findMarks(value, search);
+    }
+
+    @Override
     public @Nullable Object sample(RandomGenerator random, int room) {
         final Object sample = plain.sample(random, room);
         return sample == null ? null : kind.from(sample);

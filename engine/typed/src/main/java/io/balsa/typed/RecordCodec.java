@@ -43,7 +43,7 @@ import org.jspecify.annotations.Nullable;
  * renaming; its other annotations lose nothing. A component that is null, an empty optional, or a primitive zero or
  * false is left out, and a missing one is read as that. So an older program reads all values that leave the additions
  * unused. It refuses the others: a member that skipped part of a command would diverge. A null in place of an optional
- * comes back as an empty one.
+ * comes back as an empty one. {@link Since} keeps an addition unused until all members know it.
  *
  * <p>There are two forms, which the first byte tells apart. A {@link TypedNode} writes the exact form from
  * {@link Levels#EXACT_RECORDS} on. The former form, which lower levels use, is Jackson's, with all annotations in
@@ -206,6 +206,20 @@ public final class RecordCodec<T> implements Codec<T> {
     /** Returns the shapes of the records within the type. */
     List<RecordShape> records() {
         return types.records();
+    }
+
+    /** Returns the latest {@link Since} within the type. */
+    Mark latestMark() {
+        return types.latestMark();
+    }
+
+    /** Returns the latest mark that {@code value} uses. A value that cannot be stored may throw as in writing. */
+    Mark latestMarkIn(T value) {
+        try {
+            return Mark.Search.in(value, shape);
+        } catch (IllegalArgumentException | ClassCastException e) {
+            throw new IllegalArgumentException(name + " cannot be written: " + e.getMessage(), e);
+        }
     }
 
     /** Returns descriptions of the components whose values the former form may lose; empty if there are none. */

@@ -54,8 +54,9 @@ final class RecordGuard<C> implements CommandGuard {
     }
 
     private String refusal(String reason) {
-        final String line = reason.substring(0, Math.min(reason.length(), MAX_REASON_LENGTH))
-            .replaceFirst("; run the version .*", "").replaceAll("\\R|\\p{Cntrl}", " ");
+        final String fact = reason.replace(StoredNames.OF_OTHER_RELEASE, "");
+        final String line = fact.substring(0, Math.min(fact.length(), MAX_REASON_LENGTH))
+            .replaceAll("\\R|\\p{Cntrl}", " ");
         return "the bytes are no command of " + machine + " (" + line + "): write them with RecordCodec.ofMachine("
             + machine + ".class), or first run the sender's version on all members";
     }

@@ -30,6 +30,9 @@ final class RecordShape implements Shape {
     private final RecordParts parts;
     private final Shape[] shapes;
     private final StoredNames names;
+    private final Mark mark;
+    /** The marks of the components. */
+    private final List<Mark> marks;
     private final AtomicInteger uses = new AtomicInteger();
     private volatile @Nullable CompiledRecord compiled;
 
@@ -41,6 +44,9 @@ final class RecordShape implements Shape {
         names = new StoredNames(type, "component", IntStream.range(0, shapes.length)
             .mapToObj(place -> new StoredNames.Member(parts.component(place).getName(), parts.carriers(place)))
             .toList());
+        mark = Mark.on(type);
+        marks = IntStream.range(0, shapes.length).mapToObj(place -> Mark.on(parts.component(place), parts.name(place)))
+            .toList();
     }
 
     void define(int place, Shape shape) {
@@ -103,12 +109,16 @@ final class RecordShape implements Shape {
     private void writeByReflection(Object record, CborOutput out) {
         for (int place = 0; place < shapes.length; place++) {
             final Object value = parts.get(record, place);
-            if (value != null && !value.equals(shapes[place].absent())) {
+            if (value != null && isStored(place, value)) {
                 names.write(place, out);
                 shapes[place].writePresent(value, out);
             }
         }
         countUse();
+    }
+
+    private boolean isStored(int place, Object component) {
+        return !component.equals(shapes[place].absent());
     }
 
     /** Returns whether the constructor rebuilds an equal record from unmodifiable views of its components. */
@@ -176,6 +186,25 @@ final class RecordShape implements Shape {
             values[place] = shapes[place].read(in);
         }
         return parts.make(values);
+    }
+
+    @Override
+    public void findMarks(Object value, Mark.Search search) {
+        search.enter();
+        search.add(mark);
+        for (int place = 0; place < shapes.length; place++) {
+            final Object component = parts.get(value, place);
+            if (component != null && isStored(place, component)) {
+                search.add(marks.get(place));
+                shapes[place].findMarks(component, search);
+            }
+        }
+        search.leave();
+    }
+
+    @Override
+    public Mark latestMark() {
+        return mark.orLater(Mark.latestOf(marks.stream()));
     }
 
     @Override

@@ -10,11 +10,13 @@ final class SealedShape implements Shape {
     private final Class<?>[] cases;
     private final Shape[] shapes;
     private final StoredNames names;
+    private final List<Mark> marks;
 
     /** Creates a shape whose cases {@link #define} must still set, since the type may be recursive. */
     SealedShape(Class<?> type, List<Class<?>> cases) {
         this.cases = cases.toArray(Class<?>[]::new);
         shapes = new Shape[cases.size()];
+        marks = cases.stream().map(one -> Mark.ofCase(type, one)).toList();
         names = new StoredNames(type, "record",
             cases.stream().map(one -> new StoredNames.Member(one.getSimpleName(), List.of(one))).toList());
     }
@@ -43,6 +45,21 @@ final class SealedShape implements Shape {
         final Object value = shapes[names.read(in)].readPresent(in);
         in.end();
         return value;
+    }
+
+    @Override
+    public void findMarks(Object value, Mark.Search search) {
+        for (int place = 0; place < cases.length; place++) {
+            if (cases[place].isInstance(value)) {
+                search.add(marks.get(place));
+                shapes[place].findMarks(value, search);
+            }
+        }
+    }
+
+    @Override
+    public Mark latestMark() {
+        return Mark.latestOf(marks.stream());
     }
 
     @Override

@@ -56,6 +56,15 @@ interface Shape {
         return copy(value);
     }
 
+    /** Adds the {@link Since} marks that a value uses to {@code search}. The value is not null. */
+    default void findMarks(Object value, Mark.Search search) {
+    }
+
+    /** Returns the latest mark on this type and on its own components, constants or cases. */
+    default Mark latestMark() {
+        return Mark.NONE;
+    }
+
     /** Returns a {@link #sample}, or one time in ten the {@link #absent} value. */
     default @Nullable Object sampleOrNull(RandomGenerator random, int room) {
         return random.nextInt(10) == 0 ? absent() : sample(random, room);

@@ -63,6 +63,7 @@ final class StorableTypes {
     private final Set<String> losses = new LinkedHashSet<>();
     private final Shape root;
     private boolean isAnnotated;
+    private Mark latestMark = Mark.NONE;
 
     /**
      * Checks a type.
@@ -100,6 +101,11 @@ final class StorableTypes {
     /** Returns whether an annotation makes Jackson do more than rename. */
     boolean isAnnotated() {
         return isAnnotated;
+    }
+
+    /** Returns the latest {@link Since} within the type. */
+    Mark latestMark() {
+        return latestMark;
     }
 
     private Shape shapeOf(JavaType type, String place) {
@@ -145,7 +151,9 @@ final class StorableTypes {
                 + " sealed interfaces of records, or the types that RecordCodec lists");
         }
         isAnnotated |= doubts.addAll(JsonAnnotations.on(raw));
-        return raw.isEnum() ? new EnumShape(raw) : raw.isRecord() ? record(type) : choice(type, place);
+        final Shape shape = raw.isEnum() ? new EnumShape(raw) : raw.isRecord() ? record(type) : choice(type, place);
+        latestMark = latestMark.orLater(shape.latestMark());
+        return shape;
     }
 
     private Shape record(JavaType type) {

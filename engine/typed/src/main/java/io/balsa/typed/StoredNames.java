@@ -22,6 +22,9 @@ import com.fasterxml.jackson.annotation.JsonTypeName;
  * suffix is read only if a member has it as an alias: a choice by position would change with a reordering.
  */
 final class StoredNames {
+    /** Ends the message about an unknown name. */
+    static final String OF_OTHER_RELEASE = "; a release with changed types wrote it: run that release";
+
     private final String typeName;
     private final String kind;
     /** The declared names of the members that have each stored name. */
@@ -112,7 +115,7 @@ final class StoredNames {
         if (found < 0) {
             final String name = in.lastName();
             throw new UnknownName(declaredNamesOf(name).isEmpty()
-                ? typeName + " has no " + kind + " " + name + "; run the version of the program that wrote it"
+                ? typeName + " has no " + kind + " " + name + OF_OTHER_RELEASE
                 : String.join(" and ", declaredNamesOf(name)) + " of " + typeName + " share the stored name " + name
                     + "; add @JsonAlias(\"" + name + "\") to the one that had it first");
         }

@@ -6,7 +6,8 @@ import io.balsa.raft.spi.Timed;
 /**
  * Defines a replicated state machine whose commands, replies and snapshots are values that {@link RecordCodec} stores.
  * The rules of {@link StateMachine} hold: it starts empty, is called by one thread at a time, and depends on the
- * commands alone. Implement {@link Timed} as well for a time that all members agree on.
+ * commands alone. Implement {@link Timed} as well for a time that all members agree on. Implement
+ * {@link io.balsa.raft.spi.Versioned} to change the rules in a later release, and mark additions with {@link Since}.
  *
  * @param <C> the commands; best a sealed interface of records, which can grow
  * @param <R> the replies

@@ -60,7 +60,8 @@ public final class TypedNode<C, R> implements GuardedNode<R>, AutoCloseable {
     /**
      * Starts a member that runs this state machine. See {@link BalsaNode#start}.
      *
-     * @throws IllegalArgumentException when a type of the state machine cannot be stored; nothing was opened
+     * @throws IllegalArgumentException when a type of the state machine cannot be stored, or has a {@link Since} above
+     *     its {@code newestVersion}; nothing was opened
      */
     public static <C, R> TypedNode<C, R> start(BalsaNode member, TypedMachine<C, R, ?> machine) {
         return start(member, machine, SessionLimits.DEFAULT);
@@ -86,13 +87,15 @@ public final class TypedNode<C, R> implements GuardedNode<R>, AutoCloseable {
     public static <C, R, S> BackupFile rescue(Rescue rescue, Path file, TypedMachine<C, R, S> machine) {
         // A group without a majority cannot be upgraded, so the state is written in whichever form is lossless.
         final EncodedMachine<C, R, S> encoded = EncodedMachine.of(machine, false);
+        encoded.storeAnyVersion(); // nor can it be raised, and its data matter more than the way back
         return rescue.saveTo(file, ExactlyOnce.of(encoded, encoded.replies()));
     }
 
     /**
      * Adapts {@code machine} to a {@link StateMachine} of bytes, for the simulator and the contract suites. The result
      * takes commands that {@link RecordCodec} has encoded. It has no sessions. Unlike a started member, it uses the
-     * exact form for a state that the former form would lose, whatever the group's level.
+     * exact form for a state that the former form would lose, whatever the group's level. A wrapper of the
+     * result must forward {@link StateMachine#versioned}.
      */
     public static <C, R, S> StateMachine<R> stateMachine(TypedMachine<C, R, S> machine) {
         return EncodedMachine.of(machine, false);

@@ -132,7 +132,7 @@ class ExactFormTest {
         assertEquals(new Second(3, 0, null), second.decode(first.encodeExact(new First(3))));
         assertEquals(new Second(3, 0, null), second.decode(first.encodeFormer(new First(3), true)));
         assertEquals(new First(0), first.decode(second.encodeExact(new Second(0, 0, null))));
-        assertEquals("First has no component added; run the version of the program that wrote it",
+        assertEquals("First has no component added; a release with changed types wrote it: run that release",
             refusal(() -> first.decode(second.encodeExact(new Second(0, 1, null)))));
     }
 

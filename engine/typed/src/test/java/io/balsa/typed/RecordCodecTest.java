@@ -97,9 +97,9 @@ class RecordCodecTest {
     @Test
     void anOlderProgramReadsWhatLeavesAdditionsUnusedAndNamesTheRest() {
         assertEquals(new Old.Add("ada", 5), OLD.decode(NEW.encode(new New.Raise(0, 5, "ada", Optional.empty()))));
-        assertEquals("Add has no component cap; run the version of the program that wrote it",
+        assertEquals("Add has no component cap; a release with changed types wrote it: run that release",
             refusal(() -> OLD.decode(NEW.encode(new New.Raise(9, 5, "ada", Optional.empty())))));
-        assertEquals("Old has no record Reset; run the version of the program that wrote it",
+        assertEquals("Old has no record Reset; a release with changed types wrote it: run that release",
             refusal(() -> OLD.decode(NEW.encode(new New.Reset()))));
     }
 

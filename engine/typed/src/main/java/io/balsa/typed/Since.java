@@ -1,0 +1,33 @@
+package io.balsa.typed;
+
+import java.lang.annotation.Documented;
+import java.lang.annotation.ElementType;
+import java.lang.annotation.Retention;
+import java.lang.annotation.RetentionPolicy;
+import java.lang.annotation.Target;
+
+/**
+ * Marks a record, an enum constant or a record's component as an addition of a
+ * {@linkplain io.balsa.raft.spi.Versioned version}, so that it is not stored before the group has that version. On an
+ * enum or a sealed interface, it marks all their values. The stored bytes stay the same.
+ *
+ * <p>A value <i>uses</i> a marked record or constant that it contains at any depth. It uses a marked component unless
+ * that is null, an empty optional, or a primitive zero or false. An empty collection or string is a use. While the
+ * group is below the version:
+ *
+ * <ul>
+ * <li>a command that uses the addition is rejected as {@code NOT_UPGRADED};
+ * <li>a state that uses it fails its snapshot with a warning, so that the former release can still start. Leave a
+ * marked component of the state null until {@code onVersion} reaches its version;
+ * <li>a reply that uses it is delivered, and the member warns once.
+ * </ul>
+ *
+ * <p>A state machine refuses to start with a mark above its {@code newestVersion}.
+ */
+@Documented
+@Retention(RetentionPolicy.RUNTIME)
+@Target({ElementType.TYPE, ElementType.FIELD, ElementType.RECORD_COMPONENT})
+public @interface Since {
+    /** Returns the first version that has the addition. */
+    int value();
+}
