@@ -1,8 +1,5 @@
 package io.balsa.raft;
 
-import java.util.concurrent.CompletableFuture;
-
-import io.balsa.raft.internal.peer.ChangeFields;
 import io.balsa.raft.shared.ChangeRefusals;
 import org.jspecify.annotations.NullMarked;
 
@@ -21,9 +18,4 @@ public record ChangeFence(long membersIndex, long term, long turn) {
     /** The outcome of a change whose fence no longer holds. */
     public static final ChangeOutcome.Refused PASSED = new ChangeOutcome.Refused(
         ChangeRefusals.OVERTAKEN + "; look at the members, and ask again if it is still wanted");
-
-    /** Raises the version at {@code node}, under the rules of {@link RaftNode#changeAsync(Change, ChangeFence)}. */
-    public CompletableFuture<ChangeOutcome> raiseVersion(RaftNode<?> node, int version) {
-        return node.runner().promise(node.runner().parts().changes.ask(ChangeFields.ofVersion(version), this));
-    }
 }

@@ -5,10 +5,12 @@ import java.util.Collection;
 import java.util.Map;
 import java.util.Set;
 import java.util.SortedMap;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 import java.util.function.UnaryOperator;
 
 import io.balsa.raft.internal.HostRunner;
+import io.balsa.raft.internal.peer.ChangeFields;
 import io.balsa.raft.spi.GroupId;
 import io.balsa.raft.spi.GuardedLogger;
 import io.balsa.raft.spi.StateMachine;
@@ -107,6 +109,14 @@ public final class RaftHost {
      */
     public static boolean followsSnapshotLength(RaftConfig.Builder raft) {
         return raft.followsSnapshotLength;
+    }
+
+    /**
+     * Raises the version of any member, hosted or single, for a remote sender. The rules are those of
+     * {@link RaftNode#changeAsync(Change, ChangeFence)}. It stands here so that the API needs no method for ports.
+     */
+    public static CompletableFuture<ChangeOutcome> raiseVersion(RaftNode<?> member, int version, ChangeFence fence) {
+        return member.runner().promise(member.runner().parts().changes.ask(ChangeFields.ofVersion(version), fence));
     }
 
     /** Returns the thread pool on which the members' logs write and fsync. */

@@ -15,6 +15,7 @@ import io.balsa.raft.ChangeFence;
 import io.balsa.raft.ChangeOutcome;
 import io.balsa.raft.Leadership;
 import io.balsa.raft.OpenSnapshot;
+import io.balsa.raft.RaftHost;
 import io.balsa.raft.RaftMetrics;
 import io.balsa.raft.RaftNode;
 import io.balsa.raft.RaftStatus;
@@ -65,7 +66,7 @@ final class RunningMember implements AdministeredMember {
             case WantedChange.OfMembers members -> node.changeAsync(members.change(), fence);
             case WantedChange.OfLease lease -> node.setLeaseAsync(lease.length(), fence);
             case WantedChange.OfPriorities ranks -> node.setPrioritiesAsync(ranks.priorities(), fence);
-            case WantedChange.OfVersion raise -> fence.raiseVersion(node, raise.version());
+            case WantedChange.OfVersion raise -> RaftHost.raiseVersion(node, raise.version(), fence);
         };
     }
 
