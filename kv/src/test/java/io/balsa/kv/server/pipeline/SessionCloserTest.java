@@ -9,9 +9,11 @@ import java.util.stream.IntStream;
 
 import io.balsa.harness.Poll;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Shows in which order the sessions of clients that have left are closed, and which are given up. */
+@Tag("system")
 final class SessionCloserTest {
     private final SessionCloser closer = new SessionCloser();
     private final ConcurrentLinkedQueue<Integer> tried = new ConcurrentLinkedQueue<>();
