@@ -36,8 +36,10 @@ final class RecordGuard<C> implements CommandGuard {
         if (RecordCodec.isExact(bytes)) {
             return level >= Levels.EXACT_RECORDS ? bytes : codec.encodeFormer(command, true);
         }
-        return level >= Levels.EXACT_RECORDS && CborItems.depthOf(bytes) > MAX_FORMER_DEPTH ? codec.encodeExact(command)
-            : bytes;
+        // The former form may name a marked component that is unused, and the former release would stop at that name.
+        final boolean hasMarks = codec.latestMark().version() > 0;
+        return level >= Levels.EXACT_RECORDS && (hasMarks || CborItems.depthOf(bytes) > MAX_FORMER_DEPTH)
+            ? codec.encodeExact(command) : bytes;
     }
 
     private C read(byte[] bytes) {

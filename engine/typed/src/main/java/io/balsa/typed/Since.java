@@ -12,8 +12,8 @@ import java.lang.annotation.Target;
  * enum or a sealed interface, it marks all their values. The stored bytes stay the same.
  *
  * <p>A value <i>uses</i> a marked record or constant that it contains at any depth. It uses a marked component unless
- * that is null, an empty optional, or a primitive zero or false. An empty collection or string is a use. While the
- * group is below the version:
+ * that is null, an empty optional, or a primitive zero or false. An empty collection or string is a use, so a
+ * constructor must not put one in the place of null. While the group is below the version:
  *
  * <ul>
  * <li>a command that uses the addition is rejected as {@code NOT_UPGRADED};

@@ -15,7 +15,9 @@ import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.logging.Logger;
 
+import com.fasterxml.jackson.annotation.JsonInclude;
 import io.balsa.raft.spi.GuardedLogger;
+import io.balsa.raft.spi.Levels;
 import io.balsa.raft.spi.StateMachine;
 import io.balsa.raft.spi.StorageException;
 import io.balsa.raft.spi.Versioned;
@@ -66,6 +68,10 @@ class SinceTest {
     }
 
     record FormerState(long fees) {
+    }
+
+    @JsonInclude(JsonInclude.Include.ALWAYS)
+    record SpeltOut(long fees, @Since(1) String note) {
     }
 
     private static class Undeclared implements TypedMachine<Command, Receipt, State> {
@@ -156,6 +162,16 @@ class SinceTest {
             assertVersion(version, new Batch(null, null, Optional.empty(), null, TreePVector.singleton(inner)));
         }
         assertVersion(1, new Batch(null, null, Optional.empty(), Map.of(Control.LOCK, Control.OPEN), null));
+    }
+
+    @Test
+    void anUnusedComponentThatTheSenderNamesStaysOutOfTheLog() {
+        final RecordCodec<SpeltOut> codec = RecordCodec.of(SpeltOut.class);
+        final RecordCodec<FormerState> former = RecordCodec.of(FormerState.class);
+        final byte[] sent = codec.encode(new SpeltOut(7, null));
+        assertFails(IllegalArgumentException.class, "has no component note", () -> former.decode(sent));
+        assertEquals(new FormerState(7),
+            former.decode(new RecordGuard<>(codec, Till.class).admit(sent, Levels.EXACT_RECORDS)));
     }
 
     @Test
