@@ -16,6 +16,7 @@ import io.balsa.client.shared.Downloads;
 import io.balsa.raft.ChangeOutcome;
 import io.balsa.raft.Leadership;
 import io.balsa.raft.OpenSnapshot;
+import io.balsa.raft.Outcome;
 import io.balsa.raft.ReadOutcome;
 import io.balsa.raft.Reading;
 import io.balsa.raft.spi.RaftException;
@@ -81,14 +82,20 @@ public final class AdminHandler {
     private CompletableFuture<Result> afterRead(Reading reading, LongFunction<CompletableFuture<Result>> then) {
         return member.readable(reading).thenCompose(outcome -> switch (outcome) {
             case ReadOutcome.Readable readable -> then.apply(readable.readIndex());
+            case ReadOutcome.NotReadable(Outcome.Reason reason, int hint) when reason == Outcome.Reason.NOT_LEADER
+                && hint < 0 -> member.aside(this::lackOfLeader);
             case ReadOutcome.NotReadable refusal -> completedFuture(Result.elsewhere(switch (refusal.reason()) {
-                case NOT_LEADER -> refusal.leaderHint() < 0 ? "it knows no leader"
-                    : "it takes node " + refusal.leaderHint() + " for the leader";
+                case NOT_LEADER -> "it takes node " + refusal.leaderHint() + " for the leader";
                 case STOPPED -> "it has stopped";
                 case OVERLOADED, TOO_LARGE, DISK_FULL -> Result.IS_OVERLOADED;
             }));
             case ReadOutcome.TimedOut late -> completedFuture(Result.elsewhere("no majority confirms its leader"));
         });
+    }
+
+    /** A member names no leader while the states differ, although it has one. */
+    private Result lackOfLeader() {
+        return Result.elsewhere(member.status().stateCheck().mismatch().orElse("it knows no leader"));
     }
 
     /**

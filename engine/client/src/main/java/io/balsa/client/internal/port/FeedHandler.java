@@ -25,6 +25,7 @@ public final class FeedHandler {
     /** The member gathers all batches side by side, so a new request gets its share of this many bytes. */
     private static final int SHARED_BYTES = 4 << 20;
     private static final int MAX_REQUESTS = 1024;
+    private static final String BUSY = MAX_REQUESTS + " consumers wait at its port";
 
     private final LocalMember<?> member;
     private final Quota underWay = new Quota(MAX_REQUESTS);
@@ -47,7 +48,11 @@ public final class FeedHandler {
         if (known.isPresent()) {
             return CompletableFuture.completedFuture(versionResult(known));
         }
-        final CompletableFuture<LookOutcome<Boolean>> read = member.look(() -> true, Reading.ANYWHERE);
+        if (underWay.left() <= 0) {
+            return CompletableFuture.completedFuture(Result.overloaded(BUSY));
+        }
+        final CompletableFuture<LookOutcome<Boolean>> read =
+            underWay.hold(1, () -> member.look(() -> true, Reading.ANYWHERE));
         return Cancellation.passBack(read, read.thenApply(outcome -> outcome instanceof LookOutcome.Seen
             ? versionResult(member.versionAt(index)) : Result.elsewhere("it cannot catch up now: " + outcome)));
     }
@@ -60,7 +65,7 @@ public final class FeedHandler {
     private CompletableFuture<Result> handle(PortRequest request) {
         final FeedMessages.Asked asked = FeedMessages.readRequest(request.body());
         if (underWay.left() <= 0) {
-            return CompletableFuture.completedFuture(Result.overloaded(MAX_REQUESTS + " consumers wait at its port"));
+            return CompletableFuture.completedFuture(Result.overloaded(BUSY));
         }
         final int share = (int) Math.min(FeedMessages.MAX_BATCH_BYTES, SHARED_BYTES / (underWay.held() + 1));
         final int maxBytes = Math.min(asked.maxBytes(), share);

@@ -176,6 +176,16 @@ class DispatcherTest {
     }
 
     @Test
+    void questionsForVersionsCountAsConsumersWhileTheyWait() {
+        final byte[] question = request(PortOperation.VERSION_AT, Codec.LONG.encode(7L));
+        member.readsHang = true;
+        for (int i = 0; i < 1024; i++) {
+            assertFalse(member.ask(ClientGrant.WITHOUT_KEYS, question).isDone());
+        }
+        assertTrue(ask(ClientGrant.WITHOUT_KEYS, question).isOverloaded());
+    }
+
+    @Test
     void theMessagesOfTheFirstVersionKeepTheirBytes() {
         assertEquals(List.of(
             "13000100c0020100050000000000000009000000000000000100010500000074616c6c791d00000008000a00c0020100"
