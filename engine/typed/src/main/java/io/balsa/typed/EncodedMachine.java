@@ -10,6 +10,7 @@ import java.util.Optional;
 import java.util.stream.Stream;
 
 import com.fasterxml.jackson.databind.JavaType;
+import io.balsa.raft.shared.StoredValues;
 import io.balsa.raft.spi.Codec;
 import io.balsa.raft.spi.GuardedLogger;
 import io.balsa.raft.spi.Levels;
@@ -26,7 +27,7 @@ import org.jspecify.annotations.Nullable;
  * snapshots. The group's {@linkplain Levels level} selects which of the two forms of {@link RecordCodec} it writes.
  * Until {@code onLevel} is called it writes the exact form.
  */
-class EncodedMachine<C, R, S> implements StateMachine<R> {
+class EncodedMachine<C, R, S> implements StateMachine<R>, StoredValues.Source {
     private static final System.Logger LOGGER = GuardedLogger.of(TypedNode.class);
     private static final ClassValue<Codecs<?, ?, ?>> CODECS = new ClassValue<>() {
         @Override
@@ -77,6 +78,12 @@ class EncodedMachine<C, R, S> implements StateMachine<R> {
 
     RecordCodec<C> commands() {
         return codecs.commands;
+    }
+
+    @Override
+    public Optional<StoredValues> storedValues() {
+        return Optional
+            .of(new TypedValues(codecs.commands, codecs.replies, codecs.states, machine instanceof TypedOnDisk));
     }
 
     RecordGuard<C> guard() {

@@ -1,7 +1,9 @@
 package io.balsa.typed;
 
 import java.util.List;
+import java.util.Optional;
 import java.util.random.RandomGenerator;
+import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
 import org.jspecify.annotations.Nullable;
@@ -38,6 +40,12 @@ final class EnumShape implements Shape {
     @SuppressWarnings("EnumOrdinal") // it finds the mark, and is not stored
     public void findMarks(Object value, Mark.Search search) {
         search.add(marks.get(((Enum<?>) value).ordinal()));
+    }
+
+    @Override
+    public List<Part> parts() {
+        return IntStream.range(0, constants.size())
+            .mapToObj(place -> new Part(names.written(place), marks.get(place), Optional.empty())).toList();
     }
 
     @Override

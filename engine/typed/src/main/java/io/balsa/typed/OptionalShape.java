@@ -73,6 +73,11 @@ record OptionalShape(Shape content, Object absent, UnaryOperator<Object> wrap, U
     }
 
     @Override
+    public int firstVersion() {
+        return content.firstVersion();
+    }
+
+    @Override
     public void findMarks(Object value, Mark.Search search) {
         if (!value.equals(absent)) {
             content.findMarks(unwrap.apply(value), search);

@@ -203,6 +203,10 @@ public final class RecordCodec<T> implements Codec<T> {
         throw new IllegalArgumentException("no random " + name + " passed its constructors; write a generator for it");
     }
 
+    Shape shape() {
+        return shape;
+    }
+
     /** Returns the shapes of the records within the type. */
     List<RecordShape> records() {
         return types.records();

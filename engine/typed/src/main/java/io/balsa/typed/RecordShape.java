@@ -2,6 +2,7 @@ package io.balsa.typed;
 
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 import java.util.concurrent.ForkJoinPool;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.atomic.AtomicInteger;
@@ -200,6 +201,18 @@ final class RecordShape implements Shape {
             }
         }
         search.leave();
+    }
+
+    @Override
+    public List<Part> parts() {
+        return IntStream.range(0, shapes.length)
+            .mapToObj(at -> new Part(names.written(at), mark.orLater(marks.get(at)), Optional.of(shapes[at])))
+            .toList();
+    }
+
+    @Override
+    public int firstVersion() {
+        return mark.version();
     }
 
     @Override

@@ -1,7 +1,9 @@
 package io.balsa.typed;
 
 import java.util.List;
+import java.util.Optional;
 import java.util.random.RandomGenerator;
+import java.util.stream.IntStream;
 
 import org.jspecify.annotations.Nullable;
 
@@ -55,6 +57,12 @@ final class SealedShape implements Shape {
                 shapes[place].findMarks(value, search);
             }
         }
+    }
+
+    @Override
+    public List<Part> parts() {
+        return IntStream.range(0, shapes.length)
+            .mapToObj(place -> new Part(names.written(place), marks.get(place), Optional.of(shapes[place]))).toList();
     }
 
     @Override

@@ -1,5 +1,7 @@
 package io.balsa.typed;
 
+import java.util.List;
+import java.util.Optional;
 import java.util.random.RandomGenerator;
 
 import org.jspecify.annotations.Nullable;
@@ -10,6 +12,19 @@ import org.jspecify.annotations.Nullable;
  * {@link IllegalArgumentException}.
  */
 interface Shape {
+    /**
+     * Describes a component, case or constant; the last has no shape.
+     *
+     * @param name the name that is written
+     * @param mark its own mark, or that of the type which declares it
+     */
+    record Part(String name, Mark mark, Optional<Shape> shape) {
+        /** Returns the first version at which the name may be written. */
+        int firstVersion() {
+            return Math.max(mark.version(), shape.map(Shape::firstVersion).orElse(0));
+        }
+    }
+
     /** Writes a value that is not null. */
     void writePresent(Object value, CborOutput out);
 
@@ -63,6 +78,16 @@ interface Shape {
     /** Returns the latest mark on this type and on its own components, constants or cases. */
     default Mark latestMark() {
         return Mark.NONE;
+    }
+
+    /** Returns the components, cases or constants of this type. */
+    default List<Part> parts() {
+        return List.of();
+    }
+
+    /** Returns the version that each value of this type needs by the type's own marks, unless it is absent. */
+    default int firstVersion() {
+        return parts().stream().mapToInt(part -> part.mark().version()).min().orElse(0);
     }
 
     /** Returns a {@link #sample}, or one time in ten the {@link #absent} value. */

@@ -102,6 +102,11 @@ final class StoredNames {
         return named == null ? "" : named.value();
     }
 
+    /** Returns the name under which this member is written. */
+    String written(int place) {
+        return new String(names[place], UTF_8);
+    }
+
     void write(int place, CborOutput out) {
         out.string(Cbor.TEXT, names[place]);
     }

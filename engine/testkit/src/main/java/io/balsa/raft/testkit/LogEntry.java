@@ -1,6 +1,7 @@
 package io.balsa.raft.testkit;
 
 import io.balsa.raft.spi.RaftLog;
+import io.balsa.raft.testkit.checks.Deciders;
 
 /**
  * One entry of a simulated log, immutable and shared between memory and disk. {@link #chain()} digests the entry and
@@ -16,6 +17,8 @@ public final class LogEntry {
     private final long chain;
     private final LogEntry previous;
     private final LogEntry configuration;
+    /** The version in this configuration entry, once it is decoded. */
+    private int version = -1;
 
     /**
      * Creates the entry that follows {@code previous}.
@@ -91,6 +94,19 @@ public final class LogEntry {
     /** Returns the newest configuration entry at or before this one, or null if there is none. */
     public LogEntry configuration() {
         return configuration;
+    }
+
+    /** Returns the version of the rules after this entry, which is 0 before the first configuration. */
+    int version() {
+        if (configuration != null && configuration.version < 0) {
+            configuration.version = Deciders.members(configuration).version();
+        }
+        return configuration == null ? 0 : configuration.version;
+    }
+
+    /** Returns false if a placeholder hides the configuration, and so the {@link #version}. */
+    boolean knowsVersion() {
+        return configuration != null || firstKnownIndex == 1;
     }
 
     /** The entry before this one, null for the first. */

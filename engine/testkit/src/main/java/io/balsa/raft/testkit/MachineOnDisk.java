@@ -1,17 +1,17 @@
 package io.balsa.raft.testkit;
 
 import java.io.ByteArrayInputStream;
-import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.OutputStream;
-import java.io.UncheckedIOException;
 import java.util.Optional;
 
 import io.balsa.raft.spi.OnDisk;
 import io.balsa.raft.spi.StateMachine;
 import io.balsa.raft.spi.StateMark;
 import io.balsa.raft.spi.Timed;
+import io.balsa.raft.spi.Versioned;
+import io.balsa.raft.testkit.checks.KnownVersions;
 import io.balsa.raft.testkit.checks.Violation;
 import org.agrona.DirectBuffer;
 
@@ -19,24 +19,28 @@ import org.agrona.DirectBuffer;
  * Runs an in-memory machine as an {@link OnDisk} one for one process, and checks that the node keeps that contract. The
  * machine's memory acts as the open transaction, and a checkpoint commits its view to the server's {@link SimState}.
  */
-class MachineOnDisk<R> implements StateMachine<R>, OnDisk {
+class MachineOnDisk<R> extends WrappedMachine<R, R> implements OnDisk {
     /** Makes failed forces rarer than failed snapshot calls, since a failed force stops the node. */
     private static final double FAILED_FORCES = 1 / 16.0;
 
-    private final StateMachine<R> machine;
+    private final KnownVersions known;
     private final SimDisk disk;
     private final SimState state;
     private final KillSwitch killSwitch;
     private final byte[] empty;
     private boolean hasChanges;
     private int views;
+    /** The version that the node has told last. */
+    private int version;
 
     private MachineOnDisk(StateMachine<R> machine, SimDisk disk, KillSwitch killSwitch) {
-        this.machine = machine;
+        super(machine);
+        known = new KnownVersions(machine);
         this.disk = disk;
         this.killSwitch = killSwitch;
         state = disk.state();
         state.setFailed(false);
+        known.tell(0);
         empty = bytes();
     }
 
@@ -46,29 +50,35 @@ class MachineOnDisk<R> implements StateMachine<R>, OnDisk {
     }
 
     private byte[] bytes() {
-        final View view = machine.freeze().orElseThrow(() -> new IllegalArgumentException("STATE_ON_DISK: the"
+        return StateBytes.of(machine).orElseThrow(() -> new IllegalArgumentException("STATE_ON_DISK: the"
             + " simulated disk stores what the machine's view writes; implement freeze and restore"));
-        final ByteArrayOutputStream out = new ByteArrayOutputStream();
-        try {
-            view.writeTo(out);
-        } catch (IOException e) {
-            throw new UncheckedIOException(e);
-        }
-        view.release();
-        return out.toByteArray();
     }
 
+    /** Skips a state whose version the machine does not know, since the node will refuse or clear it. */
     @Override
     public Optional<byte[]> open() throws IOException {
-        machine.restore(new ByteArrayInputStream(state.newest().state().orElse(empty)));
+        final SimState.Commit commit = state.newest();
+        if (commit.state().isPresent() && known.contains(commit.version())) {
+            load(commit.state().get(), commit.version());
+        } else {
+            load(empty, 0);
+        }
         hasChanges = false;
-        return state.newest().mark().map(StateMark::encode);
+        return commit.mark().map(StateMark::encode);
+    }
+
+    /** Restores bytes under their own version, which a real state on disk has no need to be told. */
+    private void load(byte[] bytes, int itsVersion) throws IOException {
+        known.tell(itsVersion);
+        machine.restore(new ByteArrayInputStream(bytes));
+        known.tell(version);
     }
 
     @Override
     public Force checkpoint(byte[] mark) {
         killSwitch.onCall();
-        final SimState.Commit commit = new SimState.Commit(Optional.of(StateMark.decode(mark)), Optional.of(bytes()));
+        final SimState.Commit commit =
+            new SimState.Commit(Optional.of(StateMark.decode(mark)), Optional.of(bytes()), version);
         state.commit(commit);
         hasChanges = false;
         return () -> force(commit);
@@ -89,14 +99,14 @@ class MachineOnDisk<R> implements StateMachine<R>, OnDisk {
         killSwitch.onCall();
         require(views == 0, "clears its state under a view");
         state.clear();
-        machine.restore(new ByteArrayInputStream(empty));
+        load(empty, 0);
     }
 
     @Override
     public void restore(InputStream snapshot) throws IOException {
         require(state.newest().state().isEmpty(), "restores a snapshot into a state that it has not cleared");
         machine.restore(snapshot);
-        state.commit(new SimState.Commit(Optional.empty(), Optional.of(bytes())));
+        state.commit(new SimState.Commit(Optional.empty(), Optional.of(bytes()), version));
         killSwitch.onCall();
     }
 
@@ -131,23 +141,39 @@ class MachineOnDisk<R> implements StateMachine<R>, OnDisk {
     }
 
     @Override
-    public long stateHash() {
-        return machine.stateHash();
+    public Optional<Versioned> versioned() {
+        return machine.versioned().map(declared -> new Versions(declared));
     }
 
-    @Override
-    public int stateHashVersion() {
-        return machine.stateHashVersion();
-    }
+    /** Notes the version for the commits. A migration is a part of the open transaction. */
+    private final class Versions implements Versioned {
+        private final Versioned declared;
 
-    @Override
-    public void onLevel(int level) {
-        machine.onLevel(level);
-    }
+        Versions(Versioned declared) {
+            this.declared = declared;
+        }
 
-    @Override
-    public String describe(DirectBuffer command, int offset, int length) {
-        return machine.describe(command, offset, length);
+        @Override
+        public int newestVersion() {
+            return declared.newestVersion();
+        }
+
+        @Override
+        public int oldestVersion() {
+            return declared.oldestVersion();
+        }
+
+        @Override
+        public void onVersion(int from, int to) {
+            hasChanges |= from < to;
+            version = to;
+            declared.onVersion(from, to);
+        }
+
+        @Override
+        public int versionOf(DirectBuffer command, int offset, int length) {
+            return declared.versionOf(command, offset, length);
+        }
     }
 
     private static final class WithTime<R> extends MachineOnDisk<R> implements Timed.Delegate {

@@ -217,6 +217,15 @@ final class Nemesis<R> {
         }
     }
 
+    /** Empties the disk of a node that is down, unless that would endanger a majority. */
+    void emptyIfSafe(SimNode<R> node) {
+        final boolean isOut = !cluster.members().isEmpty() && !cluster.members().contains(node);
+        if (isOut || !node.disk().isVoter() || mayLose(node)) {
+            world.mark(node.id(), Note.ACTION, "gets an empty disk");
+            node.disk().rebuild(true);
+        }
+    }
+
     /** Empties the disk for a plain start or for a rebuild. A rebuild may keep or lose the term and vote. */
     private void empty(SimNode<R> node) {
         final int way = random.nextInt(6);
@@ -232,6 +241,9 @@ final class Nemesis<R> {
             if (cluster.hasStateOnDisk() && random.nextInt(4) != 0) {
                 node.crash("crashes, and its state on disk is wiped");
                 node.disk().wipeState();
+                if (cluster.releases().filter(all -> all.fitting(node, all.highest()).isEmpty()).isPresent()) {
+                    node.disk().damage(); // its log spans more versions than any release knows
+                }
             } else {
                 node.crash("crashes, and a bit of its disk flips");
                 node.disk().damage();

@@ -87,6 +87,14 @@ record Plan(long seed, List<Integer> members, Duration electionTimeout, Duration
             meanChangeNs, link);
     }
 
+    /** Returns this plan with faults that last {@code times} as long. */
+    Plan lengthened(int times) {
+        return new Plan(seed, members, electionTimeout, heartbeat, preVote, checkQuorum, maxCommandBytes, windowBytes,
+            maxPending, controlFrame, appendFrame, controlWindow, appendWindow, tickNs, pendingBytes, meanOfferNs,
+            readShare, burst, snapshotEveryBytes, keepLogBytes, times * chaosNs, faults, durability, newcomers,
+            meanChangeNs, link);
+    }
+
     SimWorld.Setup setup(UnaryOperator<RaftConfig> settings) {
         return new SimWorld.Setup(members.size() + newcomers, members.size(), node -> settings.apply(configOf(node)),
             maxCommandBytes, controlFrame, appendFrame,

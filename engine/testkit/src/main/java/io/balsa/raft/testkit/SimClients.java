@@ -10,6 +10,7 @@ import io.balsa.raft.RaftNode;
 import io.balsa.raft.ReadCompletion;
 import io.balsa.raft.Reading;
 import io.balsa.raft.testkit.checks.ClientOutcomes;
+import io.balsa.raft.testkit.checks.KnownVersions;
 import io.balsa.raft.testkit.checks.ReadSafety;
 import io.balsa.raft.testkit.checks.StateMachineSafety;
 import io.balsa.raft.testkit.checks.Violation;
@@ -20,10 +21,13 @@ import org.agrona.concurrent.UnsafeBuffer;
 final class SimClients<R> {
     /** After this many bytes all commands are short, so that copying does not dominate the run's time. */
     private static final long BYTES_PER_RUN = 2 << 20;
+    /** How many commands are drawn in search of one that the group's version allows. */
+    private static final int MAX_DRAWS = 100;
 
     private final SimCluster<R> cluster;
     private final SimWorld<R> world;
     private final Commands commands;
+    private final KnownVersions versions;
     private final RandomGenerator random;
     private final StateMachineSafety applied;
     private final ClientOutcomes outcomes;
@@ -37,8 +41,13 @@ final class SimClients<R> {
     private long readable;
     private long readsRefused;
 
-    /** @param readings whether clients draw a {@link Reading} for each read, instead of {@link Reading#LEADER} */
-    SimClients(SimCluster<R> cluster, Commands commands, RandomGenerator random, boolean readings) {
+    /**
+     * @param versions those of the newest release, which tells the version of each command
+     * @param readings whether clients draw a {@link Reading} for each read, instead of {@link Reading#LEADER}
+     */
+    SimClients(SimCluster<R> cluster, Commands commands, KnownVersions versions, RandomGenerator random,
+               boolean readings) {
+        this.versions = versions;
         this.readings = readings;
         this.cluster = cluster;
         this.world = cluster.world();
@@ -83,9 +92,33 @@ final class SimClients<R> {
         }
     }
 
-    /** Makes a command for another kind of client, and allows it to be applied once. */
+    /** Makes a command of the group's version for another kind of client, and allows it to be applied once. */
     byte[] nextCommand(int maxLength) {
-        final byte[] command = commands.next(random, ++number, bytes < BYTES_PER_RUN ? maxLength : 64);
+        return nextCommand(maxLength, world.committedVersion());
+    }
+
+    /** Makes a command as above for one call at this process. It may be one that the process must reject as early. */
+    byte[] nextCommand(int maxLength, SimProcess<R> process) {
+        return nextCommand(maxLength, versionFor(process));
+    }
+
+    /** During the faults, every fourth command may have any version that the process's release knows. */
+    private int versionFor(SimProcess<R> process) {
+        return Math.max(world.committedVersion(),
+            stopped || number % 4 != 0 ? 0 : new KnownVersions(process).newest());
+    }
+
+    private byte[] drawCommand(int maxLength, int version) {
+        byte[] command = commands.next(random, number, maxLength);
+        for (int draws = 1; draws < MAX_DRAWS && !versions.allows(version, command); draws++) {
+            command = commands.next(random, number, maxLength);
+        }
+        return command;
+    }
+
+    private byte[] nextCommand(int maxLength, int version) {
+        number++;
+        final byte[] command = drawCommand(bytes < BYTES_PER_RUN ? maxLength : 64, version);
         lent++;
         bytes += command.length;
         outcomes.onOffered(Mix.bytes(new UnsafeBuffer(command), 0, command.length));
@@ -110,7 +143,7 @@ final class SimClients<R> {
         final boolean tooLarge = random.nextInt(200) == 0;
         number++;
         final byte[] command = tooLarge ? new byte[cluster.plan().maxCommandBytes() + 1]
-            : commands.next(random, number, maxLength);
+            : drawCommand(maxLength, versionFor(process));
         bytes += tooLarge ? 0 : command.length;
         final int margin = random.nextInt(9);
         final UnsafeBuffer buffer = new UnsafeBuffer(new byte[margin + command.length]);
@@ -119,7 +152,17 @@ final class SimClients<R> {
         final Proposal proposal = new Proposal(node, process, content, number);
         outcomes.onOffered(proposal.content);
         process.rouse();
-        final int answer = process.agent().offer(buffer, margin, command.length, proposal);
+        final int answer;
+        try {
+            answer = process.agent().offer(buffer, margin, command.length, proposal);
+        } catch (IllegalArgumentException early) {
+            if (versions.allows(process.status().members().membership().version(), command)) {
+                throw new Violation("n" + node.id() + " refuses a command of its version: " + early, early);
+            }
+            rejected++;
+            outcomes.onRejected(node.id(), proposal.content, "early");
+            return;
+        }
         // Exposes a node that keeps the buffer beyond the call.
         buffer.setMemory(0, buffer.capacity(), (byte) 0x5A);
         if (answer == RaftNode.ACCEPTED) {

@@ -6,6 +6,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.SplittableRandom;
 import java.util.function.Consumer;
+import java.util.function.Supplier;
 import java.util.function.UnaryOperator;
 import java.util.random.RandomGenerator;
 import java.util.stream.Stream;
@@ -20,6 +21,7 @@ import io.balsa.raft.spi.SnapshotStore;
 import io.balsa.raft.spi.StateMachine;
 import io.balsa.raft.testkit.checks.CommittedLog;
 import io.balsa.raft.testkit.checks.Deciders;
+import io.balsa.raft.testkit.checks.KnownVersions;
 import io.balsa.raft.testkit.checks.Violation;
 import io.balsa.raft.testkit.page.Recording;
 import io.balsa.raft.testkit.page.Recording.Note;
@@ -54,6 +56,9 @@ public final class SimCluster<R> implements SimWorld.Story<R> {
     private final Optional<SimFeeds<R>> feeds;
     private final Optional<SimBackups<R>> backups;
     private final Optional<SimOverload<R>> overload;
+    private final Optional<Releases<R>> releases;
+    private final Optional<Rollout<R>> rollout;
+    private final Optional<StateViews> views;
     private final List<SimWorkload<R>> workloads = new ArrayList<>();
 
     SimCluster(Simulation<R> simulation, long seed, boolean transcribed) {
@@ -84,14 +89,20 @@ public final class SimCluster<R> implements SimWorld.Story<R> {
             simulation.groupSizes(), simulation.durability(), simulation.newcomers(), mayHaveLink));
         final Plan adapted = simulation.commands() instanceof SimWorkload.Source source ? source.adapt(drawn)
             : isBrief ? drawn.brief() : drawn;
-        this.plan = isOverloaded() ? adapted.roomy() : adapted;
+        final List<Supplier<? extends StateMachine<R>>> machines = new ArrayList<>(simulation.earlierReleases());
+        machines.add(simulation.machine());
+        this.plan = (isOverloaded() ? adapted.roomy() : adapted).lengthened(Math.max(1, machines.size() - 1));
+        this.releases = machines.size() == 1 ? Optional.empty()
+            : Optional.of(new Releases<>(this, machines, plan.members().size() + plan.newcomers()));
+        this.views = Optional.of(new StateViews(releases.isPresent()));
         this.transcript = new Transcript(transcribed);
         this.world =
             new SimWorld<>(plan.setup(settings), simulation.machine(), random, plan.faults(), transcript, this);
         this.schedule = world.schedule();
         this.nodes = world.nodes();
         this.committed = world.committed();
-        this.clients = new SimClients<>(this, simulation.commands(), random.split(), simulation.readings());
+        this.clients = new SimClients<>(this, simulation.commands(), new KnownVersions(simulation.machine().get()),
+            random.split(), simulation.readings());
         this.nemesis = new Nemesis<>(this, random.split(), plan.faults().strikes());
         this.operator = plan.newcomers() == 0 ? Optional.empty()
             : Optional.of(new Operator<>(this, random.split(), plan.meanChangeNs()));
@@ -121,6 +132,7 @@ public final class SimCluster<R> implements SimWorld.Story<R> {
         this.backups = simulation.features().contains(Simulation.Feature.SLOW_VIEWS)
             ? Optional.of(new SimBackups<>(world, plan.timeoutNs())) : Optional.empty();
         backups.ifPresent(workloads::add);
+        this.rollout = releases.map(all -> new Rollout<>(this, all));
     }
 
     /** Makes a group that plays the {@linkplain Plan#brief brief} form of its seed's plan. */
@@ -161,6 +173,10 @@ public final class SimCluster<R> implements SimWorld.Story<R> {
             world.runUntil(plan.chaosNs());
             endFaults();
             final long recovery = recover(schedule.now());
+            if (rollout.isPresent()) {
+                rollout.get().finish();
+                recover(schedule.now());
+            }
             requireService();
             leases.ifPresent(all -> all.requireBestToLead(this::members));
             clocks.correctAndAwaitTimers(this::members);
@@ -170,7 +186,8 @@ public final class SimCluster<R> implements SimWorld.Story<R> {
         } catch (Violation | IllegalStateException | IndexOutOfBoundsException | NullPointerException broken) {
             final String when = " [seed " + plan.seed() + ", event " + schedule.executed() + ", "
                 + schedule.now() / 1_000_000 + " ms]; replay: " + simulation.replay().apply(plan.seed());
-            throw new Violation(world.firstOf(broken).getMessage() + when, broken);
+            throw new Violation(world.firstOf(broken).getMessage() + releases.map(all -> "; " + all).orElse("") + when,
+                broken);
         }
     }
 
@@ -182,6 +199,7 @@ public final class SimCluster<R> implements SimWorld.Story<R> {
         overload.ifPresent(SimOverload::start);
         nemesis.start();
         operator.ifPresent(Operator::start);
+        rollout.ifPresent(Rollout::start);
     }
 
     /** Checks that the recovered group serves the clients of its features. */
@@ -197,6 +215,7 @@ public final class SimCluster<R> implements SimWorld.Story<R> {
         operator.ifPresent(Operator::stop);
         leases.ifPresent(SimLeases::stop);
         nemesis.stop();
+        rollout.ifPresent(Rollout::stop);
     }
 
     /** Stops the clients, and heals the network, the disks and the processes. */
@@ -224,7 +243,7 @@ public final class SimCluster<R> implements SimWorld.Story<R> {
             }
             final boolean isLate = schedule.now() - start > RECOVERY_TIMEOUTS / 2 * plan.timeoutNs();
             if (isLate) {
-                operator.ifPresent(Operator::tidyUp);
+                tidyUp();
             }
             // A leader that has hung may acknowledge a command that was committed before the faults ended.
             if (clients.acknowledged() == acknowledgedBefore || (isLate && committed.lastIndex() <= before)) {
@@ -238,6 +257,11 @@ public final class SimCluster<R> implements SimWorld.Story<R> {
             throw new Violation("the final log is not what was committed");
         }
         return schedule.now() - start;
+    }
+
+    /** Makes the repairs that need an operator after the faults. */
+    void tidyUp() {
+        operator.ifPresent(Operator::tidyUp);
     }
 
     private boolean hasRecovered(long before, long acknowledgedBefore) {
@@ -256,10 +280,11 @@ public final class SimCluster<R> implements SimWorld.Story<R> {
                 return false;
             }
         }
-        final long distinct = members.stream().map(node -> node.process().orElseThrow().stateHash()).distinct().count();
-        if (distinct != 1) {
+        final List<SimProcess<R>> processes = members.stream().map(node -> node.process().orElseThrow()).toList();
+        if (processes.stream().map(SimProcess::comparedHash).distinct().count() != 1) {
             throw new Violation("state hashes differ at index " + last.index() + ": " + describeNodes());
         }
+        views.orElseThrow().requireEqual(processes, last.index());
         return true;
     }
 
@@ -289,6 +314,11 @@ public final class SimCluster<R> implements SimWorld.Story<R> {
     /** Crashes the node and applies {@code loss} to its disk, unless that would endanger a majority. */
     void replaceDisk(SimNode<R> node, Consumer<SimDisk> loss) {
         nemesis.replaceDisk(node, "crashes, and gets an empty disk", loss);
+    }
+
+    /** Empties the disk of a node that is down, unless that would endanger a majority. */
+    void emptyDisk(SimNode<R> node) {
+        nemesis.emptyIfSafe(node);
     }
 
     /** Asks this node for a change of the members, in a group that has newcomers. */
@@ -380,6 +410,7 @@ public final class SimCluster<R> implements SimWorld.Story<R> {
     public void onAppend(SimNode<R> node, LogEntry entry) {
         if (entry.isConfiguration()) {
             operator.ifPresent(it -> it.onConfiguration(node, entry));
+            rollout.ifPresent(it -> it.onConfiguration(node, entry));
         }
     }
 
@@ -462,6 +493,16 @@ public final class SimCluster<R> implements SimWorld.Story<R> {
     @Override
     public Optional<SimHosting> hosting() {
         return hosting;
+    }
+
+    @Override
+    public Optional<Releases<R>> releases() {
+        return releases;
+    }
+
+    @Override
+    public Optional<StateViews> views() {
+        return views;
     }
 
     SimClients<R> clients() {

@@ -280,6 +280,14 @@ public final class SimDisk implements CommittedLog.Disk {
         return state.forced().filter(mark -> file.isEmpty() || mark.index() > file.get().index()).or(() -> file);
     }
 
+    /** Returns the last entry of the snapshot or mark from which a process would start now, or null. */
+    LogEntry origin() {
+        final Optional<SnapshotStore.Snapshot> file = snapshots.newest();
+        return state.newest().mark().filter(mark -> file.isEmpty() || mark.index() >= file.get().index())
+            .map(mark -> entry(mark.index(), mark.term())).or(() -> file.map(its -> entry(its.index(), its.term())))
+            .orElse(null);
+    }
+
     /** Returns the last index that a durable snapshot or a forced mark covers, or 0. */
     long coveredIndex() {
         return covering().map(SnapshotStore.Snapshot::index).orElse(0L);

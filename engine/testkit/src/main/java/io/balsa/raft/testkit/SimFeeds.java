@@ -2,6 +2,7 @@ package io.balsa.raft.testkit;
 
 import java.time.Duration;
 import java.util.List;
+import java.util.OptionalInt;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Supplier;
 import java.util.random.RandomGenerator;
@@ -76,6 +77,20 @@ final class SimFeeds<R> implements SimWorkload<R> {
         return from.index() >= process.log().firstIndex() - 1 && from.index() >= knownFrom;
     }
 
+    /** Checks that the entries of a batch have one version, and that the member which served them tells it. */
+    private void requireOneVersion(SimProcess<R> process, Feed.Batch<byte[]> batch) {
+        for (final Feed.Entry<byte[]> entry : batch.entries()) {
+            final int version = world.committed().get(entry.index()).version();
+            final OptionalInt told = process.agent().versionAt(entry.index());
+            if (told.orElse(-1) != version
+                || version != world.committed().get(batch.entries().getFirst().index()).version()) {
+                throw new Violation("Feed: entry " + entry.index() + " has version " + version + ", n"
+                    + process.nodeId() + " says " + told + ", and its batch begins at "
+                    + batch.entries().getFirst().index());
+            }
+        }
+    }
+
     @Override
     public void stop() {
         stopped = true;
@@ -120,6 +135,7 @@ final class SimFeeds<R> implements SimWorkload<R> {
             final Feed.Position next = switch (answer) {
                 case Feed.Batch<byte[]> batch -> {
                     safety.onBatch(node, appliedIndex, from, batch);
+                    requireOneVersion(process, batch);
                     world.count(Milestone.FEED_ENTRY, batch.entries().size());
                     yield batch.next();
                 }

@@ -6,6 +6,7 @@ import java.util.random.RandomGenerator;
 import io.balsa.raft.RaftConfig;
 import io.balsa.raft.core.Role;
 import io.balsa.raft.spi.LogCorruptException;
+import io.balsa.raft.spi.RaftException;
 import io.balsa.raft.spi.StorageException;
 import io.balsa.raft.testkit.checks.Violation;
 import io.balsa.raft.testkit.page.Recording.Note;
@@ -135,7 +136,15 @@ final class SimNode<R> {
                 giveUpStart();
                 world.story().onDown(this);
                 return;
+            } catch (RaftException refused) {
+                final Releases<R> releases = world.story().releases().orElseThrow(() -> refused);
+                world.mark(id, Note.FAULT, "refuses to start: " + refused.getMessage());
+                giveUpStart();
+                releases.onRefusal(this, refused);
+                world.story().onDown(this);
+                return;
             }
+            world.story().releases().ifPresent(releases -> releases.onStarted(this));
             process.tick();
         }
     }

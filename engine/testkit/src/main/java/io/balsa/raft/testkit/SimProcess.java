@@ -1,5 +1,6 @@
 package io.balsa.raft.testkit;
 
+import java.io.ByteArrayInputStream;
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.ByteOrder;
@@ -11,11 +12,13 @@ import io.balsa.raft.RaftStatus;
 import io.balsa.raft.core.Role;
 import io.balsa.raft.spi.OnDisk;
 import io.balsa.raft.spi.RaftException;
+import io.balsa.raft.spi.SnapshotStore.Snapshot;
 import io.balsa.raft.spi.StateMachine;
 import io.balsa.raft.spi.Storage;
 import io.balsa.raft.spi.StorageException;
 import io.balsa.raft.spi.Timed;
 import io.balsa.raft.spi.Transport;
+import io.balsa.raft.spi.Versioned;
 import io.balsa.raft.testkit.checks.NodeProgress;
 import io.balsa.raft.testkit.checks.Violation;
 import org.agrona.DirectBuffer;
@@ -34,6 +37,7 @@ final class SimProcess<R> implements StateMachine<R> {
     private final int life;
     private final KillSwitch killSwitch;
     private final StateMachine<R> machine;
+    private final VersionWatch versions;
     private final NodeProgress progress;
     private final SimLog log;
     private final Optional<SimHosting> hosting;
@@ -43,6 +47,7 @@ final class SimProcess<R> implements StateMachine<R> {
     private final Runnable onTick = this::tick;
     private RaftStatus status;
     private long lastApplied;
+    private int level;
     private long busyUntil;
     private long pausedUntil;
     private boolean wasRemoved;
@@ -66,6 +71,7 @@ final class SimProcess<R> implements StateMachine<R> {
         this.hosting = world.story().hosting();
         this.killSwitch = new KillSwitch(() -> world.story().mayDie(node));
         this.machine = world.newMachine(node.disk(), killSwitch);
+        this.versions = new VersionWatch(world, node.id(), machine);
         this.progress = new NodeProgress(node.id(), node.disk());
         world.story().beforeStart(node, node.disk());
         final Storage storage =
@@ -80,7 +86,8 @@ final class SimProcess<R> implements StateMachine<R> {
         lastApplied = status.appliedIndex();
         if (lastApplied > 0) { // a state on disk has resumed from its mark
             world.count(Milestone.START_FROM_MARK, 1);
-            world.afterRestore(node, lastApplied, stateHash());
+            versions.onRestore(log.memory().get(lastApplied));
+            world.afterRestore(node, lastApplied, comparedHash());
         }
     }
 
@@ -214,6 +221,11 @@ final class SimProcess<R> implements StateMachine<R> {
                 node.crash("is killed while it restores its state");
                 return;
             }
+            if (world.story().releases().filter(releases -> releases.explains(node, broken)).isPresent()) {
+                node.stop("stops: " + broken.getMessage());
+                world.story().releases().orElseThrow().onLeftBehind(node);
+                return;
+            }
             if (world.story().mayStop(node, broken)) {
                 node.stop("stops: " + broken.getMessage());
                 return;
@@ -318,16 +330,44 @@ final class SimProcess<R> implements StateMachine<R> {
     public R apply(long index, long term, DirectBuffer command, int offset, int length) {
         final long content = Mix.bytes(command, offset, length);
         world.beforeApply(node, lastApplied, index, term, content);
+        versions.beforeCommand(log.memory().get(index), command, offset, length);
         final R reply = machine.apply(index, term, command, offset, length);
         lastApplied = index;
-        world.afterApply(node, index, term, content, stateHash(), reply);
+        world.afterApply(node, index, term, content, comparedHash(), reply);
+        compareState(index);
         timed().ifPresent(timed -> world.afterTimed(node, index, timed));
         spend(hosting.isPresent() ? hosting.get().commandNs(node.id()) : world.story().takeCommandNs(node));
         return reply;
     }
 
+    /** Returns the hash for the checks. Releases may differ in their hashes, which the nodes compare where they can. */
+    long comparedHash() {
+        return world.story().releases().isPresent() ? NO_HASH : stateHash();
+    }
+
+    private void compareState(long index) {
+        final Optional<StateViews> views = world.story().views();
+        if (views.isPresent() && views.get().covers(machineInMemory())) {
+            world.guarded(() -> views.get().afterCall(this, index));
+        }
+    }
+
     StateMachine<R> machine() {
         return machine;
+    }
+
+    /** Returns the machine without its simulated disk, so that it can be frozen at any time. */
+    StateMachine<R> machineInMemory() {
+        return machine instanceof MachineOnDisk<R> onDisk ? onDisk.machine : machine;
+    }
+
+    int nodeId() {
+        return node.id();
+    }
+
+    /** Returns the level that the machine was told last. */
+    int level() {
+        return level;
     }
 
     /** Makes the state machine's current call take {@code ns} of virtual time; see {@link SlowCalls}. */
@@ -348,9 +388,11 @@ final class SimProcess<R> implements StateMachine<R> {
         final LogEntry entry = log.memory().get(index);
         world.beforeApply(node, lastApplied, index, entry.term(),
             entry.command().length == Long.BYTES ? Mix.bytes(bytes, 0, Long.BYTES) : entry.content());
+        versions.beforeCall(entry);
         timed.onTime(index, millis);
         lastApplied = index;
-        world.onTime(node, index, millis, stateHash());
+        world.onTime(node, index, millis, comparedHash());
+        compareState(index);
         world.afterTimed(node, index, timed);
     }
 
@@ -365,8 +407,14 @@ final class SimProcess<R> implements StateMachine<R> {
     }
 
     @Override
-    public void onLevel(int level) {
-        machine.onLevel(level);
+    public void onLevel(int newLevel) {
+        level = newLevel;
+        machine.onLevel(newLevel);
+    }
+
+    @Override
+    public Optional<Versioned> versioned() {
+        return versions.ifDeclared();
     }
 
     @Override
@@ -387,10 +435,19 @@ final class SimProcess<R> implements StateMachine<R> {
 
     @Override
     public void restore(InputStream state) throws IOException {
-        machine.restore(state);
-        lastApplied = node.disk().snapshots().lastOpened().index();
+        final Snapshot snapshot = node.disk().snapshots().lastOpened();
+        versions.onRestore(node.disk().entry(snapshot.index(), snapshot.term()));
+        final Optional<StateViews> views = world.story().views();
+        if (views.isPresent()) {
+            final byte[] bytes = state.readAllBytes();
+            machine.restore(new ByteArrayInputStream(bytes));
+            world.guarded(() -> views.get().afterRestore(this, snapshot.index(), bytes));
+        } else {
+            machine.restore(state);
+        }
+        lastApplied = snapshot.index();
         world.count(Milestone.RESTORE_ON_DISK, world.story().hasStateOnDisk() ? 1 : 0);
-        world.afterRestore(node, lastApplied, stateHash());
+        world.afterRestore(node, lastApplied, comparedHash());
     }
 
     /** Runs a background task after a disk delay, unless the process has ended by then. */

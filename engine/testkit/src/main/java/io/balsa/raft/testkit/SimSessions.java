@@ -141,7 +141,9 @@ final class SimSessions<R> implements SimWorkload<R> {
     }
 
     private void submit(SimNode<R> node, Duration timeout, Consumer<SubmitOutcome<R>> then) {
-        final CompletableFuture<?> unused = submit(node, nextCommand(), timeout, then);
+        final byte[] command =
+            commands.nextCommand(plan.maxCommandBytes() - ExactlyOnce.HEADER_BYTES, node.process().orElseThrow());
+        final CompletableFuture<?> unused = submit(node, command, timeout, then);
     }
 
     /** Submits a command for another kind of client, with all checks. That client may cancel the result. */

@@ -11,8 +11,8 @@ import io.balsa.raft.spi.StateMark;
 /** Models the storage of a state on disk. It outlives the processes, and a power failure loses unforced commits. */
 final class SimState {
     /** Holds the state after one transaction. The mark is empty between a restore and its checkpoint. */
-    record Commit(Optional<StateMark> mark, Optional<byte[]> state) {
-        static final Commit EMPTY = new Commit(Optional.empty(), Optional.empty());
+    record Commit(Optional<StateMark> mark, Optional<byte[]> state, int version) {
+        static final Commit EMPTY = new Commit(Optional.empty(), Optional.empty(), 0);
     }
 
     /** The commits, oldest first. The first is forced, and the others are only in the page cache. */

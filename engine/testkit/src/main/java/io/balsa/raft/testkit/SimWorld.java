@@ -60,6 +60,16 @@ final class SimWorld<R> {
             return Optional.empty();
         }
 
+        /** Returns the releases that the nodes run; empty where all run one. */
+        default Optional<Releases<R>> releases() {
+            return Optional.empty();
+        }
+
+        /** Returns the comparison of the machines' views; empty where only replies and hashes are compared. */
+        default Optional<StateViews> views() {
+            return Optional.empty();
+        }
+
         /** Called before a process opens {@code disk} under this node's id. It may be an {@link Outsider}'s disk. */
         default void beforeStart(SimNode<R> node, SimDisk disk) {
         }
@@ -475,7 +485,7 @@ final class SimWorld<R> {
             note(node, "saves ", snapshot);
             snapshots++;
             guarded(() -> story.onSnapshot(nodes.get(node), snapshot));
-            if (!story.hasSessions() && !hasHashVersion) {
+            if (!story.hasSessions() && !hasHashVersion && story.releases().isEmpty()) {
                 guarded(() -> stateMachineSafety.holdsState(node, snapshot.index(), snapshot.stateHash()));
             }
         }
@@ -523,6 +533,11 @@ final class SimWorld<R> {
         return committed;
     }
 
+    /** Returns the version of the rules after the last committed entry. */
+    int committedVersion() {
+        return committed.lastIndex() == 0 ? 0 : committed.get(committed.lastIndex()).version();
+    }
+
     StateMachineSafety applied() {
         return stateMachineSafety;
     }
@@ -567,7 +582,8 @@ final class SimWorld<R> {
 
     /** Makes the machine of a process that starts on this disk. */
     StateMachine<R> newMachine(SimDisk disk, KillSwitch killSwitch) {
-        final StateMachine<R> machine = machineOf.apply(disk.nodeId());
+        final StateMachine<R> machine = story.releases().map(releases -> releases.newMachine(disk))
+            .orElseGet(() -> machineOf.apply(disk.nodeId()));
         hasHashVersion |= machine.stateHashVersion() > 0;
         return story.hasStateOnDisk() ? MachineOnDisk.of(machine, disk, killSwitch) : machine;
     }

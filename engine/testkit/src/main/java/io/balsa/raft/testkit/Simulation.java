@@ -9,6 +9,7 @@ import java.util.function.Supplier;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
+import io.balsa.raft.shared.StoredValues;
 import io.balsa.raft.spi.Codec;
 import io.balsa.raft.spi.Durability;
 import io.balsa.raft.spi.StateMachine;
@@ -24,8 +25,8 @@ import io.balsa.raft.testkit.checks.Violation;
  * Simulation.of(Bank::new, Bank::randomTransfer).run(42);
  * }</pre>
  *
- * @param machine    makes the state machine of a starting process; when it has a {@link StateMachine#stateHash} the
- *                   states are compared after every command, otherwise only the replies are (by equals)
+ * @param machine    makes the state machine of a starting process. Replies are compared by equals, and states by their
+ *                   {@link StateMachine#stateHash} or, without one, by their views
  * @param groupSizes the numbers of founders, of which each seed draws one
  * @param durability when an entry counts; under {@link Durability#MEMORY_QUORUM} no more than a minority of the servers
  *                   ever lacks what it may have acknowledged
@@ -35,11 +36,14 @@ import io.balsa.raft.testkit.checks.Violation;
  * @param readings   whether clients draw a {@link io.balsa.raft.Reading} for each read; else only leaders serve reads
  * @param replies    the codec of replies, present if clients also submit in sessions, at any server
  * @param features   the optional parts that the simulation includes
+ * @param earlierReleases make the machines from which the group is {@linkplain #withUpgradeFrom(Supplier) upgraded},
+ *                   oldest first
  * @param <R>        the state machine's result
  */
 public record Simulation<R>(Supplier<? extends StateMachine<R>> machine, Commands commands, List<Integer> groupSizes,
                             Durability durability, LongFunction<String> replay, int newcomers,
-                            boolean readings, Optional<Codec<R>> replies, Set<Feature> features) {
+                            boolean readings, Optional<Codec<R>> replies, Set<Feature> features,
+                            List<Supplier<? extends StateMachine<R>>> earlierReleases) {
     /** Names an optional part of a simulation, with its own load and checks. Later versions add constants. */
     public enum Feature {
         /** Ordered commands, at members and from outside: what is applied is a prefix of each stream. */
@@ -67,12 +71,20 @@ public record Simulation<R>(Supplier<? extends StateMachine<R>> machine, Command
         JvmAccess.require();
         groupSizes = List.copyOf(groupSizes);
         features = Set.copyOf(features);
+        earlierReleases = List.copyOf(earlierReleases);
         if (features.contains(Feature.STREAMS) && replies.isEmpty()) {
             throw new IllegalArgumentException("features: streams need sessions; call withSessions first");
         }
         if (features.contains(Feature.OVERLOAD) && !features.contains(Feature.STREAMS)) {
             throw new IllegalArgumentException("features: overload needs streams; add Feature.STREAMS");
         }
+    }
+
+    /** Creates a simulation of one release. */
+    public Simulation(Supplier<? extends StateMachine<R>> machine, Commands commands, List<Integer> groupSizes,
+                      Durability durability, LongFunction<String> replay, int newcomers, boolean readings,
+                      Optional<Codec<R>> replies, Set<Feature> features) {
+        this(machine, commands, groupSizes, durability, replay, newcomers, readings, replies, features, List.of());
     }
 
     /** Creates a simulation without any {@link Feature}. */
@@ -100,22 +112,23 @@ public record Simulation<R>(Supplier<? extends StateMachine<R>> machine, Command
 
     public Simulation<R> withGroupSizes(Integer... sizes) {
         return new Simulation<>(machine, commands, List.of(sizes), durability, replay, newcomers, readings, replies,
-            features);
+            features, earlierReleases);
     }
 
     public Simulation<R> withDurability(Durability whenEntriesCount) {
         return new Simulation<>(machine, commands, groupSizes, whenEntriesCount, replay, newcomers, readings, replies,
-            features);
+            features, earlierReleases);
     }
 
     public Simulation<R> withNewcomers(int servers) {
         return new Simulation<>(machine, commands, groupSizes, durability, replay, servers, readings, replies,
-            features);
+            features, earlierReleases);
     }
 
     /** Lets clients read at any server with a random {@link io.balsa.raft.Reading}, whose guarantee is checked. */
     public Simulation<R> withReadings() {
-        return new Simulation<>(machine, commands, groupSizes, durability, replay, newcomers, true, replies, features);
+        return new Simulation<>(machine, commands, groupSizes, durability, replay, newcomers, true, replies, features,
+            earlierReleases);
     }
 
     /**
@@ -124,7 +137,7 @@ public record Simulation<R>(Supplier<? extends StateMachine<R>> machine, Command
      */
     public Simulation<R> withSessions(Codec<R> codec) {
         return new Simulation<>(machine, commands, groupSizes, durability, replay, newcomers, readings,
-            Optional.of(codec), features);
+            Optional.of(codec), features, earlierReleases);
     }
 
     /**
@@ -138,12 +151,40 @@ public record Simulation<R>(Supplier<? extends StateMachine<R>> machine, Command
     /** Adds the clients and checks of these features. */
     public Simulation<R> with(Feature... more) {
         return new Simulation<>(machine, commands, groupSizes, durability, replay, newcomers, readings, replies,
-            Stream.concat(features.stream(), Stream.of(more)).collect(Collectors.toSet()));
+            Stream.concat(features.stream(), Stream.of(more)).collect(Collectors.toSet()), earlierReleases);
+    }
+
+    /**
+     * Begins with the release before this one, and upgrades the group under the faults. The servers are rolled forward,
+     * back and forward again, and then the group is raised to the {@linkplain io.balsa.raft.spi.Versioned version} of
+     * the newer release. Until then both releases must give equal replies and store equal states, so a change without a
+     * new version fails. Call it again to add a still older release.
+     *
+     * <p>Write the commands for the newest release: the clients draw again where the group lacks a command's version.
+     * The replies of two typed machines are compared through their encodings; others must have the same classes.
+     */
+    public Simulation<R> withUpgradeFrom(Supplier<? extends StateMachine<?>> oldMachine) {
+        final Optional<StoredValues> newest = StoredValues.of(machine.get());
+        return withEarlier(() -> EarlierRelease.of(oldMachine.get(), newest));
+    }
+
+    /**
+     * Begins with a release whose replies have other classes, as {@link #withUpgradeFrom(Supplier)} does. Each of its
+     * replies is encoded by {@code oldReplies}, and decoded by {@code newReplies} for the comparison.
+     */
+    public <O> Simulation<R> withUpgradeFrom(Supplier<? extends StateMachine<O>> oldMachine, Codec<O> oldReplies,
+                                             Codec<R> newReplies) {
+        return withEarlier(() -> EarlierRelease.of(oldMachine.get(), oldReplies, newReplies));
+    }
+
+    private Simulation<R> withEarlier(Supplier<? extends StateMachine<R>> release) {
+        return new Simulation<>(machine, commands, groupSizes, durability, replay, newcomers, readings, replies,
+            features, Stream.concat(Stream.of(release), earlierReleases.stream()).toList());
     }
 
     public Simulation<R> withReplay(LongFunction<String> command) {
         return new Simulation<>(machine, commands, groupSizes, durability, command, newcomers, readings, replies,
-            features);
+            features, earlierReleases);
     }
 
     /** Plays one seed: faults first, then a healthy world in which the group must recover. */

@@ -7,6 +7,7 @@ import java.util.Optional;
 import io.balsa.raft.spi.OnDisk;
 import io.balsa.raft.spi.StateMachine;
 import io.balsa.raft.spi.Timed;
+import io.balsa.raft.spi.Versioned;
 import org.agrona.DirectBuffer;
 
 /** Presents a {@link SimProcess} to its node as a {@link Timed} machine that reads the simulated wall clock. */
@@ -54,6 +55,11 @@ final class TimedProcess<R> implements StateMachine<R>, Timed {
     @Override
     public Optional<OnDisk> onDisk() {
         return process.onDisk();
+    }
+
+    @Override
+    public Optional<Versioned> versioned() {
+        return process.versioned();
     }
 
     @Override

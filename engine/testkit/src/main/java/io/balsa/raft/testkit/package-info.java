@@ -10,7 +10,9 @@
  * <li>The safety properties of the paper's Figure 3 hold.
  * <li>Term, commit index and applied index only rise. A vote is cast once in a term, and forced before it is sent.
  * <li>Acknowledged entries are durable on a majority, and a durable snapshot covers what a log has dropped.
- * <li>Replicas have equal replies and state hashes.
+ * <li>Replicas have equal replies and state hashes. Without a hash, their views are compared at intervals and at the
+ * end, and a restored state must write what it has read.
+ * <li>Each call runs under the version of its index, on a state that has passed each migration once.
  * <li>Each operation is answered once, and a rejected command is never applied.
  * <li>With their {@link io.balsa.raft.testkit.Simulation.Feature features}: the commands applied from a stream are a
  * prefix of it, and a batch of the feed equals the calls of the state machines.
@@ -29,6 +31,11 @@
  * {@link io.balsa.raft.testkit.LinkTrial} loads such links, and checks the time, the bytes sent and the term.
  *
  * <p>In the million seeds from 40,000,000 on, the nodes also get true, late and false crash hints.
+ *
+ * <p>{@code Simulation.withUpgradeFrom} mixes releases. Some seeds are founded by two releases or by the newer one,
+ * and some roll servers back during the raise. A program must refuse exactly the directories whose versions it does not
+ * know, and leave them unchanged. It may stop only for a committed version, and is sent no entry of a version that it
+ * lacks. The version rises only on a request that was not refused.
  *
  * <p>The simulator takes a machine that lives in memory. With {@code Simulation.Feature.STATE_ON_DISK} it keeps that
  * state on a simulated disk, which loses unforced checkpoints, fails and may be wiped alone.

@@ -26,6 +26,7 @@ import io.balsa.raft.spi.OnDisk;
 import io.balsa.raft.spi.StateMachine;
 import io.balsa.raft.spi.Timed;
 import io.balsa.raft.testkit.checks.JvmAccess;
+import io.balsa.raft.testkit.checks.KnownVersions;
 import org.agrona.concurrent.UnsafeBuffer;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeAll;
@@ -36,7 +37,8 @@ import org.junit.jupiter.api.io.TempDir;
 /**
  * Checks what every {@link OnDisk} machine must do. A machine's own test extends this, and says how one is opened and
  * what its commands look like. Replies are compared by equals; states by their view's bytes, their digest and their
- * time, date and next timer. Forces are checked only as far as {@link #losePower} drops what was not forced.
+ * time, date and next timer. Forces are checked only as far as {@link #losePower} drops what was not forced. A
+ * {@link io.balsa.raft.spi.Versioned} machine is raised from 0 to its newest version just before its first command.
  *
  * @param <R> the machine's result
  */
@@ -186,6 +188,7 @@ public abstract class OnDiskContract<R> {
         machine = newMachine(dir);
         assertArrayEquals(mark, disk().open().orElseThrow());
         assertArrayEquals(mark, disk().open().orElseThrow());
+        tellVersionAfter(STEP);
         assertState();
         checkpoint().run();
         assertEquals(STEP, restart());
@@ -225,6 +228,7 @@ public abstract class OnDiskContract<R> {
         applyUpTo(STEP);
         checkpoint().run();
         clear();
+        tellVersionAfter(COMMANDS);
         final byte[] whole = states.getLast().view.byteArray();
         final InputStream unreadable = new InputStream() {
             @Override
@@ -287,7 +291,13 @@ public abstract class OnDiskContract<R> {
         final Optional<byte[]> mark = disk().open();
         mark.ifPresent(bytes -> assertEquals(Integer.BYTES, bytes.length, "the length of the mark"));
         applied = mark.map(bytes -> ByteBuffer.wrap(bytes).getInt()).orElse(0);
+        tellVersionAfter(applied);
         return applied;
+    }
+
+    private void tellVersionAfter(int count) {
+        final KnownVersions versions = new KnownVersions(machine);
+        versions.tell(count == 0 ? 0 : versions.newest());
     }
 
     private int restart() throws Exception {
@@ -305,17 +315,23 @@ public abstract class OnDiskContract<R> {
     }
 
     private void clear() throws IOException {
+        tellVersionAfter(0);
         disk().clear();
         applied = 0;
     }
 
     private void restore(int count) throws IOException {
-        clear();
+        tellVersionAfter(count);
+        disk().clear();
         machine.restore(new ByteArrayInputStream(states.get(count / STEP).view.byteArray()));
         applied = count;
     }
 
     private Object applyNext() {
+        if (applied == 0) {
+            final KnownVersions versions = new KnownVersions(machine);
+            versions.raise(0, versions.newest());
+        }
         final byte[] command = commands.get(applied++);
         if (machine instanceof Timed timed) {
             timed.onDate(1_800_000_000_000L + 2L * applied);

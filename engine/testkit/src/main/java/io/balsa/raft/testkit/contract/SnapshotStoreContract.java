@@ -148,7 +148,7 @@ public abstract class SnapshotStoreContract {
         final Membership.Entry members = new Membership.Entry(Long.MAX_VALUE, new Membership(Levels.newest(),
             IntStream.rangeClosed(1, Membership.MOST_MEMBERS).mapToObj(id -> new Membership.Member(id, true, true, true,
                 Long.MIN_VALUE + id, "a".repeat(255), 255)).toList(),
-            Duration.ofMillis(Integer.MAX_VALUE)));
+            Duration.ofMillis(Integer.MAX_VALUE)).withVersion(0xFFFF));
         final Snapshot sent = other.save(10, 3, 77, members, view(SMALL));
         final Receiving receiving = store.receive(sent);
         transfer(sent, receiving, sent.length());

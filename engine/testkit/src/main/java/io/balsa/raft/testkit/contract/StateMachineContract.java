@@ -26,6 +26,7 @@ import java.util.random.RandomGenerator;
 
 import io.balsa.raft.spi.StateMachine;
 import io.balsa.raft.testkit.checks.JvmAccess;
+import io.balsa.raft.testkit.checks.KnownVersions;
 import org.agrona.DirectBuffer;
 import org.agrona.concurrent.UnsafeBuffer;
 import org.junit.jupiter.api.BeforeAll;
@@ -35,7 +36,8 @@ import org.junit.jupiter.api.Test;
 /**
  * What every {@link StateMachine} must do. A machine's own test extends this and says how one is made and what its
  * commands look like. Replies are compared by equals, states by their digest where there is one. The tests of views are
- * skipped if the machine offers none.
+ * skipped if the machine offers none. A {@link io.balsa.raft.spi.Versioned} machine runs under its newest version,
+ * except in the test of a raise.
  *
  * @param <R> the machine's result
  */
@@ -217,7 +219,7 @@ public abstract class StateMachineContract<R> {
             if (number % 100 == 0) {
                 final byte[] state = written(viewOf(life.machine));
                 life = number % 200 == 0 ? new Life(newMachine()) : life;
-                life.machine.restore(new ByteArrayInputStream(state));
+                life.restore(new ByteArrayInputStream(state));
             }
         }
         seen.add(life.machine.stateHash());
@@ -277,7 +279,33 @@ public abstract class StateMachineContract<R> {
         final byte[] state = written(viewOf(life.machine));
         for (int length = 0; length < state.length; length++) {
             final InputStream half = new ByteArrayInputStream(state, 0, length);
-            assertThrows(Exception.class, () -> newMachine().restore(half), "cut to " + length + " bytes");
+            assertThrows(Exception.class, () -> new Life(newMachine()).restore(half), "cut to " + length + " bytes");
+        }
+    }
+
+    /** A member may get the snapshot from before a raise, or one from after it and so never migrate. */
+    @Test
+    void aRaiseLeavesTheSameStateWhicheverSnapshotAMachineRestores() throws IOException {
+        final int oldest = new KnownVersions(newMachine()).oldest();
+        final Life original = new Life(newMachine(), oldest);
+        for (int number = 1; number <= COMMANDS / 2; number++) {
+            if (original.versions.allows(oldest, commands.get(number - 1))) {
+                original.apply(number, number);
+            }
+        }
+        final Life before = new Life(newMachine(), 0);
+        before.version = oldest;
+        before.restore(new ByteArrayInputStream(written(viewOf(original.machine))));
+        before.raise();
+        original.raise();
+        final Life after = new Life(newMachine(), 0);
+        after.version = original.version;
+        after.restore(new ByteArrayInputStream(written(viewOf(original.machine))));
+        final List<Object> replies = original.apply(COMMANDS / 2 + 1, COMMANDS);
+        for (final Life restored : List.of(before, after)) {
+            assertEquals(replies, restored.apply(COMMANDS / 2 + 1, COMMANDS));
+            assertEquals(original.machine.stateHash(), restored.machine.stateHash());
+            assertArrayEquals(written(viewOf(original.machine)), written(viewOf(restored.machine)));
         }
     }
 
@@ -285,7 +313,7 @@ public abstract class StateMachineContract<R> {
         final Life original = new Life(newMachine());
         final List<Object> seen = new ArrayList<>(original.apply(1, frozenAfter));
         final byte[] state = written(viewOf(original.machine));
-        restored.machine.restore(new Dribbling(state));
+        restored.restore(new Dribbling(state));
         assertEquals(original.machine.stateHash(), restored.machine.stateHash());
         assertArrayEquals(state, written(viewOf(restored.machine)), "what was restored is written as it was read");
         seen.addAll(restored.apply(frozenAfter + 1, COMMANDS));
@@ -354,9 +382,28 @@ public abstract class StateMachineContract<R> {
     /** One machine from its first command to its last. */
     private class Life {
         final StateMachine<R> machine;
+        final KnownVersions versions;
+        int version;
 
         Life(StateMachine<R> machine) {
+            this(machine, new KnownVersions(machine).newest());
+        }
+
+        Life(StateMachine<R> machine, int version) {
             this.machine = machine;
+            this.version = version;
+            versions = new KnownVersions(machine);
+            versions.found(version);
+        }
+
+        final void raise() {
+            versions.raise(version, versions.newest());
+            version = versions.newest();
+        }
+
+        final void restore(InputStream state) throws IOException {
+            versions.tell(version);
+            machine.restore(state);
         }
 
         Object apply(int number, byte[] command) {

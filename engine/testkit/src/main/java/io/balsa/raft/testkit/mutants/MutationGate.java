@@ -115,10 +115,11 @@ public final class MutationGate {
             entry -> String.join("\n", entry.getValue())));
     }
 
-    /** Finds the source in this module, or in the enclosing module that this one tests. */
+    /** Finds the source in this module, in the enclosing module that this one tests, or in that one's test kit. */
     private Path sourceOf(String file) {
         final Path own = SOURCES.resolve(basePackage.replace('.', '/')).resolve(file);
-        return Files.exists(own) ? own : Path.of("..").resolve(own);
+        return Stream.of(own, Path.of("..", "testkit").resolve(own)).filter(Files::exists).findFirst()
+            .orElse(Path.of("..").resolve(own));
     }
 
     /** Writes what was found so far to {@code target/mutants.md}. */

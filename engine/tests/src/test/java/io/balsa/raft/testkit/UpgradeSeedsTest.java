@@ -1,0 +1,94 @@
+package io.balsa.raft.testkit;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import java.util.EnumMap;
+import java.util.Map;
+import java.util.SplittableRandom;
+import java.util.TreeMap;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.BiFunction;
+import java.util.random.RandomGenerator;
+
+import io.balsa.raft.spi.Codec;
+import io.balsa.raft.spi.Durability;
+import io.balsa.raft.testkit.Releases.Count;
+import io.balsa.raft.testkit.Simulation.Feature;
+import io.balsa.raft.testkit.checks.Violation;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+
+/**
+ * Ships two or three releases of {@link Tolls} under all the simulator's faults. {@code -Dseed=N} plays one seed and
+ * tells its last events. {@code -Dseeds=N} plays that many, from {@code -Dseeds.first=N} on, and names those that fail.
+ */
+@Tag("slow")
+class UpgradeSeedsTest {
+    private static final int USUAL_SEEDS = 10;
+    private static final int MAX_FAILURES = 20;
+
+    private static Map<Count, Long> play(long seed) {
+        final RandomGenerator random = new SplittableRandom(Mix.in(seed, 101));
+        final boolean dropsVersionZero = random.nextInt(3) == 0;
+        final boolean foundsAtZero = !dropsVersionZero && random.nextInt(8) == 0;
+        final Simulation<Long> simulation = withFeatures(releases(random, dropsVersionZero), random)
+            .withReplay(one -> "mvn -q -pl engine/tests -am verify -Dtest=UpgradeSeedsTest -Dseed=" + one);
+        final boolean isReplay = Long.getLong("seed", -1) == seed;
+        final SimCluster<Long> cluster = SimCluster.brief(simulation, seed, isReplay,
+            config -> foundsAtZero ? config.toBuilder().foundingVersion(0).build() : config);
+        if (simulation.newcomers() > 0 && random.nextInt(3) == 0) {
+            cluster.add(new Rebuilds<>(cluster));
+        }
+        try {
+            cluster.run();
+        } finally {
+            if (isReplay) {
+                System.out.println(cluster.transcript());
+            }
+        }
+        assertEquals(dropsVersionZero ? 2 : 1, cluster.world().committedVersion(), "seed " + seed);
+        return cluster.releases().orElseThrow().counts();
+    }
+
+    private static Simulation<Long> releases(RandomGenerator random, boolean dropsVersionZero) {
+        final BiFunction<Integer, Integer, Tolls> tolls = random.nextInt(3) == 0 ? Tolls.WithTime::new : Tolls::new;
+        final Simulation<Long> newest = dropsVersionZero
+            ? Simulation.of(() -> tolls.apply(1, 2), Tolls.commandsUpTo(2)).withUpgradeFrom(() -> tolls.apply(0, 1))
+            : Simulation.of(() -> tolls.apply(0, 1), Tolls.commandsUpTo(1));
+        return newest.withUpgradeFrom(() -> tolls.apply(0, 0));
+    }
+
+    private static Simulation<Long> withFeatures(Simulation<Long> plain, RandomGenerator random) {
+        Simulation<Long> all = plain.withGroupSizes(1, 2, 3, 3, 3, 3, 3, 3, 3, 4, 5)
+            .withNewcomers(Math.max(0, random.nextInt(4) - 1))
+            .withDurability(random.nextInt(8) == 0 ? Durability.MEMORY_QUORUM : Durability.FORCED).withReadings();
+        if (random.nextBoolean()) {
+            all = all.withSessions(Codec.LONG);
+            all = random.nextBoolean() ? all.with(Feature.STREAMS) : all;
+        }
+        all = random.nextBoolean() ? all.with(Feature.FEED) : all;
+        all = random.nextInt(3) == 0 ? all.with(Feature.STATE_ON_DISK) : all;
+        all = random.nextInt(6) == 0 ? all.with(Feature.SLOW_VIEWS) : all;
+        return random.nextInt(6) == 0 ? all.withLeases() : all;
+    }
+
+    @Test
+    void everySeedKeepsEveryPromise() throws InterruptedException {
+        final int count = Long.getLong("seed") == null ? Integer.getInteger("seeds", USUAL_SEEDS) : 1;
+        final Map<Long, String> failures = new ConcurrentHashMap<>();
+        final Map<Count, Long> totals = new EnumMap<>(Count.class);
+        ParallelSeeds.play(Long.getLong("seed", Long.getLong("seeds.first", 1)), count, seed -> {
+            try {
+                return failures.size() < MAX_FAILURES ? play(seed) : Map.<Count, Long>of();
+            } catch (Violation broken) {
+                failures.put(seed, broken.getMessage() + "\n");
+                return Map.<Count, Long>of();
+            }
+        }).forEach(counts -> counts.forEach((what, times) -> totals.merge(what, times, Long::sum)));
+        System.out.println(count + " seeds: " + totals);
+        assertTrue(failures.isEmpty(), () -> new TreeMap<>(failures).toString());
+        assertTrue(count < USUAL_SEEDS || totals.containsKey(Count.RAISED_UNDER_FAULTS), totals.toString());
+        assertTrue(count < 2_000 || totals.size() == Count.values().length, totals.toString());
+    }
+}
