@@ -54,7 +54,7 @@ final class Trader {
         }
     }
 
-    static BalsaClient connect(int firstPort, Path key) {
+    private static BalsaClient connect(int firstPort, Path key) {
         final List<String> ports = IntStream.range(firstPort, firstPort + 3).mapToObj(Exchange::address).toList();
         return BalsaClient.of(ports).cluster("exchange").key(ClientKey.read(key)).open();
     }

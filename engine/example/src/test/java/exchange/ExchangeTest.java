@@ -18,13 +18,14 @@ import io.balsa.raft.spi.RaftException;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
+import processes.Members;
 
 /** Uses both programs as the documentation does. */
 @Timeout(300)
 class ExchangeTest {
     @Test
     void aTraderPrintsItsReceiptsAndTheBookAndActsOnlyForItself(@TempDir Path dir) throws IOException {
-        try (Members members = new Members(dir)) {
+        try (Members members = ShowcaseTest.startMembers(dir)) {
             assertEquals(lines(new Receipt(1, 0, false), new Receipt(2, 0, false), new Receipt(2, 0, true),
                 List.of(new Order(1, "ann", Side.SELL, 100, 5))),
                 trade(members, "ann", "ann", "SELL/100/5", "BUY/90/1", "CANCEL/2"));

@@ -5,9 +5,11 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertInstanceOf;
 import static org.junit.jupiter.api.Assertions.assertIterableEquals;
 
+import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.Random;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CountDownLatch;
@@ -19,7 +21,6 @@ import exchange.OrderBook.Command;
 import exchange.OrderBook.Place;
 import exchange.OrderBook.Receipt;
 import exchange.OrderBook.Side;
-import io.balsa.aeron.ClientKey;
 import io.balsa.client.BalsaClient;
 import io.balsa.raft.CommandStream;
 import io.balsa.raft.Reading;
@@ -28,6 +29,7 @@ import io.balsa.typed.RecordCodec;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
+import processes.Members;
 
 /** Two clients trade while the leader's process is killed. Each order and each fill counts once, in its place. */
 @Timeout(300)
@@ -47,7 +49,7 @@ class ShowcaseTest {
         expected.apply(offer);
         final List<Receipt> expectedReceipts = orders.stream().map(expected::apply).toList();
 
-        try (Members members = new Members(dir);
+        try (Members members = startMembers(dir);
              BalsaClient operator = members.connect("operator");
              BalsaClient ann = members.connect("ann");
              BalsaClient bob = members.connect("bob");
@@ -81,20 +83,24 @@ class ShowcaseTest {
                 bobSaw.get().size());
 
             members.start(leader);
-            final String address = Exchange.address(members.firstPort + leader);
+            final String address = members.address(leader);
             final long lastIndex = assertInstanceOf(SubmitOutcome.Applied.class, receipts.getLast().join()).index();
             while (operator.admin().status(address, TIMEOUT).appliedIndex() < lastIndex) {
                 Thread.sleep(10);
             }
             // A new client knows only this member, which answers a stale read from its own book.
-            try (BalsaClient direct =
-                BalsaClient.of(List.of(address)).cluster("exchange").key(ClientKey.read(members.key("bob"))).open()) {
+            try (BalsaClient direct = members.connect("bob", List.of(address))) {
                 assertIterableEquals(new Exchange.View("bob", expected.snapshot().orders()).anonymized().orders(),
                     direct.query(Exchange.BOOK, "", Reading.STALE, TIMEOUT).orders());
             }
             System.out.printf("member %d is back, and answers with the same %d open orders%n", leader,
                 expected.snapshot().orders().size());
         }
+    }
+
+    static Members startMembers(Path dir) throws IOException {
+        return new Members(dir, Exchange.class, "exchange",
+            Map.of("ann", "query,submit", "bob", "query,submit", "operator", "query,admin"), "new");
     }
 
     private List<Fill> fillsOf(String trader) {

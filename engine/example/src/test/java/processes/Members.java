@@ -1,4 +1,4 @@
-package exchange;
+package processes;
 
 import java.io.IOException;
 import java.lang.management.ManagementFactory;
@@ -7,6 +7,7 @@ import java.nio.file.Path;
 import java.nio.file.attribute.PosixFilePermissions;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.stream.IntStream;
 
 import io.balsa.aeron.ClientKey;
@@ -14,23 +15,31 @@ import io.balsa.client.BalsaClient;
 import io.balsa.raft.testkit.FreePorts;
 import io.balsa.raft.testkit.NodeBuffers;
 
-/** Runs the three members of the exchange as processes, on free ports. Each writes a log beside its directory. */
-final class Members implements AutoCloseable {
+/**
+ * Runs three members as processes, on free ports. Each writes a log beside its directory. The arguments of their main
+ * class begin with the id, the directory, the first of nine ports and the key list.
+ */
+public final class Members implements AutoCloseable {
     private static final int PORTS = 9;
 
-    final int firstPort = FreePorts.neighbours(PORTS);
+    public final int firstPort = FreePorts.neighbours(PORTS);
     private final Process[] processes = new Process[3];
     private final Thread atExit = new Thread(this::killAll);
     private final Path dir;
+    private final Class<?> main;
+    private final String cluster;
 
-    Members(Path dir) throws IOException {
+    /** Starts all members, with {@code last} as their last arguments. {@code rights} has an entry for each client. */
+    public Members(Path dir, Class<?> main, String cluster, Map<String, String> rights, String... last)
+        throws IOException {
         this.dir = dir;
-        Files.write(dir.resolve("keys"), List.of(admit("ann", "query,submit"), admit("bob", "query,submit"),
-            admit("operator", "query,admin")));
+        this.main = main;
+        this.cluster = cluster;
+        Files.write(dir.resolve("keys"), rights.keySet().stream().map(name -> admit(name, rights.get(name))).toList());
         Files.setPosixFilePermissions(dir.resolve("keys"), PosixFilePermissions.fromString("rw-------"));
         Runtime.getRuntime().addShutdownHook(atExit);
         for (int id = 0; id < processes.length; id++) {
-            start(id, "new");
+            start(id, last);
         }
     }
 
@@ -41,21 +50,30 @@ final class Members implements AutoCloseable {
         return name + " " + key.text() + " " + rights;
     }
 
-    Path key(String name) {
+    public Path key(String name) {
         return dir.resolve(name + ".key");
     }
 
-    BalsaClient connect(String name) {
-        return Trader.connect(firstPort, key(name));
+    /** Returns the address of a member's client port. */
+    public String address(int id) {
+        return "127.0.0.1:" + (firstPort + id);
     }
 
-    void start(int id, String... last) throws IOException {
+    public BalsaClient connect(String name) {
+        return connect(name, List.of(address(0), address(1), address(2)));
+    }
+
+    public BalsaClient connect(String name, List<String> addresses) {
+        return BalsaClient.of(addresses).cluster(cluster).key(ClientKey.read(key(name))).open();
+    }
+
+    public void start(int id, String... last) throws IOException {
         final List<String> command = new ArrayList<>(List.of(System.getProperty("java.home") + "/bin/java"));
         ManagementFactory.getRuntimeMXBean().getInputArguments().stream()
             .filter(flag -> flag.matches("--(add|enable)-.*|-Dsun\\.misc\\..*")).forEach(command::add);
-        command.addAll(List.of("-Xmx128m", "-XX:TieredStopAtLevel=1", "-cp", System.getProperty("java.class.path"),
-            Exchange.class.getName(), "" + id, dir.resolve("member" + id).toString(), "" + firstPort,
-            dir.resolve("keys").toString()));
+        command.addAll(List.of("-Xmx128m", "-XX:TieredStopAtLevel=1", "-XX:+UseSerialGC", "-Dbalsa.warmUp=false",
+            "-cp", System.getProperty("java.class.path"), main.getName(), "" + id,
+            dir.resolve("member" + id).toString(), "" + firstPort, dir.resolve("keys").toString()));
         command.addAll(List.of(last));
         processes[id] = new ProcessBuilder(command).redirectErrorStream(true)
             .redirectOutput(ProcessBuilder.Redirect.appendTo(log(id).toFile())).start();
@@ -65,8 +83,14 @@ final class Members implements AutoCloseable {
         return dir.resolve("member" + id + ".log");
     }
 
+    /** Sends SIGTERM, and waits for the end. */
+    public void stop(int id) throws InterruptedException {
+        processes[id].destroy();
+        processes[id].waitFor();
+    }
+
     /** Sends SIGKILL, and waits for the end. */
-    void kill(int id) {
+    public void kill(int id) {
         if (processes[id] != null) {
             processes[id].destroyForcibly().onExit().join();
         }
