@@ -160,9 +160,16 @@ final class Releases<R> {
         followAdvice(node);
     }
 
-    /** Returns whether the group has left this server's release behind, as the exception says. */
+    /**
+     * Returns whether the group has left this server's release behind, as the exception says. A server that has no
+     * membership yet cannot tell the group from a second founding, and believes that too.
+     */
     boolean explains(SimNode<R> node, RuntimeException stop) {
-        return committed() > known.get(installedAt(node)).newest()
+        final int newest = known.get(installedAt(node)).newest();
+        final LogEntry last = node.process().orElseThrow().log().last();
+        final boolean isMisled = (last == null || last.configuration() == null) && ofOutsiders.entrySet().stream()
+            .anyMatch(other -> other.getKey().isFounding() && known.get(other.getValue()).newest() > newest);
+        return (committed() > newest || isMisled)
             && String.valueOf(stop.getMessage()).contains("was raised to version");
     }
 

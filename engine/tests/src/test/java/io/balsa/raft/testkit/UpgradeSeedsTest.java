@@ -35,8 +35,11 @@ class UpgradeSeedsTest {
         final Simulation<Long> simulation = withFeatures(releases(random, dropsVersionZero), random)
             .withReplay(one -> "mvn -q -pl engine/tests -am verify -Dtest=UpgradeSeedsTest -Dseed=" + one);
         final boolean isReplay = Long.getLong("seed", -1) == seed;
+        // Only a leader that keeps its log from before a raise could send that to a member without the old rules.
+        final boolean keepsLog = random.nextInt(4) < (dropsVersionZero ? 3 : 1);
         final SimCluster<Long> cluster = SimCluster.brief(simulation, seed, isReplay,
-            config -> foundsAtZero ? config.toBuilder().foundingVersion(0).build() : config);
+            config -> config.toBuilder().foundingVersion(foundsAtZero ? 0 : config.foundingVersion())
+                .keepLogBytes(keepsLog ? 64 << 20 : config.keepLogBytes()).build());
         if (simulation.newcomers() > 0 && random.nextInt(3) == 0) {
             cluster.add(new Rebuilds<>(cluster));
         }
@@ -90,5 +93,20 @@ class UpgradeSeedsTest {
         assertTrue(failures.isEmpty(), () -> new TreeMap<>(failures).toString());
         assertTrue(count < USUAL_SEEDS || totals.containsKey(Count.RAISED_UNDER_FAULTS), totals.toString());
         assertTrue(count < 2_000 || totals.size() == Count.values().length, totals.toString());
+    }
+
+    @Test
+    void aMemberThatIsRolledBackDuringTheRaiseGetsNoEntries() {
+        assertTrue(play(14).containsKey(Count.ROLLBACK_DURING_RAISE));
+    }
+
+    @Test
+    void anEmptyMemberWithoutTheOldRulesIsSparedTheOldLog() {
+        assertTrue(play(36).containsKey(Count.EMPTY_WITHOUT_VERSION_ZERO));
+    }
+
+    @Test
+    void anEmptyNewcomerMayStopForTheVersionOfASecondFounding() {
+        assertTrue(play(105).containsKey(Count.STOPPED_BY_RAISE));
     }
 }
