@@ -42,7 +42,8 @@ public record VersionRange(int oldest, int newest) {
         if (version < oldest) {
             throw new RaftException("this member's data need version " + version + " of the rules, and this program"
                 + " knows " + this + ": start a release that knows version " + version + ", and keep it until the"
-                + " group is at version " + oldest + " and this member has stored that; the directory needs no repair");
+                + " group is at version " + oldest + " and this member has stored that; if no"
+                + " release knows both that version and the group's, rebuild this member on an empty directory");
         }
     }
 

@@ -455,8 +455,13 @@ public final class SimCluster<R> implements SimWorld.Story<R> {
     }
 
     @Override
+    public long commandNs() {
+        return overload.isPresent() ? overload.get().crowd().commandNs() : 0;
+    }
+
+    @Override
     public long takeCommandNs(SimNode<R> node) {
-        long ns = overload.isPresent() ? overload.get().crowd().commandNs() : 0;
+        long ns = commandNs();
         for (final SimWorkload<R> workload : workloads) {
             ns += workload.takeCommandNs(node);
         }

@@ -127,9 +127,14 @@ final class SimWorld<R> {
             return false;
         }
 
+        /** Returns how long each command takes now, at all nodes; 0 unless {@code isOverloaded}. */
+        default long commandNs() {
+            return 0;
+        }
+
         /** Returns how long the command takes that {@code node} applies now; 0 unless {@code hasSlowCalls}. */
         default long takeCommandNs(SimNode<R> node) {
-            return 0;
+            return commandNs();
         }
 
         /** Returns how much longer than usual the view that is frozen now takes to write. */
