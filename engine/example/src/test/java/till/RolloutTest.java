@@ -29,6 +29,7 @@ import till.second.Till;
 @Timeout(500)
 class RolloutTest {
     private static final Map<String, String> RIGHTS = Map.of("shop", "query,submit,admin");
+    private static final String TOO_OLD = "knows version 0 only";
 
     private Members members;
     private Admin admin;
@@ -49,12 +50,13 @@ class RolloutTest {
             final int leader = admin.leaderStatus(TIMEOUT).nodeId();
             members.kill(leader);
             start(leader, "second");
-            assertInstanceOf(ChangeOutcome.Refused.class, admin.raiseVersion(1, TIMEOUT));
+            final String reason = assertInstanceOf(ChangeOutcome.Refused.class, raise()).reason();
+            assertTrue(reason.contains(TOO_OLD), reason);
             replace((leader + 1) % 3, "second");
             replace((leader + 2) % 3, "second");
 
             final int answeredBefore = payer.receipts.size();
-            raise();
+            assertInstanceOf(ChangeOutcome.Done.class, raise());
             final int sentBefore = payer.receipts.size() + Payer.BURST;
             payer.awaitBurst();
             payer.stop();
@@ -95,14 +97,15 @@ class RolloutTest {
         }
     }
 
-    /** On a crowded machine a member may be silent for a moment, and the leader then refuses. */
-    private void raise() throws InterruptedException {
+    /** Repeats after an unknown outcome, and after a refusal only for silence, which a crowded machine may cause. */
+    private ChangeOutcome raise() throws InterruptedException {
         ChangeOutcome outcome = admin.raiseVersion(1, TIMEOUT);
-        while (outcome instanceof ChangeOutcome.Refused refused && refused.reason().contains("does not answer")) {
+        while (outcome instanceof ChangeOutcome.Unknown || (outcome instanceof ChangeOutcome.Refused refused
+            && refused.reason().contains("does not answer") && !refused.reason().contains(TOO_OLD))) {
             Thread.sleep(50);
             outcome = admin.raiseVersion(1, TIMEOUT);
         }
-        assertInstanceOf(ChangeOutcome.Done.class, outcome);
+        return outcome;
     }
 
     /** Each payment counts once and in order, and the rounding changes once, during the call that raised. */
