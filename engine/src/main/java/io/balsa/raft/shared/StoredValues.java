@@ -34,7 +34,8 @@ public interface StoredValues {
 
     /**
      * Returns each name that a command, reply or state can store, with the first version that may use it. A name is
-     * given by its path, as in {@code command.Pay.cents}, which stays the same when a class is renamed or moved.
+     * given by its path, as in {@code command.Pay.cents}, which stays the same when a class is renamed or moved. A
+     * scalar is listed once more with its type, as in {@code command.Pay.cents:int}.
      */
     Map<String, Integer> names();
 }

@@ -1,5 +1,6 @@
 package io.balsa.typed;
 
+import java.lang.invoke.MethodType;
 import java.util.List;
 import java.util.function.BiConsumer;
 import java.util.function.Function;
@@ -24,6 +25,11 @@ record Scalar<T>(Class<T> type, BiConsumer<CborOutput, T> writer, Function<CborI
     /** Returns a copy whose {@code absent} value is {@code missing}, for a primitive type. */
     Scalar<T> orElse(T missing) {
         return new Scalar<>(type, writer, reader, edges, missing);
+    }
+
+    /** Returns the simple name of the declared type. A primitive differs from its box, since it refuses a null. */
+    String typeName() {
+        return (absent == null ? type : MethodType.methodType(type).unwrap().returnType()).getSimpleName();
     }
 
     @Override

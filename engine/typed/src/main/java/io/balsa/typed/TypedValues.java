@@ -96,6 +96,7 @@ record TypedValues(RecordCodec<?> commandCodec, RecordCodec<?> replyCodec, Recor
             return;
         }
         switch (shape) {
+            case Scalar<?> scalar -> names.put(path + ":" + scalar.typeName(), since);
             case ArrayShape array -> addNames(array.element(), path, since, around, names);
             case CollectionShape collection -> addNames(collection.element(), path, since, around, names);
             case OptionalShape optional -> addNames(optional.content(), path, since, around, names);

@@ -176,6 +176,78 @@ class NextReleaseTest {
         assertFinds(file, () -> new WithoutMarkRelease().knowing(0, 1), "state.b came with version 1");
     }
 
+    private record Removed(long a) {
+    }
+
+    private static final class RemovedRelease extends Idle<Removed> {}
+
+    private record Retyped(int a, @Since(1) long b) {
+    }
+
+    private static final class RetypedRelease extends Idle<Retyped> {}
+
+    @Test
+    void anUnusedNameStaysWhileTheFirstVersionIsKnownAndKeepsItsType() {
+        final Path file = dir.resolve("idle.history");
+        of(() -> new OneRelease().knowing(0, 1)).recordIfAbsent(file, random -> 1L);
+        assertFinds(file, () -> new RemovedRelease().knowing(0, 1), "the stored name state.b is gone");
+        of(() -> new RemovedRelease().knowing(1, 1)).replay(file);
+        assertFinds(file, () -> new RetypedRelease().knowing(0, 1), "the stored name state.a:long is gone");
+        assertFinds(file, () -> new RetypedRelease().knowing(1, 1), "the stored name state.a:int is new");
+    }
+
+    private record Echo(long number) {
+    }
+
+    private record NotedEcho(long number, @Since(1) Optional<String> note) {
+    }
+
+    private abstract static class Echoing<R> implements TypedMachine<Long, R, Long> {
+        @Override
+        public Long snapshot() {
+            return 0L;
+        }
+
+        @Override
+        public void restore(Long state) {
+            // It has no state.
+        }
+    }
+
+    private static final class EchoRelease extends Echoing<Echo> {
+        @Override
+        public Echo apply(Long number) {
+            return new Echo(number);
+        }
+    }
+
+    private static final class NotedEchoRelease extends Echoing<NotedEcho> implements Versioned {
+        @Override
+        public int newestVersion() {
+            return 1;
+        }
+
+        @Override
+        public void onVersion(int from, int to) {
+            // It has no state to migrate.
+        }
+
+        @Override
+        @SuppressWarnings("NullOptional") // a release may leave a marked component null
+        public NotedEcho apply(Long number) {
+            return new NotedEcho(number, null);
+        }
+    }
+
+    @Test
+    @Tag("slow")
+    void aMarkedOptionalThatAReplyLeavesNullIsNoDifference() {
+        final RecordCodec<Long> numbers = RecordCodec.of(Long.class);
+        Simulation.of(() -> TypedNode.stateMachine(new NotedEchoRelease()),
+            (random, number, maxLength) -> numbers.encode(number)).withGroupSizes(3)
+            .withUpgradeFrom(() -> TypedNode.stateMachine(new EchoRelease())).run(1);
+    }
+
     @Since(2)
     private record Late(long x) {
     }
@@ -190,12 +262,15 @@ class NextReleaseTest {
     void namesFollowTheirPathsAndInheritMarks() {
         final StoredValues values =
             StoredValues.of(TypedNode.stateMachine(new TreeRelease().knowing(0, 2))).orElseThrow();
-        assertEquals("{command=0, reply=0, state=0, state.all=0, state.all.x=2, state.byMeans=0,"
+        assertEquals("{command=0, command:Long=0, reply=0, reply:Long=0, state=0, state.all=0, state.all.x=2,"
+            + " state.all.x:long=2, state.byMeans=0,"
             + " state.byMeans(key).CARD=0, state.byMeans(key).CASH=0, state.byMeans(key).VOUCHER=1,"
-            + " state.byMeans.Pay=0, state.byMeans.Pay.cents=0, state.byMeans.Pay.means=0,"
+            + " state.byMeans.Pay=0, state.byMeans.Pay.cents=0, state.byMeans.Pay.cents:long=0,"
+            + " state.byMeans.Pay.means=0,"
             + " state.byMeans.Pay.means.CARD=0, state.byMeans.Pay.means.CASH=0, state.byMeans.Pay.means.VOUCHER=1,"
-            + " state.byMeans.Pay.payer=0, state.byMeans.Refund=1, state.byMeans.Refund.cents=1, state.children=0,"
-            + " state.late=2, state.late.x=2}", values.names().toString());
+            + " state.byMeans.Pay.payer=0, state.byMeans.Pay.payer:int=0, state.byMeans.Refund=1,"
+            + " state.byMeans.Refund.cents=1, state.byMeans.Refund.cents:long=1, state.children=0,"
+            + " state.late=2, state.late.x=2, state.late.x:long=2}", values.names().toString());
     }
 
     @Test

@@ -58,6 +58,11 @@ record HistoryFile(int level, int hashVersion, Map<String, Integer> names, List<
     record Step(Call call, Optional<byte[]> reply, long stateHash, long wakeAt, Optional<byte[]> state) {
     }
 
+    /** Returns the oldest version that the recording release knew. */
+    int firstVersion() {
+        return (int) steps.getFirst().call.value;
+    }
+
     /** Returns the newest version that the recording release knew. */
     int newestVersion() {
         return steps.stream().map(Step::call).filter(Call::setsVersion).mapToInt(call -> (int) call.value).max()

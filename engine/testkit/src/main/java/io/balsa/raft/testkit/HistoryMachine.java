@@ -7,13 +7,13 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 
+import io.balsa.raft.shared.KnownVersions;
 import io.balsa.raft.shared.StoredValues;
 import io.balsa.raft.spi.Codec;
 import io.balsa.raft.spi.OnDisk;
 import io.balsa.raft.spi.StateMachine;
 import io.balsa.raft.spi.Timed;
 import io.balsa.raft.testkit.HistoryFile.Call;
-import io.balsa.raft.testkit.checks.KnownVersions;
 import org.agrona.concurrent.UnsafeBuffer;
 
 /** Calls one state machine as a node would, for the recording or the replay of a {@link RecordedHistory}. */

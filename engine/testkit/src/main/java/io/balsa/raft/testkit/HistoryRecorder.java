@@ -4,8 +4,10 @@ import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.function.Supplier;
 import java.util.random.RandomGenerator;
 
+import io.balsa.raft.shared.KnownVersions;
 import io.balsa.raft.spi.Levels;
 import io.balsa.raft.spi.Timed;
 import io.balsa.raft.testkit.HistoryFile.Call;
@@ -19,7 +21,7 @@ final class HistoryRecorder {
     /** A machine that knows more is recorded under its oldest version and the newest ones. */
     private static final int MAX_VERSIONS = 8;
     private static final int MAX_COMMAND_BYTES = 256;
-    private static final int MAX_DRAWS = 100;
+    private static final int MAX_DRAWS = 10_000;
     /** A version gets fewer commands once its states have added so many bytes to the file, before compression. */
     private static final long MAX_STORED_BYTES = 1 << 20;
     /** It also does once its views have written so many, since each replay writes them twice. */
@@ -64,7 +66,8 @@ final class HistoryRecorder {
                     Optional.empty()));
             }
             number++;
-            add(new Call(Kind.COMMAND, number, Optional.of(drawCommand(version))));
+            add(new Call(Kind.COMMAND, number, Optional.of(
+                drawAllowed(machine.versions, version, () -> commands.next(random, number, MAX_COMMAND_BYTES)))));
         }
     }
 
@@ -78,10 +81,11 @@ final class HistoryRecorder {
         return now + 1 + random.nextLong(1L << random.nextInt(kind == 1 ? LEAP_BITS : 10));
     }
 
-    private byte[] drawCommand(int version) {
+    /** Draws until a group at {@code version} takes the command, or throws {@code IllegalArgumentException}. */
+    static byte[] drawAllowed(KnownVersions versions, int version, Supplier<byte[]> commands) {
         for (int draws = 0; draws < MAX_DRAWS; draws++) {
-            final byte[] command = commands.next(random, number, MAX_COMMAND_BYTES);
-            if (machine.versions.allows(version, command)) {
+            final byte[] command = commands.get();
+            if (versions.allows(version, command)) {
                 return command;
             }
         }

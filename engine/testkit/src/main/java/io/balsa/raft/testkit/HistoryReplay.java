@@ -7,11 +7,11 @@ import java.util.Optional;
 import java.util.TreeMap;
 import java.util.function.Supplier;
 
+import io.balsa.raft.shared.KnownVersions;
 import io.balsa.raft.spi.StateMachine;
 import io.balsa.raft.testkit.HistoryFile.Call;
 import io.balsa.raft.testkit.HistoryFile.Kind;
 import io.balsa.raft.testkit.HistoryFile.Step;
-import io.balsa.raft.testkit.checks.KnownVersions;
 import io.balsa.raft.testkit.checks.Violation;
 
 /**
@@ -48,6 +48,7 @@ final class HistoryReplay {
     void run() throws IOException {
         try (HistoryMachine<?> machine = machines.get()) {
             requireVersions(machine.versions);
+            requireRecordedNames(machine.names(), machine.versions.oldest());
             requireNames(machine.names(), machine.versions.oldest());
             machine.start(history.level());
             replay(machine);
@@ -70,6 +71,20 @@ final class HistoryReplay {
         }
     }
 
+    /** A release that has dropped the file's first version may also have dropped names that only it used. */
+    private void requireRecordedNames(Map<String, Integer> names, int oldest) {
+        if (names.isEmpty() || oldest > history.firstVersion()) {
+            return;
+        }
+        for (final String stored : history.names().keySet()) {
+            if (!names.containsKey(stored)) {
+                throw new Violation(name + ": the stored name " + stored + " is gone, and the release that recorded"
+                    + " this file may write it; put it back with its type, or keep it across a rename with"
+                    + " @JsonProperty or @JsonTypeName");
+            }
+        }
+    }
+
     /** A mark at or below the oldest version has no effect, so it may be removed. */
     private void requireNames(Map<String, Integer> names, int oldest) {
         final int next = history.newestVersion() + 1;
@@ -77,8 +92,8 @@ final class HistoryReplay {
             final Integer recorded = history.names().get(stored);
             if (recorded == null && since < next) {
                 throw new Violation(name + ": the stored name " + stored + " is new, and the release that recorded this"
-                    + " file cannot read it; mark it with @Since(" + next + ") or above, or keep its former name with"
-                    + " @JsonProperty or @JsonTypeName");
+                    + " file cannot read it; mark it with @Since(" + next + ") or above, or keep its former type, and"
+                    + " its former name with @JsonProperty or @JsonTypeName");
             }
             if (recorded != null && Math.max(recorded, oldest) != Math.max(since, oldest)) {
                 throw new Violation(name + ": the stored name " + stored + " came with version " + recorded + ", and is"
@@ -90,7 +105,7 @@ final class HistoryReplay {
     /** A release that has dropped the first versions begins at the state after the raise to one that it knows. */
     private void replay(HistoryMachine<?> machine) throws IOException {
         final List<Step> steps = history.steps();
-        boolean hasBegun = machine.versions.contains((int) steps.getFirst().call().value());
+        boolean hasBegun = machine.versions.contains(history.firstVersion());
         for (int place = 0; place < steps.size(); place++) {
             final Step step = steps.get(place);
             version = step.call().setsVersion() ? (int) step.call().value() : version;

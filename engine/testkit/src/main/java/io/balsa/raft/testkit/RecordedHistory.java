@@ -32,6 +32,9 @@ import org.jspecify.annotations.Nullable;
  * if the machine is {@link io.balsa.raft.spi.Timed}. It holds the reply and the state after each. Later versions of
  * Balsa read the file too.
  *
+ * <p>At most eight versions are recorded: the oldest and the seven newest. A version gets fewer commands, without a
+ * warning, once the changes of its states reach 1 MiB, or its whole states add up to 32 MiB.
+ *
  * <p>Each machine must be new and empty. Two run at a time, so give each one that is {@link io.balsa.raft.spi.OnDisk} a
  * directory of its own. It is closed afterwards if it is {@link AutoCloseable}.
  */
@@ -101,7 +104,7 @@ public final class RecordedHistory {
      * way. It skips the versions that this release has dropped, and ends with a raise to its newest.
      *
      * @throws Violation            that names the first command whose reply, state, next timer or state hash differs,
-     *     or a stored name that is new and lacks {@code @Since}
+     *     or a stored name that is gone, has another scalar type, or is new and lacks {@code @Since}
      * @throws UncheckedIOException if the file is missing or damaged
      */
     public void replay(Path file) {

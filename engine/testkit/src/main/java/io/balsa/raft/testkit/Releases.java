@@ -11,18 +11,19 @@ import java.util.function.IntPredicate;
 import java.util.function.Supplier;
 import java.util.stream.IntStream;
 
+import io.balsa.raft.shared.KnownVersions;
 import io.balsa.raft.spi.Membership;
 import io.balsa.raft.spi.RaftException;
 import io.balsa.raft.spi.RaftLog;
 import io.balsa.raft.spi.StateMachine;
 import io.balsa.raft.testkit.checks.Deciders;
-import io.balsa.raft.testkit.checks.KnownVersions;
 import io.balsa.raft.testkit.checks.Violation;
 
 /**
  * Tracks the release that is installed on each server, and checks its starts and stops against the disk. A program
  * must refuse exactly the directories that it is too old or too new for, and leave them as they are. It may stop only
- * for a committed version. The server then gets the nearest release that fits, as the message advises.
+ * for a committed version, or, while it has no membership, for that of a second founding. The server then gets the
+ * nearest release that fits, as the message advises.
  *
  * <p>Releases are numbered from 0, oldest first. {@link Rollout} decides when to install them.
  */

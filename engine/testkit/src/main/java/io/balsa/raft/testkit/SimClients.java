@@ -2,6 +2,7 @@ package io.balsa.raft.testkit;
 
 import java.time.Duration;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.random.RandomGenerator;
 
 import io.balsa.raft.Completion;
@@ -9,8 +10,8 @@ import io.balsa.raft.Outcome;
 import io.balsa.raft.RaftNode;
 import io.balsa.raft.ReadCompletion;
 import io.balsa.raft.Reading;
+import io.balsa.raft.shared.KnownVersions;
 import io.balsa.raft.testkit.checks.ClientOutcomes;
-import io.balsa.raft.testkit.checks.KnownVersions;
 import io.balsa.raft.testkit.checks.ReadSafety;
 import io.balsa.raft.testkit.checks.StateMachineSafety;
 import io.balsa.raft.testkit.checks.Violation;
@@ -21,7 +22,7 @@ import org.agrona.concurrent.UnsafeBuffer;
 final class SimClients<R> {
     /** After this many bytes all commands are short, so that copying does not dominate the run's time. */
     private static final long BYTES_PER_RUN = 2 << 20;
-    /** How many commands are drawn in search of one that the group's version allows. */
+    /** How many commands a run without an upgrade draws in search of one that the group's version allows. */
     private static final int MAX_DRAWS = 100;
 
     private final SimCluster<R> cluster;
@@ -108,7 +109,16 @@ final class SimClients<R> {
             stopped || number % 4 != 0 ? 0 : new KnownVersions(process).newest());
     }
 
+    /**
+     * An earlier release cannot reject a command that it does not know, so an upgrade must find one that fits. The
+     * committed version is 0 until the founding, even if no release knows that version.
+     */
     private byte[] drawCommand(int maxLength, int version) {
+        final Optional<Releases<R>> releases = cluster.releases();
+        if (releases.isPresent()) {
+            return HistoryRecorder.drawAllowed(versions, Math.max(version, releases.get().versionsOf(0).oldest()),
+                () -> commands.next(random, number, maxLength));
+        }
         byte[] command = commands.next(random, number, maxLength);
         for (int draws = 1; draws < MAX_DRAWS && !versions.allows(version, command); draws++) {
             command = commands.next(random, number, maxLength);

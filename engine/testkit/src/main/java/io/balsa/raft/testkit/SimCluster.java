@@ -1,6 +1,8 @@
 package io.balsa.raft.testkit;
 
+import java.util.ArrayDeque;
 import java.util.ArrayList;
+import java.util.Deque;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
@@ -15,13 +17,13 @@ import io.balsa.raft.Change;
 import io.balsa.raft.RaftConfig;
 import io.balsa.raft.RaftStatus;
 import io.balsa.raft.core.Role;
+import io.balsa.raft.shared.KnownVersions;
 import io.balsa.raft.spi.Codec;
 import io.balsa.raft.spi.Membership;
 import io.balsa.raft.spi.SnapshotStore;
 import io.balsa.raft.spi.StateMachine;
 import io.balsa.raft.testkit.checks.CommittedLog;
 import io.balsa.raft.testkit.checks.Deciders;
-import io.balsa.raft.testkit.checks.KnownVersions;
 import io.balsa.raft.testkit.checks.Violation;
 import io.balsa.raft.testkit.page.Recording;
 import io.balsa.raft.testkit.page.Recording.Note;
@@ -96,13 +98,18 @@ public final class SimCluster<R> implements SimWorld.Story<R> {
             : Optional.of(new Releases<>(this, machines, plan.members().size() + plan.newcomers()));
         this.views = Optional.of(new StateViews(releases.isPresent()));
         this.transcript = new Transcript(transcribed);
-        this.world =
-            new SimWorld<>(plan.setup(settings), simulation.machine(), random, plan.faults(), transcript, this);
+        // The machine that tells the versions goes to the first process, since a supplier may count its machines.
+        final Deque<StateMachine<R>> unused = new ArrayDeque<>();
+        final KnownVersions versions = releases.map(all -> all.versionsOf(all.last())).orElseGet(() -> {
+            unused.add(simulation.machine().get());
+            return new KnownVersions(unused.getFirst());
+        });
+        final Supplier<StateMachine<R>> machine = () -> unused.isEmpty() ? simulation.machine().get() : unused.remove();
+        this.world = new SimWorld<>(plan.setup(settings), machine, random, plan.faults(), transcript, this);
         this.schedule = world.schedule();
         this.nodes = world.nodes();
         this.committed = world.committed();
-        this.clients = new SimClients<>(this, simulation.commands(), new KnownVersions(simulation.machine().get()),
-            random.split(), simulation.readings());
+        this.clients = new SimClients<>(this, simulation.commands(), versions, random.split(), simulation.readings());
         this.nemesis = new Nemesis<>(this, random.split(), plan.faults().strikes());
         this.operator = plan.newcomers() == 0 ? Optional.empty()
             : Optional.of(new Operator<>(this, random.split(), plan.meanChangeNs()));

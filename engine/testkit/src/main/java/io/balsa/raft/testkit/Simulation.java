@@ -165,20 +165,24 @@ public record Simulation<R>(Supplier<? extends StateMachine<R>> machine, Command
      */
     public Simulation<R> withUpgradeFrom(Supplier<? extends StateMachine<?>> oldMachine) {
         final Optional<StoredValues> newest = StoredValues.of(machine.get());
-        return withEarlier(() -> EarlierRelease.of(oldMachine.get(), newest));
+        return withEarlier(() -> RecodedReplies.of(oldMachine.get(), newest),
+            () -> RecodedReplies.of(machine.get(), newest));
     }
 
     /**
      * Begins with a release whose replies have other classes, as {@link #withUpgradeFrom(Supplier)} does. Each of its
-     * replies is encoded by {@code oldReplies}, and decoded by {@code newReplies} for the comparison.
+     * replies is encoded by {@code oldReplies}, and decoded by {@code newReplies} for the comparison. The newest
+     * release's replies pass through {@code newReplies} in both directions.
      */
     public <O> Simulation<R> withUpgradeFrom(Supplier<? extends StateMachine<O>> oldMachine, Codec<O> oldReplies,
                                              Codec<R> newReplies) {
-        return withEarlier(() -> EarlierRelease.of(oldMachine.get(), oldReplies, newReplies));
+        return withEarlier(() -> RecodedReplies.of(oldMachine.get(), oldReplies, newReplies),
+            () -> RecodedReplies.of(machine.get(), newReplies, newReplies));
     }
 
-    private Simulation<R> withEarlier(Supplier<? extends StateMachine<R>> release) {
-        return new Simulation<>(machine, commands, groupSizes, durability, replay, newcomers, readings, replies,
+    private Simulation<R> withEarlier(Supplier<? extends StateMachine<R>> release,
+                                      Supplier<? extends StateMachine<R>> newest) {
+        return new Simulation<>(newest, commands, groupSizes, durability, replay, newcomers, readings, replies,
             features, Stream.concat(Stream.of(release), earlierReleases.stream()).toList());
     }
 

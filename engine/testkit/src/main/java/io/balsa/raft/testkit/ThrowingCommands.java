@@ -8,9 +8,9 @@ import java.util.SplittableRandom;
 import java.util.function.Supplier;
 import java.util.random.RandomGenerator;
 
+import io.balsa.raft.shared.KnownVersions;
 import io.balsa.raft.spi.StateMachine;
 import io.balsa.raft.testkit.checks.JvmAccess;
-import io.balsa.raft.testkit.checks.KnownVersions;
 import io.balsa.raft.testkit.checks.Violation;
 import org.agrona.concurrent.UnsafeBuffer;
 import org.jspecify.annotations.NullMarked;

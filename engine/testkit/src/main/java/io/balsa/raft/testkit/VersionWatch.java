@@ -2,9 +2,9 @@ package io.balsa.raft.testkit;
 
 import java.util.Optional;
 
+import io.balsa.raft.shared.KnownVersions;
 import io.balsa.raft.spi.StateMachine;
 import io.balsa.raft.spi.Versioned;
-import io.balsa.raft.testkit.checks.KnownVersions;
 import io.balsa.raft.testkit.checks.Violation;
 import org.agrona.DirectBuffer;
 

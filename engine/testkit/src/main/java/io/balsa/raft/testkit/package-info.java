@@ -34,8 +34,9 @@
  *
  * <p>{@code Simulation.withUpgradeFrom} mixes releases. Some seeds are founded by two releases or by the newer one,
  * and some roll servers back during the raise. A program must refuse exactly the directories whose versions it does not
- * know, and leave them unchanged. It may stop only for a committed version, and is sent no entry of a version that it
- * lacks. The version rises only on a request that was not refused.
+ * know, and leave them unchanged. It may stop only for a committed version, or, while it has no membership, for that of
+ * a second founding. It is sent no entry of a version that it lacks. The version rises only on a request that was not
+ * refused.
  *
  * <p>The simulator takes a machine that lives in memory. With {@code Simulation.Feature.STATE_ON_DISK} it keeps that
  * state on a simulated disk, which loses unforced checkpoints, fails and may be wiped alone.

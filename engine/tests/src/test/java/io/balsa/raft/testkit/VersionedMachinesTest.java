@@ -7,6 +7,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -139,6 +140,31 @@ class VersionedMachinesTest {
         assertEquals("withUpgradeFrom: a release that knows versions 1 to 2 cannot follow one that knows only version"
             + " 0; name the release before it",
             assertThrows(IllegalArgumentException.class, () -> upgradeTo(() -> new Tolls(1, 2)).run(1)).getMessage());
+    }
+
+    @Test
+    void anUpgradeWithoutCommandsOfTheOldVersionBlamesTheCommands() {
+        final Commands onlyNew = (random, number, maxLength) -> {
+            final byte[] command = Tolls.commandsUpTo(0).next(random, number, maxLength);
+            command[command.length - 1] = 1;
+            return command;
+        };
+        final Simulation<Long> upgrade = Simulation.of(() -> new Tolls(0, 1), onlyNew).withGroupSizes(3)
+            .withUpgradeFrom(() -> new Tolls(0, 0));
+        assertEquals("commands: 10000 in a row need a version above 0; also draw commands of each version that the"
+            + " machine knows", assertThrows(IllegalArgumentException.class, () -> play(upgrade, 1)).getMessage());
+    }
+
+    @Test
+    void withoutAnUpgradeEachMachineGoesToAProcess() {
+        final List<Tolls> made = new ArrayList<>();
+        final SimCluster<Long> cluster = SimCluster.brief(Simulation.of(() -> {
+            made.add(new Tolls(0, 0));
+            return made.getLast();
+        }, Tolls.commandsUpTo(0)).withGroupSizes(1), 1, false);
+        final SimNode<Long> node = cluster.world().nodes().getFirst();
+        node.start();
+        assertEquals(List.of(node.process().orElseThrow().machine()), made);
     }
 
     @Test

@@ -24,9 +24,9 @@ import java.util.concurrent.Future;
 import java.util.concurrent.TimeUnit;
 import java.util.random.RandomGenerator;
 
+import io.balsa.raft.shared.KnownVersions;
 import io.balsa.raft.spi.StateMachine;
 import io.balsa.raft.testkit.checks.JvmAccess;
-import io.balsa.raft.testkit.checks.KnownVersions;
 import org.agrona.DirectBuffer;
 import org.agrona.concurrent.UnsafeBuffer;
 import org.junit.jupiter.api.BeforeAll;

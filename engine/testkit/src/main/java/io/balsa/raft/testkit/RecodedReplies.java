@@ -9,11 +9,14 @@ import io.balsa.raft.spi.StateMachine;
 import io.balsa.raft.spi.Timed;
 import org.agrona.DirectBuffer;
 
-/** Gives the replies of an earlier release the classes of the newest, so that the checks can compare them. */
-class EarlierRelease<O, R> extends WrappedMachine<O, R> implements StoredValues.Source {
+/**
+ * Gives a release's replies as the newest release decodes them, so that the checks can compare them. The newest is
+ * wrapped too, since encoding changes some values, such as a null {@code Optional}.
+ */
+class RecodedReplies<O, R> extends WrappedMachine<O, R> implements StoredValues.Source {
     private final Function<? super O, ? extends R> convert;
 
-    private EarlierRelease(StateMachine<O> machine, Function<? super O, ? extends R> convert) {
+    private RecodedReplies(StateMachine<O> machine, Function<? super O, ? extends R> convert) {
         super(machine);
         this.convert = convert;
     }
@@ -33,7 +36,7 @@ class EarlierRelease<O, R> extends WrappedMachine<O, R> implements StoredValues.
 
     private static <O, R> StateMachine<R> of(StateMachine<O> machine, Function<O, R> convert) {
         return machine instanceof Timed timed ? new WithTime<>(machine, convert, timed)
-            : new EarlierRelease<>(machine, convert);
+            : new RecodedReplies<>(machine, convert);
     }
 
     @Override
@@ -47,7 +50,7 @@ class EarlierRelease<O, R> extends WrappedMachine<O, R> implements StoredValues.
         return StoredValues.of(machine);
     }
 
-    private static final class WithTime<O, R> extends EarlierRelease<O, R> implements Timed.Delegate {
+    private static final class WithTime<O, R> extends RecodedReplies<O, R> implements Timed.Delegate {
         private final Timed timed;
 
         WithTime(StateMachine<O> machine, Function<O, R> convert, Timed timed) {

@@ -1,4 +1,4 @@
-package io.balsa.raft.testkit.checks;
+package io.balsa.raft.shared;
 
 import java.util.Optional;
 
@@ -7,7 +7,10 @@ import io.balsa.raft.spi.Versioned;
 import org.agrona.DirectBuffer;
 import org.agrona.concurrent.UnsafeBuffer;
 
-/** Reads and tells the {@linkplain Versioned versions} of a state machine. One that declares none knows version 0. */
+/**
+ * Lets the test kit read and tell the {@linkplain Versioned versions} of a state machine. One that declares none knows
+ * version 0.
+ */
 public final class KnownVersions {
     private final Optional<Versioned> machine;
 
