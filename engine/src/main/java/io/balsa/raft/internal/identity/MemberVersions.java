@@ -89,18 +89,25 @@ public final class MemberVersions {
                 + " a newer one with the old rules");
         }
         final List<String> reasons = new ArrayList<>();
+        boolean isOneSilent = false;
         for (final Member member : members.members()) {
             final int row = links.rowOf(member.id());
             final Optional<Claim> claim = of(member.id());
             if (claim.isEmpty() || (row >= 0 && links.isSilent(row, timeoutNs, nowNs))) {
                 reasons.add("node " + member.id() + " does not answer");
+                isOneSilent = true;
             } else if (!claim.get().range().contains(version)) {
                 reasons.add("node " + member.id() + ChangeRefusals.KNOWS + claim.get().range());
             }
         }
+        // A leader that has removed itself still applies what it appends.
+        if (!newest().isMember(selfId) && !credentials.ownVersions().contains(version)) {
+            reasons.add("node " + selfId + " still leads after its removal");
+        }
         if (!reasons.isEmpty()) {
             return Optional.of(ChangeRefusals.VERSION_STAYS + members.version() + ": " + String.join(", ", reasons)
-                + "; start a release that knows version " + version + " on all members, then ask again");
+                + "; start a release that knows version " + version + " on all members, "
+                + (isOneSilent ? "or remove those that are gone, " : "") + "then ask again");
         }
         return members.level() >= Levels.VERSIONS ? Optional.empty() : Optional.of("versions need level "
             + Levels.VERSIONS + ", and the group is at level " + members.level() + ": run `member upgrade` or ask for"

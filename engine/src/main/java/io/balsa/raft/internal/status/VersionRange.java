@@ -33,7 +33,7 @@ public record VersionRange(int oldest, int newest) {
         if (version > newest) {
             throw new RaftException("this group was raised to version " + version + " of its rules, and this program"
                 + " knows " + this + ": start a release that knows version " + version + "; the directory needs no"
-                + " repair, and if that raise failed, such a release drops it");
+                + " repair, even if that raise never committed");
         }
     }
 
