@@ -103,6 +103,7 @@ final class SimSessions<R> implements SimWorkload<R> {
         }
         for (final SimNode<R> node : members.get()) {
             if (node.process().filter(process -> process.status().members().membership().level() > 1).isPresent()) {
+                node.process().ifPresent(SimProcess::spare); // an idle member may not have reached a planned kill
                 final long endNs = world.schedule().now() + (sharesRoom ? 10 : 2) * patienceNs;
                 List<SubmitOutcome<R>> outcome = submitAndWait(node, patienceNs, endNs);
                 while (sharesRoom && outcome.stream().anyMatch(this::isCrowdedOut) && world.schedule().now() < endNs) {

@@ -1,5 +1,6 @@
 package io.balsa.raft.testkit;
 
+import static org.junit.jupiter.api.Assertions.assertDoesNotThrow;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
@@ -108,5 +109,16 @@ class UpgradeSeedsTest {
     @Test
     void anEmptyNewcomerMayStopForTheVersionOfASecondFounding() {
         assertTrue(play(105).containsKey(Count.STOPPED_BY_RAISE));
+    }
+
+    @Test
+    void aLeaderThatHasRemovedItselfRefusesAVersionThatItLacks() {
+        assertTrue(play(1_006_279).containsKey(Count.RAISE_REFUSED));
+    }
+
+    @Test
+    void aKillThatWasPlannedUnderFaultsSparesTheLastCommand() {
+        assertDoesNotThrow(() -> play(1_004_499));
+        assertDoesNotThrow(() -> play(1_006_220));
     }
 }
