@@ -29,7 +29,7 @@ class ManualTest {
     @ParameterizedTest
     @ValueSource(strings = {"remote.md", "feed.md", "state-on-disk.md"})
     void eachJavaBlockIsAnExcerpt(String page) throws IOException {
-        final String sources = read("../example/src");
+        final String sources = read("../example/src/main") + read("../example/src/test/java");
         final List<String> blocks = Pattern.compile("(?s)```java\n(.*?)\n```").matcher(read("../../docs/" + page))
             .results().map(block -> block.group(1)).toList();
         assertFalse(blocks.isEmpty());

@@ -36,7 +36,7 @@ class PublishedTextsTest {
 
     @Test
     void eachJavaSnippetIsAnExcerpt() throws IOException {
-        final String sources = read(EXAMPLE) + read("engine/node/src/test/java")
+        final String sources = read(EXAMPLE + "main") + read(EXAMPLE + "test/java") + read("engine/node/src/test/java")
             + read("engine/typed/src/test/java/io/balsa/typed/ServiceTest.java")
             + read("engine/typed/src/test/java/io/balsa/typed/ThrowingCommandTest.java")
             + read("engine/typed/src/test/java/io/balsa/typed/PassOverTest.java")
