@@ -87,15 +87,14 @@ final class CborOutput {
 
     /** Writes UTF-8, or a byte string of UTF-16 for a text with half of a surrogate pair, which UTF-8 cannot hold. */
     void text(String text) {
-        int ascii = 0;
-        while (ascii < text.length() && text.charAt(ascii) < 0x80) {
-            ascii++;
-        }
-        if (ascii == text.length()) {
-            writeHead(Cbor.TEXT, ascii);
+        if (!Utf8.isWorthCopying(text) && isAscii(text)) {
+            writeHead(Cbor.TEXT, text.length());
             putAscii(text);
-        } else if (isWellFormed(text, ascii)) {
-            string(Cbor.TEXT, text.getBytes(UTF_8));
+            return;
+        }
+        final byte[] encoded = text.getBytes(UTF_8);
+        if (Utf8.isExact(text, encoded)) {
+            string(Cbor.TEXT, encoded);
         } else {
             final ByteBuffer chars = ByteBuffer.allocate(Character.BYTES * text.length());
             chars.asCharBuffer().put(text);
@@ -123,15 +122,11 @@ final class CborOutput {
         return Math.min(wanted, bytes.length - length);
     }
 
-    /** Returns whether {@code text} is free of unpaired surrogates, starting at the index {@code from}. */
-    private static boolean isWellFormed(String text, int from) {
-        int at = from;
-        while (at < text.length()) {
-            final int point = text.codePointAt(at);
-            if (point >= Character.MIN_SURROGATE && point <= Character.MAX_SURROGATE) {
+    private static boolean isAscii(String text) {
+        for (int at = 0; at < text.length(); at++) {
+            if (text.charAt(at) >= 0x80) {
                 return false;
             }
-            at += Character.charCount(point);
         }
         return true;
     }

@@ -59,7 +59,7 @@ final class ExactTexts {
     }
 
     private static String escape(String text) {
-        if (!text.startsWith(ESCAPE) && text.codePoints().allMatch(c -> Character.getType(c) != Character.SURROGATE)) {
+        if (!text.startsWith(ESCAPE) && Utf8.canHold(text)) {
             return text;
         }
         final ByteBuffer bytes = ByteBuffer.allocate(Character.BYTES * text.length());
