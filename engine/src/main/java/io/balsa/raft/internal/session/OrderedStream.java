@@ -132,7 +132,7 @@ public final class OrderedStream<R extends @Nullable Object> {
         limits = new StreamWindow(window);
         this.session = new StreamSession(route::openSession, route::repeat, route::closeSession, session);
         numbered = new Submission<?>[BitUtil.findNextPositivePowerOfTwo(window)];
-        completions = shared == null ? new Completions(this::advance, false) : shared;
+        completions = shared == null ? Completions.immediate(this::advance) : shared;
     }
 
     /**

@@ -40,6 +40,7 @@
  * <h2>From the caller and back</h2>
  * A {@code Submission} is a command, its future and its link in {@code Arrivals}. Its way to the leader is booked in a
  * {@code SubmissionRun}, together with its neighbours; so streams share the backlog and the repetitions of all other
- * commands. {@code Completions} gathers the answered ones until the applier flushes its wake-ups.
+ * commands. {@code Completions} gathers the answered ones until the applier flushes its wake-ups. The loop itself
+ * gives each blocked caller its outcome, even where it leaves the wake-up to another caller.
  */
 package io.balsa.raft.internal.session;

@@ -16,6 +16,7 @@ import java.util.stream.Stream;
 import io.balsa.raft.SubmitOutcome;
 import io.balsa.raft.internal.thread.FutureThreads;
 import io.balsa.raft.internal.thread.PoolShare;
+import io.balsa.raft.internal.thread.RelayGuard;
 import io.balsa.raft.internal.thread.RunExecutor;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -24,7 +25,7 @@ class CompletionsTest {
     private static final SubmitOutcome<Long> APPLIED = new SubmitOutcome.Applied<>(1, 1L);
 
     private final List<String> steps = new ArrayList<>();
-    private final Completions completions = new Completions(() -> steps.add("room"), true);
+    private final Completions completions = new Completions(() -> steps.add("room"), new RelayGuard(() -> 0, () -> {}));
 
     private List<Submission<Long>> answered(int count, Executor futures) {
         final List<Submission<Long>> run =
