@@ -1,14 +1,12 @@
 package io.balsa.raft.internal.session;
 
 import static io.balsa.harness.Poll.NEVER;
-import static io.balsa.harness.Poll.PATIENCE;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.FutureTask;
-import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
 
 import io.balsa.harness.Poll;
@@ -39,7 +37,8 @@ class RelayedCallersTest {
         }
 
         void assertAnswered() throws Exception {
-            assertEquals(answer, call.get(PATIENCE.toSeconds(), TimeUnit.SECONDS));
+            Poll.await("the caller returns", call::isDone);
+            assertEquals(answer, call.get());
         }
     }
 
