@@ -102,6 +102,18 @@ class ReadmissionTest {
         s3.hears(requestVote(2, TERM + 1, 9, TERM)).saysAmongOthers("to 2: vote granted, term 5");
     }
 
+    /** The others' terms bound no candidacy of its own, since its requests may arrive after their reports. */
+    @Test
+    @DisplayName("late votes for a candidacy that it has forgotten do not elect it")
+    void lateVotesForAForgottenCandidacyDoNotElectIt() {
+        final Server s3 = follower(true);
+        s3.core().onTermOf(1, TERM);
+        s3.core().onTermOf(2, TERM);
+        s3.hears(readmission(3)).hears(requestVote(2, TERM + 1, 9, TERM)).hasVotedFor(2).forgets();
+        s3.hears(Message.grant(1, TERM + 1)).saysNothing();
+        s3.waits(2 * TIMEOUT_MS).forgets().hears(Message.grant(1, TERM + 1)).saysNothing();
+    }
+
     /** Servers 4 and 5 hold nothing of what server 1 leads; server 3 says that it is no voter. */
     private static Server leaderOfFive() {
         final Server s1 = server(1).of(5).withLogTerms(1, 1).withNoOp().leadingTerm(TERM).persists();

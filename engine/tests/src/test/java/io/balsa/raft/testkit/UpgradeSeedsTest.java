@@ -121,4 +121,9 @@ class UpgradeSeedsTest {
         assertDoesNotThrow(() -> play(1_004_499));
         assertDoesNotThrow(() -> play(1_006_220));
     }
+
+    @Test
+    void aRebuiltMemberMayVoteInTheTermOfItsUnheardCandidacy() {
+        assertDoesNotThrow(() -> play(3_003_612));
+    }
 }
