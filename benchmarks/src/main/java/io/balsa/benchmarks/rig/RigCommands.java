@@ -144,6 +144,14 @@ public final class RigCommands {
         return () -> GroupsJob.runAll(plan, plan.systems, words, all -> GroupsReport.rates(plan, all, System.out));
     }
 
+    @Command(name = GroupsPlan.Delays.COMMAND, showDefaultValues = true,
+        description = "How much later than the leader a follower applies a lone command: single members, and hosts.")
+    Benchmark followers(@Mixin GroupsPlan.Delays plan) {
+        plan.check();
+        return () -> GroupsJob.runAll(plan, List.of(Contender.BALSA), words,
+            all -> GroupsReport.delays(plan, all, System.out));
+    }
+
     @Command(name = GroupsPlan.Costs.COMMAND, showDefaultValues = true,
         description = "What many groups cost three host processes: idle, loaded, after a kill, and beside a fault.")
     Benchmark groupCosts(@Mixin GroupsPlan.Costs plan) {

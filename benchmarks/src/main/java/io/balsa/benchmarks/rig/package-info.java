@@ -214,6 +214,22 @@
  * commands of 1 KiB as fast as they are taken. New terms count in all groups that are never disturbed.
  * </ul>
  *
+ * <h2>The delay at a follower</h2>
+ * <pre>
+ * rig followers --mtu 1500 --baseline ../former
+ * </pre>
+ *
+ * <ul>
+ * <li>Each build runs three single members, and then three hosts with {@code --groups} groups, which get commands in
+ * rotation. The members have sessions and their defaults. They share one JVM, and so one clock.
+ * <li>One thread calls {@code submit} at the leader. The delay runs from the leader's apply to that of the last
+ * follower. It includes that follower's force where the other follower made the majority.
+ * <li>The next command waits until all members have applied, since it would carry the commit index. It then waits for
+ * 10 ms and a random part of the heartbeat interval, so that commands fall evenly between heartbeats.
+ * <li>The builds take turns, after a closed loop of {@code --warmup} seconds. The tables pool the commands of all turns
+ * and starts.
+ * </ul>
+ *
  * <h2>The peers</h2>
  * Each has the settings, among those that it offers, that measured best on two cores. None weakens durability. Balsa
  * has its defaults, and its calls are {@code RaftNode.offer} and {@code offerRead}. Each table names its calls.

@@ -5,7 +5,7 @@ import java.util.concurrent.ExecutionException;
 import java.util.concurrent.FutureTask;
 
 /** Lets a measuring process wait for its turn: it prints a line, and the {@link JobRunner} answers with a newline. */
-final class Turn {
+public final class Turn {
     static final String REQUEST = "TURN";
 
     private static final int REST_MS = 250;
@@ -14,7 +14,7 @@ final class Turn {
     }
 
     /** Ends this turn, and returns at the start of the next. Calls {@code rest} a few times a second meanwhile. */
-    static void awaitNext(Runnable rest) throws InterruptedException, ExecutionException {
+    public static void awaitNext(Runnable rest) throws InterruptedException, ExecutionException {
         final FutureTask<Integer> answer = new FutureTask<>(System.in::read);
         final Thread reader = Thread.ofPlatform().daemon().name("turn").start(answer);
         rest.run();

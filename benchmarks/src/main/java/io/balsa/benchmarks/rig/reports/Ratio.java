@@ -16,8 +16,7 @@ record Ratio(List<Cell> ours, List<Cell> theirs) {
         if (sorted.length == 0) {
             return Report.ratio(values(ours, figure), Results.medianOf(values(theirs, figure)));
         }
-        final int quarter = sorted.length / 4;
-        return Spread.of(Arrays.copyOfRange(sorted, quarter, sorted.length - quarter)).format("%.2f");
+        return Spread.of(Results.middleHalf(sorted)).format("%.2f");
     }
 
     /** Returns the ratio of each round in which both have a sample, in rising order. */

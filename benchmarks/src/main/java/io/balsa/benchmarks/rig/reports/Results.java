@@ -97,6 +97,12 @@ public record Results(List<Cell> cells) {
         return medianOf(values(topic, system, load, name));
     }
 
+    /** Returns the values from the lower quartile to the upper one. */
+    public static double[] middleHalf(double[] values) {
+        final int quarter = values.length / 4;
+        return Arrays.copyOfRange(Arrays.stream(values).sorted().toArray(), quarter, values.length - quarter);
+    }
+
     public static OptionalDouble medianOf(double[] values) {
         return values.length == 0 ? OptionalDouble.empty() : OptionalDouble.of(Spread.of(values).median());
     }

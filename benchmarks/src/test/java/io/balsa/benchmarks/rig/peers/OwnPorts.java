@@ -3,11 +3,11 @@ package io.balsa.benchmarks.rig.peers;
 import io.balsa.raft.testkit.FreePorts;
 
 /** Moves the {@link Ports} of this JVM's nodes away from those of other test runs. */
-final class OwnPorts {
+public final class OwnPorts {
     private OwnPorts() {
     }
 
-    static void claim() {
+    public static void claim() {
         System.setProperty(Ports.PROPERTY, Integer.toString(FreePorts.neighbours(30)));
     }
 }

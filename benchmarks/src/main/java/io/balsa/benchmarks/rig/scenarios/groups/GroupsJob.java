@@ -13,6 +13,8 @@ import java.util.logging.Logger;
 import io.balsa.benchmarks.rig.jobs.Job;
 import io.balsa.benchmarks.rig.jobs.JobRunner;
 import io.balsa.benchmarks.rig.peers.Contender;
+import io.balsa.benchmarks.rig.peers.OwnNetwork;
+import io.balsa.benchmarks.rig.peers.Ports;
 import io.balsa.benchmarks.rig.peers.Setting;
 import io.balsa.benchmarks.rig.plan.Build;
 import io.balsa.benchmarks.rig.reports.Cell;
@@ -32,6 +34,11 @@ public final class GroupsJob {
         throws IOException, InterruptedException {
         Build.obstacle(plan.baselines()).ifPresent(JobRunner::refuse);
         JobRunner.prepareFolder(plan.dir).ifPresent(JobRunner::refuse);
+        final List<String> options = new ArrayList<>(plan.jobOptions());
+        if (plan.mtu() > 0) {
+            OwnNetwork.obstacle(plan.mtu()).ifPresent(JobRunner::refuse);
+            options.add("-D" + Ports.ADDRESS_PROPERTY + '=' + OwnNetwork.ADDRESS);
+        }
         final JobRunner runner = new JobRunner(plan.dir, new Random());
         final List<Cell> cells = new ArrayList<>();
         for (int repeat = 1; repeat <= plan.repeats; repeat++) {
@@ -40,8 +47,8 @@ public final class GroupsJob {
                 // Only the builds of one system take turns: a peer's hundreds of threads are never idle.
                 final List<Job> jobs = Build.of(system, plan.baselines()).stream()
                     .map(build -> new Job(system + build.suffix(), GroupsJob.class, system, build,
-                        memory -> plan.jobOptions(), Launch.of(system).with(words).words(), command -> command,
-                        false))
+                        memory -> options, Launch.of(system).with(words).words(),
+                        command -> plan.mtu() > 0 ? OwnNetwork.around(command, plan.mtu()) : command, false))
                     .toList();
                 cells.addAll(runner.run(jobs, GroupsPlan.ns(plan.plannedSeconds() + SPARE_SECONDS)));
             }

@@ -18,7 +18,7 @@ import io.balsa.benchmarks.rig.reports.Cell;
 import io.balsa.harness.Jvm;
 import picocli.CommandLine.Option;
 
-/** Holds the options that {@code rig groups} and {@code rig group-costs} share. */
+/** Holds the options that {@code rig groups}, {@code rig followers} and {@code rig group-costs} share. */
 public abstract sealed class GroupsPlan {
     static final int COMMAND_BYTES = 64;
 
@@ -38,8 +38,74 @@ public abstract sealed class GroupsPlan {
     @Option(names = "--jvm", paramLabel = "OPTIONS", description = "for the JVMs with the hosts, separated by spaces")
     String jvm = "";
 
+    /** Adds the options of the commands in which builds take turns. */
+    abstract static sealed class InTurns extends GroupsPlan {
+        @Option(names = "--rounds", paramLabel = "N", description = "turns of each load in one start")
+        int rounds = 1;
+        @Option(names = "--baseline", paramLabel = "DIR", description = Build.HELP)
+        List<Path> baselines = List.of();
+        @Option(names = "--mtu", paramLabel = "BYTES", description = "puts the members on an address other than "
+            + "loopback, of a device with this MTU, such as 1500; needs unshare and ip")
+        int mtu;
+
+        InTurns(int groups) {
+            super(groups);
+        }
+
+        @Override
+        public void check() {
+            super.check();
+            requireWithin("--rounds", rounds, 1, 1000);
+            if (mtu != 0) {
+                requireWithin("--mtu", mtu, 1280, 65_536);
+            }
+        }
+
+        @Override
+        List<Path> baselines() {
+            return baselines;
+        }
+
+        @Override
+        int mtu() {
+            return mtu;
+        }
+    }
+
+    /** Holds the defaults of {@code rig followers}. */
+    public static final class Delays extends InTurns {
+        public static final String COMMAND = "followers";
+
+        Delays() {
+            super(1);
+            rounds = 5;
+            seconds = 1;
+            warmUpSeconds = 2;
+        }
+
+        @Override
+        List<String> jobOptions() {
+            return jvmOptions();
+        }
+
+        @Override
+        double plannedSeconds() {
+            return warmUpSeconds + seconds;
+        }
+
+        @Override
+        void measure(Contender system, Setting setting, Consumer<Cell> cells) throws Exception {
+            for (FollowerDelay.Members members : FollowerDelay.Members.values()) {
+                try (FollowerDelay delay = new FollowerDelay(members)) {
+                    delay.start(setting, groups);
+                    delay.measure(this, cells);
+                }
+            }
+        }
+    }
+
     /** Adds the options of {@code rig groups}. */
-    public static final class Rates extends GroupsPlan {
+    public static final class Rates extends InTurns {
         @Option(names = "--systems", paramLabel = "NAME", description = "balsa, sealed, typed, sofajraft, ratis")
         public List<Contender> systems =
             List.of(Contender.BALSA, Contender.TYPED, Contender.SOFAJRAFT, Contender.RATIS);
@@ -47,10 +113,6 @@ public abstract sealed class GroupsPlan {
         List<Integer> outstanding = List.of(1, 16);
         @Option(names = "--warmup-cap", paramLabel = "S", description = "the longest wait for a steady rate")
         double warmUpCapSeconds = 40;
-        @Option(names = "--rounds", paramLabel = "N", description = "turns of each load in one start")
-        int rounds = 1;
-        @Option(names = "--baseline", paramLabel = "DIR", description = Build.HELP)
-        List<Path> baselines = List.of();
 
         Rates() {
             super(40);
@@ -65,12 +127,6 @@ public abstract sealed class GroupsPlan {
             require(!outstanding.isEmpty(), "--outstanding needs a number");
             outstanding.forEach(width -> requireWithin("--outstanding", width, 1, Caller.MAX_OUTSTANDING / groups));
             requireWithin("--warmup-cap", warmUpCapSeconds, 0, MAX_SECONDS);
-            requireWithin("--rounds", rounds, 1, 1000);
-        }
-
-        @Override
-        List<Path> baselines() {
-            return baselines;
         }
 
         /** Lets the compilers run first. Among a peer's hundreds of busy threads they would get little time. */
@@ -148,7 +204,11 @@ public abstract sealed class GroupsPlan {
 
     /** Reads a command line that has been checked, from the command's word on. */
     static GroupsPlan parse(List<String> words) {
-        final GroupsPlan plan = words.getFirst().equals(Costs.COMMAND) ? new Costs() : new Rates();
+        final GroupsPlan plan = switch (words.getFirst()) {
+            case Costs.COMMAND -> new Costs();
+            case Delays.COMMAND -> new Delays();
+            default -> new Rates();
+        };
         OptionParser.parse(plan, words.subList(1, words.size()));
         return plan;
     }
@@ -162,6 +222,11 @@ public abstract sealed class GroupsPlan {
 
     List<Path> baselines() {
         return List.of();
+    }
+
+    /** Returns the MTU of each start's own network, or 0 for loopback. */
+    int mtu() {
+        return 0;
     }
 
     /** Returns these options, followed by those of the command line. */

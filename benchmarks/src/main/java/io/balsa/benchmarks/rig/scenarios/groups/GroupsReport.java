@@ -15,7 +15,7 @@ import io.balsa.benchmarks.rig.reports.RatioReport;
 import io.balsa.benchmarks.rig.reports.Results;
 import io.balsa.harness.report.Table;
 
-/** Prints the tables of {@code rig groups} and {@code rig group-costs}: medians of the starts, and their spreads. */
+/** Prints the tables of each {@link GroupsPlan}: medians, and their spreads. */
 public final class GroupsReport {
     private GroupsReport() {
     }
@@ -49,6 +49,24 @@ public final class GroupsReport {
         RatioReport.print(results, out);
         out.println();
         out.println(Calls.line(plan.systems, Layout.JVM, Cell.Kind.WRITE));
+    }
+
+    /** Pools the commands of all turns, since one turn has only a few. */
+    public static void delays(GroupsPlan.Delays plan, Results results, PrintStream out) {
+        for (String members : rows(results, FollowerDelay.MEMBERS)) {
+            final Function<String, Function<String, double[]>> figure = name -> system -> results
+                .values(cell -> cell.is("system", system) && cell.is(FollowerDelay.MEMBERS, members), name);
+            final Function<String, double[]> later = figure.apply(ApplyTimes.LATER);
+            out.printf(Locale.ROOT, "%nlone commands, %s members, forced, %s: median (quartiles)%n%n", members,
+                plan.mtu > 0 ? "MTU " + plan.mtu : "loopback");
+            new Table<String>().text("system", system -> system)
+                .spread("call to the leader's apply, ms", "%,.2f",
+                    figure.apply(ApplyTimes.LEADER).andThen(Results::middleHalf))
+                .spread("later at the last follower, ms", "%,.2f", later.andThen(Results::middleHalf))
+                .text("at most, ms", later.andThen(all -> shown("%,.2f", Arrays.stream(all).max().orElse(Double.NaN))))
+                .text("commands", later.andThen(all -> all.length))
+                .print(out, rows(results, "system").stream().sorted().toList());
+        }
     }
 
     public static void costs(GroupsPlan.Costs plan, Results results, PrintStream out) {
