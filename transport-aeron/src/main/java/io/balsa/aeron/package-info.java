@@ -49,7 +49,8 @@
  * <p>A member's {@code RunWriter} gathers the datagrams that window and pace have admitted and the gate has sealed, and
  * sends each run by one system call. A run waits at most until the end of the same {@code doWork()}, unless the socket
  * is full. Its {@code RunReader} reads a run by one call, and {@code RunCuts} finds the datagrams in it.
- * {@code CarriedReports} puts reports in front of the data that goes the same way.
+ * {@code CarriedReports} puts reports in front of the data that goes the same way. {@code StatusPace} thins out the
+ * status messages of idle members.
  *
  * <p><b>Threads.</b> None. The driver runs in invoker mode with its executor off; the thread that calls
  * {@link io.balsa.aeron.AeronTransport#doWork} is sender, receiver and conductor in turn. On few cores a wake-up costs

@@ -17,7 +17,7 @@ import io.balsa.aeron.internal.Timeouts;
  * runs consist of them and a path may lose them for their length alone.
  */
 final class OffloadTrial {
-    /** Ten status messages of a live peer. */
+    /** Ten status messages of a stream in use, and about seven of an idle peer. */
     static final long SILENCE_NS = TimeUnit.MILLISECONDS.toNanos(500);
     private static final int PROOF = 3;
     /** An answer that takes longer after the offload's end comes from a peer that was away. */

@@ -56,12 +56,11 @@ public final class Flows {
                 ? new UnicastFlowControl() : new SendFlow(this));
         driver.congestControlSupplier(
             (registrationId, channel, streamId, sessionId, term, mtu, control, source, clock, context, counters) -> {
-                final long key = Hashing.compoundKey(sessionId, streamId);
-                final ReceiveFlow flow = new ReceiveFlow(this, key, control, isOnThisHost.test(control.getAddress()),
-                    allocator.image(registrationId, term),
+                final ReceiveFlow flow = new ReceiveFlow(this, sessionId, streamId, control,
+                    isOnThisHost.test(control.getAddress()), allocator.image(registrationId, term),
                     Configuration.receiverWindowLength(term, context.initialWindowLength()),
                     context.receiverCachedNanoClock().nanoTime());
-                receiving.put(key, flow);
+                receiving.put(Hashing.compoundKey(sessionId, streamId), flow);
                 return flow;
             });
     }

@@ -19,7 +19,7 @@ final class Initiator implements Gate {
      * each heartbeat repeats an unanswered message.
      */
     static final long RETRY_NS = TimeUnit.MILLISECONDS.toNanos(50);
-    /** Aeron answers every 50 ms. A port that is silent for this long may have lost the session in a restart. */
+    /** A live port answers sooner. One that is silent for this long may have lost the session in a restart. */
     static final long SILENCE_NS = TimeUnit.MILLISECONDS.toNanos(200);
     /** How long a {@code CONFIRM} is repeated before the handshake starts over. Aeron waits as long for an answer. */
     static final long CONFIRM_TIMEOUT_NS = TimeUnit.SECONDS.toNanos(1);
