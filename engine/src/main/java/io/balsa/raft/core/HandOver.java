@@ -17,6 +17,7 @@ package io.balsa.raft.core;
 final class HandOver {
     /** A follower learns a commit from one heartbeat, and reports it as applied in its answer to the next. */
     private static final int HEARTBEATS_FOR_BEST = 2;
+    private static final long MIN_QUESTION_GAP_NS = 1_000_000;
 
     /**
      * The phases of a transfer. While {@code WAITING} for the successor to keep pace, the leader accepts commands. It
@@ -46,6 +47,8 @@ final class HandOver {
     /** Whether the transfer ends if {@code target} is passed over. */
     private boolean isOffer;
     private long begunNs;
+    /** When the followers are next asked how far they are, or {@code Long.MAX_VALUE}; see {@link #takeQuestion}. */
+    private long questionNs;
     /** What was committed when the hand-over began. */
     private long neededIndex;
     /** When a leader that chooses stops waiting for the best voter, and takes any that can take over. */
@@ -95,6 +98,7 @@ final class HandOver {
             choosesTarget = server == RaftState.NOBODY;
             isOffer = false;
             begunNs = nowNs;
+            questionNs = nowNs;
             neededIndex = state.commitIndex;
             target = choosesTarget ? bestOf(candidateRows(nowNs), nowNs) : rows.rowOf(server);
             if (target < 0 || !mayLead(target)) {
@@ -229,9 +233,25 @@ final class HandOver {
         }
     }
 
-    /** Returns when this leader stops waiting for the best successor, or {@code Long.MAX_VALUE}. */
+    /**
+     * Returns whether heartbeats should leave now, since only an answer shows that a successor can take over. The gaps
+     * between these questions double, until the usual heartbeats are as quick.
+     */
+    boolean takeQuestion(long nowNs) {
+        if (step != Step.WAITING || nowNs < questionNs) {
+            return false;
+        }
+        final long gapNs = Math.max(MIN_QUESTION_GAP_NS, nowNs - begunNs);
+        questionNs = gapNs < heartbeatNs ? nowNs + gapNs : Long.MAX_VALUE;
+        return true;
+    }
+
+    /** Returns when this leader next asks, or stops waiting for the best successor; else {@code Long.MAX_VALUE}. */
     long dueNs(long nowNs) {
-        return step == Step.WAITING && choosesTarget && settlesNs > nowNs ? settlesNs : Long.MAX_VALUE;
+        if (step != Step.WAITING) {
+            return Long.MAX_VALUE;
+        }
+        return choosesTarget && settlesNs > nowNs ? Math.min(settlesNs, questionNs) : questionNs;
     }
 
     boolean hasCalledSince(long sinceNs) {

@@ -44,7 +44,7 @@ final class Leadership {
         final Successors successors = new Successors(rows, peers, group, stalls);
         handOver = new HandOver(state, log, rows, peers, electorate, successors, catchUp, lease, effects, settings);
         priorities = new Priorities(state, rows, peers, group, successors, catchUp, settings.electionTimeoutNs());
-        resignation = new Resignation(stalls, handOver, replication, effects, settings);
+        resignation = new Resignation(stalls, handOver, effects, settings);
     }
 
     void begin(long nowNs) {
@@ -101,6 +101,9 @@ final class Leadership {
             if (preferred >= 0 && reconfiguration.isPossible() && handOver.begin(peers.id(preferred), nowNs)) {
                 priorities.onAttempt(preferred);
             }
+        }
+        if (handOver.takeQuestion(nowNs)) {
+            replication.hastenHeartbeats();
         }
         final boolean roundIsWanted = rounds.isWanted();
         rounds.begin(nowNs);

@@ -8,7 +8,6 @@ package io.balsa.raft.core;
 final class Resignation {
     private final Stalls stalls;
     private final HandOver handOver;
-    private final LeaderReplication replication;
     private final Effects effects;
     private final Settings settings;
     /** The reason for the attempt under way. */
@@ -18,10 +17,9 @@ final class Resignation {
     /** The pause after a failed attempt leaves room for an operator's hand-over. */
     private long retryNs;
 
-    Resignation(Stalls stalls, HandOver handOver, LeaderReplication replication, Effects effects, Settings settings) {
+    Resignation(Stalls stalls, HandOver handOver, Effects effects, Settings settings) {
         this.stalls = stalls;
         this.handOver = handOver;
-        this.replication = replication;
         this.effects = effects;
         this.settings = settings;
     }
@@ -42,7 +40,6 @@ final class Resignation {
             reason = stall;
             isCounted = false;
             hasFailed = !handOver.begin(RaftState.NOBODY, nowNs);
-            replication.hastenHeartbeats(); // a successor must answer first
         }
         if (!isUnderWay() || !hasFailed) {
             return false;
