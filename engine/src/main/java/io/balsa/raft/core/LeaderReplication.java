@@ -241,6 +241,7 @@ final class LeaderReplication {
         effects.sendHeartbeat(peers.id(row), state.currentTerm, round, prevLogIndex,
             prevLogIndex == 0 ? 0 : log.termAt(prevLogIndex), state.commitIndex);
         peers.heartbeatNs[row] = nowNs;
+        peers.spareNotice(row, Math.min(state.commitIndex, prevLogIndex));
         if (!peers.counts[row]) {
             // The follower needs the newest configuration to know whether its storage id has yet to be listed.
             final long neededIndex = Math.max(peers.lossIndex[row], group.newestIndex());

@@ -56,7 +56,7 @@ final class Peers implements Rows.Table {
     final long[] heardNs = new long[Rows.MAX];
     /** When the peer's {@code matchIndex} last advanced. */
     final long[] advancedNs = new long[Rows.MAX];
-    /** The last entry whose commit the peer's callers wait for. */
+    /** The last entry of whose commit the peer is to be told at once. */
     final long[] awaitedIndex = new long[Rows.MAX];
     /** The peer needs no further notice of commits up to this index. */
     final long[] toldIndex = new long[Rows.MAX];
@@ -160,19 +160,21 @@ final class Peers implements Rows.Table {
         sentNs[row] = longAgoNs;
     }
 
-    /**
-     * Notes that a caller at the peer in {@code row} waits for the commit of {@code index}, which is the newest entry.
-     */
+    /** Notes that the peer in {@code row} is to be told of the commit of {@code index}, which is the newest entry. */
     void awaitCommit(int row, long index) {
-        if (toldIndex[row] >= awaitedIndex[row]) {
-            toldIndex[row] = index - 1;
-        }
+        spareNotice(row, index - 1);
         awaitedIndex[row] = index;
     }
 
+    /** Notes that the peer needs no notice of commits up to {@code index}, unless it awaits one already. */
+    void spareNotice(int row, long index) {
+        if (toldIndex[row] >= awaitedIndex[row]) {
+            toldIndex[row] = Math.max(toldIndex[row], index);
+        }
+    }
+
     /**
-     * Returns whether an empty message, after the entries sent so far, would tell the peer of a commit that its callers
-     * wait for.
+     * Returns whether an empty message, after the entries sent so far, would tell the peer of a commit that it awaits.
      */
     boolean awaitsWordOf(int row, long commitIndex) {
         return toldIndex[row] < awaitedIndex[row] && toldIndex[row] < Math.min(commitIndex, nextIndex[row] - 1);

@@ -93,7 +93,6 @@ class StalledForceTest {
             case FEED -> {
                 final CompletableFuture<Feed<byte[]>> feed = nextEntries(id);
                 offer();
-                offer(); // brings the commit of the first
                 assertFalse(assertInstanceOf(Feed.Batch.class, promptly(feed)).entries().isEmpty());
             }
         }
