@@ -182,6 +182,8 @@ final class LeaderReplication {
                 peers.sentNs[row] = nowNs;
             }
         } else if (peers.awaitsWordOf(row, state.commitIndex)) {
+            peers.noticeRound[row] = round;
+            peers.noticeNs[row] = nowNs;
             // Unlike a heartbeat, an empty message stays behind the entries, so it need not wait for their answer.
             if (send(row, round, peers.nextIndex[row] - 1) == Effects.NOT_CONNECTED) {
                 // Heartbeats carry the commit index once the follower is back. Retries would keep an idle leader awake.
@@ -247,6 +249,19 @@ final class LeaderReplication {
             final long neededIndex = Math.max(peers.lossIndex[row], group.newestIndex());
             if (electorate.reached(peers.matchIndex, peers.counts, log.persistedIndex()) >= neededIndex) {
                 effects.sendReadmission(peers.id(row), state.currentTerm, neededIndex);
+            }
+        }
+    }
+
+    /**
+     * Lets a commit notice stand for a heartbeat once the follower has answered its {@code round}. That excludes a
+     * follower with entries under way, and one that needs the readmission which comes with a heartbeat.
+     */
+    void onEcho(int row, long round) {
+        if (peers.noticeRound[row] != 0 && round >= peers.noticeRound[row]) {
+            peers.noticeRound[row] = 0;
+            if (peers.counts[row] && peers.matchIndex[row] == log.lastIndex()) {
+                peers.heartbeatNs[row] = Math.max(peers.heartbeatNs[row], peers.noticeNs[row]);
             }
         }
     }

@@ -226,6 +226,7 @@ final class Leadership {
         if (replication.onSuccess(row, matchIndex, verifiedIndex, nowNs) || countsAgain) {
             commitment.advanceAsLeader();
         }
+        replication.onEcho(row, round);
     }
 
     /**

@@ -60,6 +60,10 @@ final class Peers implements Rows.Table {
     final long[] awaitedIndex = new long[Rows.MAX];
     /** The peer needs no further notice of commits up to this index. */
     final long[] toldIndex = new long[Rows.MAX];
+    /** The {@linkplain Rounds round} of the last notice, or 0 once it is answered. */
+    final long[] noticeRound = new long[Rows.MAX];
+    /** When that notice was sent. */
+    final long[] noticeNs = new long[Rows.MAX];
 
     Peers(Rows rows) {
         this.rows = rows;
@@ -90,6 +94,8 @@ final class Peers implements Rows.Table {
         advancedNs[row] = 0;
         awaitedIndex[row] = 0;
         toldIndex[row] = 0;
+        noticeRound[row] = 0;
+        noticeNs[row] = 0;
     }
 
     /** Returns one more than the highest row in use. {@link #isFollower} tells which rows are replicated to. */
@@ -133,6 +139,7 @@ final class Peers implements Rows.Table {
         Arrays.fill(advancedNs, longAgoNs);
         Arrays.fill(awaitedIndex, 0);
         Arrays.fill(toldIndex, 0);
+        Arrays.fill(noticeRound, 0);
     }
 
     /**

@@ -8,8 +8,8 @@ package io.balsa.raft.core;
  * <p>Until it is readmitted, it follows without counting. Its forgotten acknowledgements end at or before the leader's
  * last entry at the time the leader learns of the loss, if the leader's term is at least that of all others. The server
  * may count again once that entry is held both by the server itself and by a majority without it. Each candidate that
- * the server voted for has reached the term of that vote. So the other voters' terms bound its forgotten votes, and it
- * never votes in those terms again.
+ * the server voted for has reached the term of that vote. So the other voters' terms bound those of its forgotten
+ * votes that can still count, and it never votes in those terms again.
  */
 final class Readmission implements Rows.Table {
     private final RaftState state;

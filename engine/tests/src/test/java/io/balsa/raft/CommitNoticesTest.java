@@ -155,6 +155,20 @@ class CommitNoticesTest {
         assertEquals(before, framesTo(2));
     }
 
+    @Test
+    void aLostNoticeDoesNotPutTheHeartbeatOff() {
+        group.runsFor(300);
+        final long index = commitAt(1);
+        group.network.cut(1, 2);
+        group.runsFor(10);
+        group.network.heal();
+        assertTrue(appliedAt(2) < index);
+
+        group.runsFor(91);
+
+        assertEquals(index, appliedAt(2));
+    }
+
     @ParameterizedTest
     @ValueSource(ints = {-1, 2})
     void aTransferWaitsForNoHeartbeat(int successor) {
