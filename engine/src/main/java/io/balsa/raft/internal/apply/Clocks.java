@@ -30,6 +30,8 @@ public final class Clocks implements Rows.Table {
     private final Timed machine;
     private final LongSupplier cycleNs;
     private final long heartbeatNs;
+    /** How much sooner or later than a heartbeat interval a reading may follow the last. */
+    private final long slackNs;
     private final long timeoutNs;
     /** Each peer's last reading, which arrived at {@code heardNs}. */
     private final long[] toldMs = new long[Rows.MAX];
@@ -58,6 +60,7 @@ public final class Clocks implements Rows.Table {
         this.machine = machine;
         this.cycleNs = cycleNs;
         heartbeatNs = config.heartbeatInterval().toNanos();
+        slackNs = heartbeatNs / 4;
         timeoutNs = config.electionTimeout().toNanos();
         links.rows().register(this);
     }
@@ -85,21 +88,30 @@ public final class Clocks implements Rows.Table {
     }
 
     /**
-     * Sends this follower's wall-clock time to its leader, at most once in a heartbeat interval. The leader of a new
+     * Sends this follower's wall-clock time to its leader, about once in a heartbeat interval. The leader of a new
      * term gets it at once, since commands wait for it.
      */
     void tellLeader() {
         final int leader = leaderRow();
-        if (leader >= 0 && (sentTerm != core.currentTerm() || nowNs() - sentNs >= heartbeatNs)) {
+        if (leader >= 0 && (sentTerm != core.currentTerm() || isReadingDue(leader))) {
             sentNs = nowNs();
             sentTerm = core.currentTerm();
             outbox.clock(leader, machine.ownClock());
         }
     }
 
-    /** Returns when {@link #tellLeader} sends the next reading, or {@code Long.MAX_VALUE} without a leader. */
+    /**
+     * Prefers a cycle that has heard the leader, so that the reading shares the datagram of the answer. A timer of its
+     * own would wake both members, and the transport's acknowledgement would wake this one again.
+     */
+    private boolean isReadingDue(int leader) {
+        final boolean isJustHeard = !links.isSilent(leader, 1, nowNs());
+        return nowNs() - sentNs >= (isJustHeard ? heartbeatNs - slackNs : heartbeatNs + slackNs);
+    }
+
+    /** Returns by when {@link #tellLeader} sends the next reading, or {@code Long.MAX_VALUE} without a leader. */
     long readingDueNs() {
-        return leaderRow() < 0 ? Long.MAX_VALUE : sentNs + heartbeatNs;
+        return leaderRow() < 0 ? Long.MAX_VALUE : sentNs + heartbeatNs + slackNs;
     }
 
     /**
