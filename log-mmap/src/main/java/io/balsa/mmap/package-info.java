@@ -142,5 +142,7 @@
  * <p>Read-ahead fills the page cache with large folios, such as 512 KiB, which each force of the mapped writer writes
  * whole. So mappings are advised for random access. Other readers still cause it, so the writer looks for their pages
  * when it begins a segment and after every 32 forces, and advises the kernel to drop them.
+ * Their folios have up to 2 MiB, and are advised away within 64 forces after the read ends. Under a seccomp filter, as
+ * in most containers, the advice comes every 1,024 forces instead. The kernel keeps the pages that a reader has mapped.
  */
 package io.balsa.mmap;

@@ -40,5 +40,12 @@
  * <li>The election timeout is one second, so tasks that keep every processor busy cause no elections.
  * <li>Workers use {@code RequestLink}, since their addresses are unknown and their messages exceed a Raft frame.
  * </ul>
+ *
+ * <h2>Retries</h2>
+ * A worker takes other tasks until 256 that failed on it await their retry. A retry does not wait for a worker that has
+ * neither held nor claimed a task for a minute. Once eight retries of a task have been lost with their workers, every
+ * failure counts as an attempt, and one worker's report of a missing file reruns the map that wrote it.
+ *
+ * <p>A client looks for the leader in rounds over all addresses, and follows a redirect once in each round.
  */
 package io.balsa.mapreduce.coordinator;
