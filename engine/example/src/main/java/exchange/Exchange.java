@@ -43,7 +43,10 @@ final class Exchange {
                  .answer(node, BOOK, (caller, any) -> new View(caller, book.snapshot().orders()),
                      (view, any) -> view.anonymized())
                  .answerLater(node, FILLS, book.fills::after).start()) {
-            Runtime.getRuntime().addShutdownHook(new Thread(node::close));
+            Runtime.getRuntime().addShutdownHook(new Thread(() -> {
+                port.close(); // first, so that its clients move on at once
+                node.close();
+            }));
             node.raft().ended().join().ifPresent(failure -> System.exit(1));
         }
     }

@@ -41,7 +41,10 @@ final class TillServer {
             final ClientPort port = ClientPort.on(address(base + id)).keys(ClientKeys.read(Path.of(args[3])))
                 .serve(node).answer(node, stateAs(state), unused -> machine.snapshot()).start();
             try (port) {
-                Runtime.getRuntime().addShutdownHook(new Thread(node::close));
+                Runtime.getRuntime().addShutdownHook(new Thread(() -> {
+                    port.close(); // first, so that its clients move on at once
+                    node.close();
+                }));
                 node.raft().ended().join().ifPresent(failure -> System.exit(1));
             }
         }

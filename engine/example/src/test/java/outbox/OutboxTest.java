@@ -1,0 +1,114 @@
+package outbox;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import java.io.IOException;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.CountDownLatch;
+import java.util.concurrent.atomic.AtomicBoolean;
+
+import io.balsa.node.BalsaNode;
+import io.balsa.node.LocalGroup;
+import io.balsa.node.Restore;
+import io.balsa.raft.testkit.FreePorts;
+import io.balsa.typed.TypedNode;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.io.TempDir;
+import outbox.Tickets.Command;
+import outbox.Tickets.Delivered;
+import outbox.Tickets.Sell;
+
+/** Runs the outbox over a change of leader and a restore. */
+@Timeout(300)
+class OutboxTest {
+    private static final Duration TIMEOUT = Duration.ofMinutes(1);
+
+    private final Printer printer = new Printer();
+
+    private record Office(TypedNode<Command, Boolean> node, Tickets tickets) implements AutoCloseable {
+        static Office start(BalsaNode member, Courier.Receiver receiver) {
+            Tickets tickets = new Tickets();
+            TypedNode<Command, Boolean> node = TypedNode.start(member, tickets);
+            node.raft().addLeaderListener(new Courier(node, tickets, receiver));
+            return new Office(node, tickets);
+        }
+
+        void sell(String buyer) { assertTrue(node.submit(new Sell(buyer), TIMEOUT).orElseThrow()); }
+
+        void awaitDelivery() throws InterruptedException {
+            while (!node.read(tickets::snapshot, TIMEOUT).outbox().isEmpty()) {
+                Thread.sleep(10);
+            }
+        }
+
+        @Override public void close() { node.close(); }
+    }
+
+    @Test
+    void theNextLeaderRepeatsATicketAndTheReceiverDropsIt(@TempDir Path dir) throws InterruptedException {
+        final AtomicBoolean losesAnswers = new AtomicBoolean(true);
+        final CountDownLatch lost = new CountDownLatch(2);
+        final List<String> answered = new CopyOnWriteArrayList<>();
+        final Courier.Receiver receiver = (clusterId, number, buyer) -> {
+            printer.receive(clusterId, number, buyer);
+            if (losesAnswers.get()) {
+                lost.countDown();
+                throw new IOException("the answer is lost");
+            }
+            answered.add(buyer);
+        };
+        try (LocalGroup<Office> group = LocalGroup.start(3, dir, member -> Office.start(member, receiver))) {
+            group.leader().sell("ada");
+            group.leader().sell("bob");
+            lost.await();
+            group.stop(group.leaderId());
+            assertEquals(List.of("ada"), printer.printed());
+
+            losesAnswers.set(false);
+            group.leader().sell("cy");
+            group.leader().awaitDelivery();
+            assertTrue(answered.contains("ada"), "the printed ticket came again");
+            assertEquals(List.of("ada", "bob", "cy"), printer.printed());
+        }
+    }
+
+    @Test
+    void aNumberThatARestoredGroupIssuesAgainIsPrinted(@TempDir Path dir) throws InterruptedException {
+        final Path backup = dir.resolve("backup");
+        try (Office office = Office.start(BalsaNode.development(dir.resolve("old")), printer)) {
+            office.sell("ada");
+            office.awaitDelivery();
+            office.node.backup(backup, TIMEOUT);
+            office.sell("bob");
+            office.awaitDelivery();
+        }
+        final Map<Integer, String> members = Map.of(0, "127.0.0.1:" + FreePorts.neighbours(2));
+        final long clusterId = Restore.of(backup, members).into(Map.of(0, dir.resolve("new"))).clusterId();
+        final BalsaNode member = BalsaNode.of(0, members, dir.resolve("new")).cluster("tickets").clusterId(clusterId);
+        try (Office office = Office.start(member, printer)) {
+            office.sell("cy");
+            office.awaitDelivery();
+            assertEquals(2, office.node.read(office.tickets::snapshot, TIMEOUT).last(), "bob had that number too");
+            assertEquals(List.of("ada", "bob", "cy"), printer.printed());
+        }
+    }
+
+    @Test
+    void aFullOutboxRefusesSalesUntilADelivery() {
+        final Tickets tickets = new Tickets();
+        for (int i = 0; i < Tickets.MAX_UNDELIVERED; i++) {
+            assertTrue(tickets.apply(new Sell("ada")));
+        }
+        assertFalse(tickets.apply(new Sell("bob")));
+        tickets.apply(new Delivered(1));
+        assertTrue(tickets.apply(new Sell("bob")));
+        assertEquals(2, tickets.snapshot().outbox().firstKey());
+    }
+}
