@@ -52,6 +52,16 @@
  * {@code CarriedReports} puts reports in front of the data that goes the same way. {@code StatusPace} thins out the
  * status messages of idle members.
  *
+ * <p><b>Offload.</b> A run has up to 64 datagrams or 65,507 bytes ({@code UDP_SEGMENT}, {@code UDP_GRO}). If a peer
+ * falls silent or misses many datagrams, it gets single ones for a while. Only when that has helped three times in a
+ * row does the offload pause for long, so a peer that was down causes no warning. A peer that stalls for about a second
+ * three times in quick succession looks like a path that drops runs.
+ *
+ * <p><b>Acknowledgements.</b> A receiver reports within about a millisecond. A report takes its own datagram if Raft's
+ * answer is slow, a datagram is missing, or the peer takes no carried reports. A status message also leaves every 50
+ * ms, and keeps the sender connected for a second. After an idle second, members send it about every 100 ms for control
+ * frames and every 200 ms for entries. Traffic, a gap, a silent sender or a new source address restores the 50 ms.
+ *
  * <p><b>Threads.</b> None. The driver runs in invoker mode with its executor off; the thread that calls
  * {@link io.balsa.aeron.AeronTransport#doWork} is sender, receiver and conductor in turn. On few cores a wake-up costs
  * more than all of Aeron's work. Nothing here may block, so names are looked up before the loop starts, and later on

@@ -27,6 +27,11 @@
  * connection one after the other.
  * </ul>
  *
+ * <h2>A change of leader</h2>
+ * When the leader's port refuses a follower, that follower connects to the other members during the election, and keeps
+ * the connection to the winner. Retries try the closed port again after 100 ms. A client also takes a connection of its
+ * own to open its session, and hundreds of such handshakes can take seconds on a young JVM.
+ *
  * <h2>A forgotten connection</h2>
  * When a firewall forgets a follower's TCP connection to the leader, the follower notices within about three seconds
  * and repeats its requests on a new one. A request ends as {@code -UNKNOWN} if it was cut off in the middle of its
