@@ -6,16 +6,17 @@ package io.balsa.raft.internal;
  * counts only once the log reports it. Only the loop thread uses this class.
  */
 final class ForceOrder {
-    /** A member with more entries to force or to apply is under load, and gains by doing both in parallel. */
-    private static final int FEW_ENTRIES = 8;
+    /**
+     * So many entries are applied in about the time of a change of threads. A member with more to force or to apply
+     * gains by doing both in parallel.
+     */
+    private static final int FEW_ENTRIES = 63;
     /** An apply waits at most this long for the log thread's force. */
     private static final long MAX_PUT_OFF_NS = 5_000_000;
     /** Further reads are expected for this long after a read. Even a quick force takes longer than they do. */
     private static final long READS_FOLLOW_NS = 20_000_000;
     /** Further callers are expected for this long after a caller. They may arrive while a force stalls. */
     private static final long CALLERS_FOLLOW_NS = 60_000_000_000L;
-    /** Fewer entries are applied in about the time of a change of threads. */
-    private static final int MIN_HEAD_START_ENTRIES = 64;
     /** A member that is further behind needs all the processor time that it can get. */
     private static final int MAX_HEAD_START_ENTRIES = 2048;
 
@@ -148,6 +149,6 @@ final class ForceOrder {
     private boolean needsHeadStart(Facts member, long nowNs) {
         return !member.leads && member.ownsThread && nowNs >= readsUntilNs
             && member.lastIndex != lastIndex && member.lastIndex > member.persistedIndex
-            && member.unapplied() >= MIN_HEAD_START_ENTRIES && member.unapplied() <= MAX_HEAD_START_ENTRIES;
+            && member.unapplied() > FEW_ENTRIES && member.unapplied() <= MAX_HEAD_START_ENTRIES;
     }
 }

@@ -44,9 +44,9 @@ class ForceOrderTest {
         needed follower, caller   | 1       | 1         | 1       | 2    | LOOP_FIRST
         needed follower, caller   | 0       | 1         | 1       | 2    | PARALLEL
         follower                  | 1       | 1         | 1       | 2    | LOOP_FIRST
-        follower                  | 0       | 8         | 8       | 16   | LOOP_FIRST
-        follower                  | 0       | 8         | 8       | 17   | LOG_THREAD_FIRST
-        follower                  | 0       | 9         | 9       | 10   | PARALLEL
+        follower                  | 0       | 63        | 63      | 126  | LOOP_FIRST
+        follower                  | 0       | 63        | 63      | 127  | LOG_THREAD_FIRST
+        follower                  | 0       | 64        | 64      | 65   | HEAD_START
         follower                  | 0       | 1         | 2       | 2    | PARALLEL
         follower                  | 0       | 2         | 1       | 2    | PARALLEL
         follower, slow disk       | 0       | 1         | 1       | 2    | LOG_THREAD_FIRST
@@ -55,7 +55,7 @@ class ForceOrderTest {
         follower, caller          | 0       | 1         | 1       | 2    | PARALLEL
         follower, away            | 0       | 1         | 1       | 2    | PARALLEL
         follower, away            | 1       | 1         | 1       | 2    | PARALLEL
-        follower                  | 0       | 63        | 3000    | 4000 | PARALLEL
+        follower                  | 0       | 63        | 3000    | 4000 | LOG_THREAD_FIRST
         follower                  | 0       | 64        | 3000    | 4000 | HEAD_START
         follower                  | 0       | 2048      | 3000    | 4000 | HEAD_START
         follower                  | 0       | 2049      | 3000    | 4000 | PARALLEL
