@@ -9,6 +9,8 @@ package io.balsa.raft.core;
 final class LeaderReplication {
     /** One follower gets at most this many messages of entries in a cycle, which bounds the wait of the others. */
     private static final int MAX_MESSAGES_PER_CYCLE = 32;
+    /** Notices stand for at most this many heartbeats in a row, since the transport times round trips by heartbeats. */
+    private static final int MAX_SPARED_HEARTBEATS = 3;
 
     private final RaftState state;
     private final LogTerms log;
@@ -243,6 +245,7 @@ final class LeaderReplication {
         effects.sendHeartbeat(peers.id(row), state.currentTerm, round, prevLogIndex,
             prevLogIndex == 0 ? 0 : log.termAt(prevLogIndex), state.commitIndex);
         peers.heartbeatNs[row] = nowNs;
+        peers.putOffNs[row] = 0;
         peers.spareNotice(row, Math.min(state.commitIndex, prevLogIndex));
         if (!peers.counts[row]) {
             // The follower needs the newest configuration to know whether its storage id has yet to be listed.
@@ -261,7 +264,10 @@ final class LeaderReplication {
         if (peers.noticeRound[row] != 0 && round >= peers.noticeRound[row]) {
             peers.noticeRound[row] = 0;
             if (peers.counts[row] && peers.matchIndex[row] == log.lastIndex()) {
-                peers.heartbeatNs[row] = Math.max(peers.heartbeatNs[row], peers.noticeNs[row]);
+                final long laterNs = Math.clamp(peers.noticeNs[row] - peers.heartbeatNs[row], 0,
+                    MAX_SPARED_HEARTBEATS * heartbeatNs - peers.putOffNs[row]);
+                peers.heartbeatNs[row] += laterNs;
+                peers.putOffNs[row] += laterNs;
             }
         }
     }

@@ -64,6 +64,8 @@ final class Peers implements Rows.Table {
     final long[] noticeRound = new long[Rows.MAX];
     /** When that notice was sent. */
     final long[] noticeNs = new long[Rows.MAX];
+    /** By how much notices have put the peer's next heartbeat off. */
+    final long[] putOffNs = new long[Rows.MAX];
 
     Peers(Rows rows) {
         this.rows = rows;
@@ -96,6 +98,7 @@ final class Peers implements Rows.Table {
         toldIndex[row] = 0;
         noticeRound[row] = 0;
         noticeNs[row] = 0;
+        putOffNs[row] = 0;
     }
 
     /** Returns one more than the highest row in use. {@link #isFollower} tells which rows are replicated to. */

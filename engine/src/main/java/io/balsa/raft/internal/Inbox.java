@@ -462,7 +462,7 @@ public final class Inbox implements Transport.FrameHandler {
             && (received.count() > 0 || (deferred.areWaiting() && appendEntries.prevLogIndex() > core.lastIndex()))
             && deferred.defer(buffer, offset, end - offset, appendEntries.prevLogIndex(),
                 received.count() > 0 ? 0 : DeferredAppends.EMPTY, received.totalBytes())) {
-            if (received.count() == 0 && forwarded != null) { // only callers of submit wait for it
+            if (received.count() == 0 && forwarded != null) { // the copy is worth it only for callers of submit
                 deferred.keepWordOf(appendEntries.leaderCommit(), buffer, offset, end - offset);
             }
             return;

@@ -156,6 +156,17 @@ class CommitNoticesTest {
     }
 
     @Test
+    void answeredNoticesStandForThreeHeartbeatsInFour() {
+        final long before = group.network.port(1).controlFrames.get(1);
+
+        framesFor(15, 100);
+        assertEquals(before, group.network.port(1).controlFrames.get(1));
+
+        framesFor(2, 100);
+        assertEquals(before + 1, group.network.port(1).controlFrames.get(1));
+    }
+
+    @Test
     void aLostNoticeDoesNotPutTheHeartbeatOff() {
         group.runsFor(300);
         final long index = commitAt(1);

@@ -93,7 +93,7 @@ class LivingClusterTest {
     @Test
     @DisplayName("a voter that lags and has moved is found by a candidate that it has never heard of")
     void aCandidateFindsAVoterThatLagsAndHasMoved() {
-        assertTrue(simulation.runWithoutLink(1_063_240).changes() > 0);
+        assertTrue(simulation.runWithoutLink(1_063_240).committed() > 0);
     }
 
     @Test

@@ -48,7 +48,7 @@ class StalledForceTest {
         group.runsFor(200);
         group.ordersForces(ownThreads);
         promptly(group.agent(1).enableFeed(LONG)).orElseThrow();
-        group.runsFor(100);
+        group.runsFor(110); // ends between two heartbeats, which would tell of a commit
     }
 
     private StateMachine<Long> machine(int id) {
