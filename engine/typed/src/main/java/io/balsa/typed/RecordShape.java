@@ -46,7 +46,8 @@ final class RecordShape implements Shape {
             .mapToObj(place -> new StoredNames.Member(parts.component(place).getName(), parts.carriers(place)))
             .toList());
         mark = Mark.on(type);
-        marks = IntStream.range(0, shapes.length).mapToObj(place -> Mark.on(parts.component(place), parts.name(place)))
+        // Java copies a component's mark to its field, and Kotlin puts it only there.
+        marks = IntStream.range(0, shapes.length).mapToObj(place -> Mark.on(parts.field(place), parts.name(place)))
             .toList();
     }
 

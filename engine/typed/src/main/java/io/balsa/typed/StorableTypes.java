@@ -26,6 +26,7 @@ import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.UUID;
 import java.util.function.Supplier;
+import java.util.stream.Stream;
 
 import com.fasterxml.jackson.databind.JavaType;
 import com.fasterxml.jackson.databind.type.TypeFactory;
@@ -148,7 +149,7 @@ final class StorableTypes {
         }
         if (!raw.isEnum() && !raw.isRecord() && !(raw.isInterface() && raw.isSealed())) {
             throw new IllegalArgumentException(place + ": " + type.toCanonical() + " cannot be stored; use records,"
-                + " sealed interfaces of records, or the types that RecordCodec lists");
+                + " sealed interfaces of records, or the types that RecordCodec lists" + kotlinAdvice(raw));
         }
         isAnnotated |= doubts.addAll(JsonAnnotations.on(raw));
         final Shape shape = raw.isEnum() ? new EnumShape(raw) : raw.isRecord() ? record(type) : choice(type, place);
@@ -213,10 +214,17 @@ final class StorableTypes {
                         + " would be stored under one name; rename one, or give it a @JsonTypeName");
                 }
             } else {
-                throw new IllegalArgumentException(
-                    parent.getSimpleName() + " permits " + child.getName() + "; make that a record or an enum");
+                throw new IllegalArgumentException(parent.getSimpleName() + " permits " + child.getName()
+                    + "; make that a record or an enum" + kotlinAdvice(child));
             }
         }
+    }
+
+    /** Returns the end of a refusal for a class that Kotlin's compiler has marked, and "" for any other. */
+    private static String kotlinAdvice(Class<?> refused) {
+        return Stream.of(refused.getAnnotations())
+            .anyMatch(annotation -> annotation.annotationType().getName().equals("kotlin.Metadata"))
+                ? ". In Kotlin, a record is a data class with @JvmRecord" : "";
     }
 
     /** {@code isFormer} says whether the former form keeps this kind of collection. */

@@ -69,6 +69,11 @@ class RecordCodecTest {
     record Texts(char first, Map<String, List<String>> all) {
     }
 
+    sealed interface KotlinCommand {}
+
+    @kotlin.Metadata
+    static final class DataClass implements KotlinCommand {}
+
     record Loose(List<Object> things) {
     }
 
@@ -151,5 +156,12 @@ class RecordCodecTest {
         assertTrue(refusal(() -> RecordCodec.of(Loose.class)).startsWith("Loose.things: java.lang.Object cannot"));
         assertTrue(refusal(() -> RecordCodec.of(Keyed.class)).matches("Keyed.names: .* has no natural order.*"));
         assertTrue(refusal(() -> RecordCodec.of(Twins.class)).contains("stored under one name"));
+    }
+
+    @Test
+    void onlyTheRefusalOfAKotlinClassNamesJvmRecord() {
+        assertTrue(refusal(() -> RecordCodec.of(DataClass.class)).endsWith("a data class with @JvmRecord"));
+        assertTrue(refusal(() -> RecordCodec.of(KotlinCommand.class)).endsWith("a data class with @JvmRecord"));
+        assertTrue(refusal(() -> RecordCodec.of(Loose.class)).endsWith("the types that RecordCodec lists"));
     }
 }
