@@ -43,12 +43,17 @@ final class Courier implements LeaderListener {
     private void deliver() {
         try {
             TreePMap<Long, String> outbox = node.read(tickets::snapshot, TIMEOUT).outbox();
-            if (!outbox.isEmpty()) {
-                long clusterId = node.raft().status().clusterId();
+            long clusterId = node.raft().status().clusterId();
+            long delivered = 0;
+            try {
                 for (Map.Entry<Long, String> ticket : outbox.entrySet()) {
                     receiver.receive(clusterId, ticket.getKey(), ticket.getValue());
+                    delivered = ticket.getKey();
                 }
-                node.submit(new Delivered(outbox.lastKey()), TIMEOUT).orElseThrow();
+            } finally { // a receiver that often fails would otherwise get the same first tickets for ever
+                if (delivered > 0) {
+                    node.submit(new Delivered(delivered), TIMEOUT).orElseThrow();
+                }
             }
         } catch (IOException | RuntimeException e) { // an uncaught one would end the schedule
             System.getLogger("outbox").log(System.Logger.Level.WARNING, "a delivery failed, and is retried: " + e);

@@ -12,6 +12,7 @@ import java.util.Map;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.concurrent.atomic.AtomicInteger;
 
 import io.balsa.node.BalsaNode;
 import io.balsa.node.LocalGroup;
@@ -96,6 +97,24 @@ class OutboxTest {
             office.sell("cy");
             office.awaitDelivery();
             assertEquals(2, office.node.read(office.tickets::snapshot, TIMEOUT).last(), "bob had that number too");
+            assertEquals(List.of("ada", "bob", "cy"), printer.printed());
+        }
+    }
+
+    @Test
+    void theTicketsBeforeAFailureAreConfirmed(@TempDir Path dir) throws InterruptedException {
+        final AtomicBoolean isOpen = new AtomicBoolean();
+        final AtomicInteger calls = new AtomicInteger();
+        final Courier.Receiver receiver = (clusterId, number, buyer) -> {
+            if (!isOpen.get() || calls.incrementAndGet() % 2 == 0) {
+                throw new IOException("the receiver is busy");
+            }
+            printer.receive(clusterId, number, buyer);
+        };
+        try (Office office = Office.start(BalsaNode.development(dir), receiver)) {
+            List.of("ada", "bob", "cy").forEach(office::sell);
+            isOpen.set(true);
+            office.awaitDelivery();
             assertEquals(List.of("ada", "bob", "cy"), printer.printed());
         }
     }

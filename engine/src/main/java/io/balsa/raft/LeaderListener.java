@@ -9,7 +9,8 @@ import org.jspecify.annotations.NullMarked;
  * terms that began and ended meanwhile.
  *
  * <p>This is no lease: a newer leader may exist before {@link #onEnded} is called. Read the state with
- * {@link RaftNode#read}, and fence what the leader does outside the group with the term.
+ * {@link RaftNode#read}, and fence what the leader does outside the group with the term. The next leader may still
+ * repeat that work, so its receiver must also drop repeats.
  */
 @NullMarked
 @FunctionalInterface
