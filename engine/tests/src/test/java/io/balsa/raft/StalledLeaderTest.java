@@ -216,9 +216,12 @@ class StalledLeaderTest {
         applyMs[2] = FOR_GOOD_MS;
         applyMs[3] = FOR_GOOD_MS;
         group.log(1).hangs = true;
-        run(STALL_MS + 9 * ELECTION_MS); // the hung followers campaign late
+        run(STALL_MS + 3 * ELECTION_MS);
         assertEquals(List.of(new ResignationNotice(Stall.HUNG_DISK, -1, 2 * STALL_MS * 1_000_000)), notices);
-        assertTrue(leader() > 1);
+        assertTrue(leader() != 1);
+
+        // All three are unready and campaign equally late, so node 1 may win a draw and step down again.
+        group.runsUntil(() -> leader() > 1, "another leader");
     }
 
     @ParameterizedTest
