@@ -1,6 +1,7 @@
 package io.balsa.raft;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import java.time.Duration;
@@ -218,7 +219,7 @@ class StalledLeaderTest {
         group.log(1).hangs = true;
         run(STALL_MS + 3 * ELECTION_MS);
         assertEquals(List.of(new ResignationNotice(Stall.HUNG_DISK, -1, 2 * STALL_MS * 1_000_000)), notices);
-        assertTrue(leader() != 1);
+        assertFalse(group.agent(1).leadership().leads());
 
         // All three are unready and campaign equally late, so node 1 may win a draw and step down again.
         group.runsUntil(() -> leader() > 1, "another leader");
