@@ -56,6 +56,7 @@ class RemoteSeedsTest {
     /** Few seeds have a call that times out and is applied all the same. */
     @Test
     void aCommandWhoseCallTimesOutMayBeApplied() {
+        remote().run(10);
         remote().run(15);
     }
 
