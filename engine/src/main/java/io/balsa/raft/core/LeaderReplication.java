@@ -9,8 +9,6 @@ package io.balsa.raft.core;
 final class LeaderReplication {
     /** One follower gets at most this many messages of entries in a cycle, which bounds the wait of the others. */
     private static final int MAX_MESSAGES_PER_CYCLE = 32;
-    /** Notices stand for at most this many heartbeats in a row, since the transport times round trips by heartbeats. */
-    private static final int MAX_SPARED_HEARTBEATS = 3;
 
     private final RaftState state;
     private final LogTerms log;
@@ -184,8 +182,7 @@ final class LeaderReplication {
                 peers.sentNs[row] = nowNs;
             }
         } else if (peers.awaitsWordOf(row, state.commitIndex)) {
-            peers.noticeRound[row] = round;
-            peers.noticeNs[row] = nowNs;
+            peers.spared.onNotice(row, round, nowNs);
             // Unlike a heartbeat, an empty message stays behind the entries, so it need not wait for their answer.
             if (send(row, round, peers.nextIndex[row] - 1) == Effects.NOT_CONNECTED) {
                 // Heartbeats carry the commit index once the follower is back. Retries would keep an idle leader awake.
@@ -245,7 +242,7 @@ final class LeaderReplication {
         effects.sendHeartbeat(peers.id(row), state.currentTerm, round, prevLogIndex,
             prevLogIndex == 0 ? 0 : log.termAt(prevLogIndex), state.commitIndex);
         peers.heartbeatNs[row] = nowNs;
-        peers.putOffNs[row] = 0;
+        peers.spared.onHeartbeat(row);
         peers.spareNotice(row, Math.min(state.commitIndex, prevLogIndex));
         if (!peers.counts[row]) {
             // The follower needs the newest configuration to know whether its storage id has yet to be listed.
@@ -261,14 +258,8 @@ final class LeaderReplication {
      * follower with entries under way, and one that needs the readmission which comes with a heartbeat.
      */
     void onEcho(int row, long round) {
-        if (peers.noticeRound[row] != 0 && round >= peers.noticeRound[row]) {
-            peers.noticeRound[row] = 0;
-            if (peers.counts[row] && peers.matchIndex[row] == log.lastIndex()) {
-                final long laterNs = Math.clamp(peers.noticeNs[row] - peers.heartbeatNs[row], 0,
-                    MAX_SPARED_HEARTBEATS * heartbeatNs - peers.putOffNs[row]);
-                peers.heartbeatNs[row] += laterNs;
-                peers.putOffNs[row] += laterNs;
-            }
+        if (peers.spared.onEcho(row, round) && peers.counts[row] && peers.matchIndex[row] == log.lastIndex()) {
+            peers.heartbeatNs[row] = peers.spared.putOff(row, peers.heartbeatNs[row], heartbeatNs);
         }
     }
 

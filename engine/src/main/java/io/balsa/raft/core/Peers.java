@@ -60,15 +60,11 @@ final class Peers implements Rows.Table {
     final long[] awaitedIndex = new long[Rows.MAX];
     /** The peer needs no further notice of commits up to this index. */
     final long[] toldIndex = new long[Rows.MAX];
-    /** The {@linkplain Rounds round} of the last notice, or 0 once it is answered. */
-    final long[] noticeRound = new long[Rows.MAX];
-    /** When that notice was sent. */
-    final long[] noticeNs = new long[Rows.MAX];
-    /** By how much notices have put the peer's next heartbeat off. */
-    final long[] putOffNs = new long[Rows.MAX];
+    final SparedHeartbeats spared;
 
     Peers(Rows rows) {
         this.rows = rows;
+        spared = new SparedHeartbeats(rows);
         rows.register(this);
     }
 
@@ -96,9 +92,6 @@ final class Peers implements Rows.Table {
         advancedNs[row] = 0;
         awaitedIndex[row] = 0;
         toldIndex[row] = 0;
-        noticeRound[row] = 0;
-        noticeNs[row] = 0;
-        putOffNs[row] = 0;
     }
 
     /** Returns one more than the highest row in use. {@link #isFollower} tells which rows are replicated to. */
@@ -142,7 +135,7 @@ final class Peers implements Rows.Table {
         Arrays.fill(advancedNs, longAgoNs);
         Arrays.fill(awaitedIndex, 0);
         Arrays.fill(toldIndex, 0);
-        Arrays.fill(noticeRound, 0);
+        spared.resetForNewTerm();
     }
 
     /**
