@@ -5,8 +5,13 @@ package io.balsa.raft.core;
  * that could not lets the others campaign first.
  */
 final class Readiness {
-    /** Election timeouts that others are given to campaign before a server that is not ready. */
-    private static final int HANDICAP = 4;
+    /** Election timeouts that others are given to campaign before a server whose state machine lags. */
+    private static final int MACHINE_HANDICAP = 3;
+    /**
+     * The same for a full or stuck disk. It is longer by the spread of the election timers, since a leader with such a
+     * disk would step down again.
+     */
+    private static final int DISK_HANDICAP = MACHINE_HANDICAP + 1;
 
     private final RaftState state;
     private final Election election;
@@ -42,6 +47,9 @@ final class Readiness {
      * others is pointless. The delay is finite, since all may be unready.
      */
     long handicapNs(long nowNs) {
-        return isReady(nowNs) || election.hasNoRival() ? 0 : HANDICAP * timeoutNs;
+        if (isReady(nowNs) || election.hasNoRival()) {
+            return 0;
+        }
+        return (ownDisk.isFullOrStuck(nowNs) ? DISK_HANDICAP : MACHINE_HANDICAP) * timeoutNs;
     }
 }

@@ -43,14 +43,24 @@ class ReadinessTest {
         state.commitIndex = 1;
         readiness.poll(START_NS);
         assertEquals(0, readiness.handicapNs(START_NS + TIMEOUT_NS - 1));
-        assertEquals(4 * TIMEOUT_NS, readiness.handicapNs(START_NS + TIMEOUT_NS));
+        assertEquals(3 * TIMEOUT_NS, readiness.handicapNs(START_NS + TIMEOUT_NS));
         log.append(1, 2);
         election.onCandidate(2, 2, 1);
-        assertEquals(4 * TIMEOUT_NS, readiness.handicapNs(START_NS + TIMEOUT_NS));
+        assertEquals(3 * TIMEOUT_NS, readiness.handicapNs(START_NS + TIMEOUT_NS));
         election.onCandidate(2, 1, 1);
         assertEquals(0, readiness.handicapNs(START_NS + TIMEOUT_NS));
         election.heardFromLeader(START_NS);
-        assertEquals(4 * TIMEOUT_NS, readiness.handicapNs(START_NS + TIMEOUT_NS));
+        assertEquals(3 * TIMEOUT_NS, readiness.handicapNs(START_NS + TIMEOUT_NS));
+    }
+
+    @Test
+    void aFullOrStuckDiskDelaysTheCampaignByATimeoutMoreThanAMachineThatLags() {
+        state.commitIndex = 1;
+        readiness.poll(START_NS);
+        assertEquals(3 * TIMEOUT_NS, readiness.handicapNs(START_NS + STALL_NS - 1));
+        assertEquals(4 * TIMEOUT_NS, readiness.handicapNs(START_NS + STALL_NS));
+        disk.fill(true, START_NS);
+        assertEquals(4 * TIMEOUT_NS, readiness.handicapNs(START_NS + STALL_NS - 1));
     }
 
     @Test

@@ -1,7 +1,6 @@
 package io.balsa.raft;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
-import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import java.time.Duration;
@@ -217,12 +216,9 @@ class StalledLeaderTest {
         applyMs[2] = FOR_GOOD_MS;
         applyMs[3] = FOR_GOOD_MS;
         group.log(1).hangs = true;
-        run(STALL_MS + 3 * ELECTION_MS);
+        run(STALL_MS + 9 * ELECTION_MS); // the hung followers campaign late
         assertEquals(List.of(new ResignationNotice(Stall.HUNG_DISK, -1, 2 * STALL_MS * 1_000_000)), notices);
-        assertFalse(group.agent(1).leadership().leads());
-
-        // All three are unready and campaign equally late, so node 1 may win a draw and step down again.
-        group.runsUntil(() -> leader() > 1, "another leader");
+        assertTrue(leader() > 1);
     }
 
     @ParameterizedTest
