@@ -1,6 +1,7 @@
 package io.balsa.raft;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertInstanceOf;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
@@ -10,6 +11,7 @@ import java.util.concurrent.CompletableFuture;
 
 import io.balsa.raft.core.Role;
 import io.balsa.raft.spi.Codec;
+import io.balsa.raft.spi.RaftLog;
 import io.balsa.raft.spi.StateMachine;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -20,8 +22,7 @@ class CommitNoticesTest {
     private static final Duration LONG = Duration.ofSeconds(15);
     private static final byte[] COMMAND = {1, 2, 3};
 
-    private final AgentGroup group = new AgentGroup(3, 1024, 1 << 10, 1 << 20, this::machine,
-        config -> config.heartbeatInterval(Duration.ofMillis(400)).electionTimeout(Duration.ofMillis(1200)));
+    private final AgentGroup group = newGroup();
     private long applyMs;
 
     CommitNoticesTest() {
@@ -33,6 +34,12 @@ class CommitNoticesTest {
         group.ordersForces(false);
         group.runsFor(500);
         awaitHeartbeat();
+    }
+
+    /** Returns a group at level 1, which has no sessions. */
+    private AgentGroup newGroup() {
+        return new AgentGroup(3, 1024, 1 << 10, 1 << 20, this::machine,
+            config -> config.heartbeatInterval(Duration.ofMillis(400)).electionTimeout(Duration.ofMillis(1200)));
     }
 
     private StateMachine<Long> machine(int id) {
@@ -141,6 +148,34 @@ class CommitNoticesTest {
         group.runsFor(20);
 
         assertEquals(before, framesTo(2));
+    }
+
+    @Test
+    void aCommandThatWaitsForALevelHoldsNoNoticeBack() {
+        final AgentGroup old = newGroup();
+        old.elect(1);
+        old.runsFor(500);
+        old.runsUntil(old.agent(1).look(() -> 1, Reading.LEADER)::isDone, "the read");
+        final CompletableFuture<?> waiting = old.agent(1).submit(COMMAND, LONG);
+
+        final AgentGroup.Answers answers = AgentGroup.offer(old.agent(1), 1, 8);
+        old.runsUntil(() -> answers.committed == 1, "the reply");
+        old.runsFor(3);
+
+        assertFalse(waiting.isDone());
+        assertEquals(answers.lastReply, old.agent(2).status().appliedIndex());
+    }
+
+    @Test
+    void aCommandThatWaitsForDiskSpaceHoldsNoNoticeBack() {
+        final long index = commitAt(1);
+        group.log(1).room = RaftLog.Room.DISK_FULL;
+
+        final CompletableFuture<?> waiting = group.agent(1).submit(COMMAND, LONG);
+        group.runsFor(3);
+
+        assertFalse(waiting.isDone());
+        assertEquals(index, appliedAt(2));
     }
 
     @Test
