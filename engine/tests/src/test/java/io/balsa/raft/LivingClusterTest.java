@@ -90,9 +90,10 @@ class LivingClusterTest {
         assertTrue(simulation.runWithoutLink(1_055_864).changes() > 0);
     }
 
+    /** The fault that this seed found, a moved voter that no candidate reaches, is in {@link PeerAddressesTest}. */
     @Test
-    @DisplayName("a voter that lags and has moved is found by a candidate that it has never heard of")
-    void aCandidateFindsAVoterThatLagsAndHasMoved() {
+    @DisplayName("the group commits while all changes wait for a newcomer whose disk is full")
+    void aNewcomerWithAFullDiskHoldsUpOnlyChanges() {
         assertTrue(simulation.runWithoutLink(1_063_240).committed() > 0);
     }
 

@@ -1,6 +1,13 @@
 package io.balsa.raft;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertInstanceOf;
+
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.UnaryOperator;
+import java.util.stream.IntStream;
 
 import io.balsa.raft.internal.peer.Links;
 import io.balsa.raft.spi.Storage;
@@ -15,13 +22,17 @@ import org.junit.jupiter.api.Test;
 class PeerAddressesTest {
     /** Node 1 leads, and all know where the others are. */
     private static AgentGroup group(int nodes) {
+        return group(nodes, MemoryStorage::reopened);
+    }
+
+    private static AgentGroup group(int nodes, UnaryOperator<MemoryStorage> storage) {
         final AgentGroup group = new AgentGroup(nodes, 64, 256, 64 << 10, id -> new Ledger(0));
         for (int id = 1; id <= nodes; id++) {
             group.network.port(id).at = "host" + id;
             for (int peer = 1; peer <= nodes; peer++) {
                 group.network.port(id).locate(peer, "host" + peer);
             }
-            group.restarts(id, new Ledger(0));
+            group.restarts(id, new Ledger(0), storage);
         }
         group.elect(1);
         group.runsFor(1_000);
@@ -76,6 +87,33 @@ class PeerAddressesTest {
         group.network.port(3).locate(2, "former");
         group.restarts(1, new Ledger(0), storage -> storage.wipedAs(Storage.Standing.VOTE_LOST));
         group.runsUntil(() -> group.agent(2).status().leaderId() > 1, "node 2 or 3 leads");
+    }
+
+    @Test
+    void aVoterThatLagsAndHasMovedElectsACandidateThatItsLogDoesNotList() {
+        final AgentGroup group = group(4, storage -> storage.reopenedAtLevel(2));
+        complete(group, Change.remove(4));
+        IntStream.of(1, 2, 4).forEach(peer -> group.network.cut(3, peer));
+        complete(group, Change.replace(1, 4, "host4"));
+        group.stops(1);
+        group.restarts(2, new Ledger(0), storage -> storage.wipedAs(Storage.Standing.VOTE_LOST));
+        group.runsFor(2_000);
+        assertFalse(group.agent(4).leadership().leads());
+        assertEquals(Optional.empty(), group.agent(3).status().members().membership().find(4));
+
+        group.network.port(3).at = "elsewhere";
+        group.restarts(3, new Ledger(0));
+        group.network.port(3).locate(4, "");
+        group.network.heal();
+
+        group.runsUntil(() -> group.agent(3).status().leaderId() == 4, "node 3 follows node 4");
+    }
+
+    private static void complete(AgentGroup group, Change change) {
+        final CompletableFuture<ChangeOutcome> outcome = group.agent(1).change(change);
+        group.runsUntil(outcome::isDone, "the change is answered");
+        assertInstanceOf(ChangeOutcome.Done.class, outcome.join());
+        group.runsFor(1_000);
     }
 
     @Test
