@@ -9,6 +9,7 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.atomic.AtomicBoolean;
@@ -17,6 +18,9 @@ import java.util.concurrent.atomic.AtomicInteger;
 import io.balsa.node.BalsaNode;
 import io.balsa.node.LocalGroup;
 import io.balsa.node.Restore;
+import io.balsa.raft.Feed;
+import io.balsa.raft.LookOutcome;
+import io.balsa.raft.Reading;
 import io.balsa.raft.testkit.FreePorts;
 import io.balsa.typed.TypedNode;
 import org.junit.jupiter.api.Test;
@@ -43,11 +47,17 @@ class OutboxTest {
 
         void sell(String buyer) { assertTrue(node.submit(new Sell(buyer), TIMEOUT).orElseThrow()); }
 
-        void awaitDelivery() throws InterruptedException {
-            while (!node.read(tickets::snapshot, TIMEOUT).outbox().isEmpty()) {
-                Thread.sleep(10);
+        /** Uses the feed only to wait for the next command. */
+        void awaitDelivery() {
+            node.enableFeed(TIMEOUT).orElseThrow();
+            while (node.look(this::isDelivered, Reading.ANYWHERE, TIMEOUT) instanceof LookOutcome.Seen<Boolean> seen
+                && !seen.value()) {
+                node.feed(Feed.Position.after(seen.index()), 1 << 10, TIMEOUT);
             }
+            assertTrue(node.read(this::isDelivered, TIMEOUT));
         }
+
+        private boolean isDelivered() { return tickets.snapshot().outbox().isEmpty(); }
 
         @Override public void close() { node.close(); }
     }
@@ -81,7 +91,33 @@ class OutboxTest {
     }
 
     @Test
-    void aNumberThatARestoredGroupIssuesAgainIsPrinted(@TempDir Path dir) throws InterruptedException {
+    void aLateCallOfAnOldCourierPrintsNothing(@TempDir Path dir) throws InterruptedException {
+        final CountDownLatch sent = new CountDownLatch(1);
+        final CompletableFuture<Boolean> overtaken = new CompletableFuture<>();
+        final CountDownLatch arrived = new CountDownLatch(1);
+        final Courier.Receiver late = (clusterId, number, buyer) -> {
+            sent.countDown();
+            overtaken.join();
+            printer.receive(clusterId, number, buyer);
+            arrived.countDown();
+        };
+        try (Office office = Office.start(BalsaNode.development(dir), late)) {
+            office.sell("ada");
+            sent.await();
+            office.node.raft().addLeaderListener(new Courier(office.node, office.tickets, printer));
+            office.sell("bob");
+            office.awaitDelivery();
+
+            overtaken.complete(true);
+            arrived.await();
+            office.sell("cy");
+            office.awaitDelivery();
+            assertEquals(List.of("ada", "bob", "cy"), printer.printed());
+        }
+    }
+
+    @Test
+    void aNumberThatARestoredGroupIssuesAgainIsPrinted(@TempDir Path dir) {
         final Path backup = dir.resolve("backup");
         try (Office office = Office.start(BalsaNode.development(dir.resolve("old")), printer)) {
             office.sell("ada");
@@ -102,7 +138,7 @@ class OutboxTest {
     }
 
     @Test
-    void theTicketsBeforeAFailureAreConfirmed(@TempDir Path dir) throws InterruptedException {
+    void theTicketsBeforeAFailureAreConfirmed(@TempDir Path dir) {
         final AtomicBoolean isOpen = new AtomicBoolean();
         final AtomicInteger calls = new AtomicInteger();
         final Courier.Receiver receiver = (clusterId, number, buyer) -> {
