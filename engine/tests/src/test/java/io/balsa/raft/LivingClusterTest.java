@@ -90,10 +90,10 @@ class LivingClusterTest {
         assertTrue(simulation.runWithoutLink(1_055_864).changes() > 0);
     }
 
-    /** The fault that this seed found, a moved voter that no candidate reaches, is in {@link PeerAddressesTest}. */
+    /** {@link PeerAddressesTest} stages that case. This run ends no change, since its newcomer's disk stays full. */
     @Test
-    @DisplayName("the group commits while all changes wait for a newcomer whose disk is full")
-    void aNewcomerWithAFullDiskHoldsUpOnlyChanges() {
+    @DisplayName("the seed in which no candidate reached a moved voter keeps every promise")
+    void theSeedOfTheMovedVoterKeepsEveryPromise() {
         assertTrue(simulation.runWithoutLink(1_063_240).committed() > 0);
     }
 
