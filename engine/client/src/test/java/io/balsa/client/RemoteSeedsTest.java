@@ -53,11 +53,16 @@ class RemoteSeedsTest {
         remote().run(10);
     }
 
-    /** Few seeds have a call that times out and is applied all the same. */
+    /**
+     * Few seeds have a call that times out and is applied all the same. Seed 108 has one in its first 80 ms, where a
+     * change of the engine's timing is least likely to move it.
+     */
     @Test
     void aCommandWhoseCallTimesOutMayBeApplied() {
         remote().run(10);
         remote().run(15);
+        remote().run(68);
+        remote().run(108);
     }
 
     @Test
