@@ -66,10 +66,17 @@ final class NodeSettingsTest {
         assertTrue(print(0, REQUIRED + "log-writer = calls").replaceAll(" +", " ").contains("log-writer = calls # "));
     }
 
+    /** Other warnings depend on the account and the machine, so the test causes one of its own. */
     @Test
-    void whatIsPrintedIsASettingsFile() throws IOException {
-        final String first = print(0, REQUIRED + "members = 1=a:1,2=b:1", "--rebuild");
-        assertEquals(first.replaceAll(" +# .*", ""), print(0, first).replaceAll(" +# .*", ""));
+    void stdoutIsASettingsFileDespiteWarnings() throws IOException {
+        final ByteArrayOutputStream first = new ByteArrayOutputStream();
+        final ByteArrayOutputStream second = new ByteArrayOutputStream();
+        final ByteArrayOutputStream warnings = new ByteArrayOutputStream();
+        printTo(first, warnings, 0, REQUIRED + "members = 1=a:1,2=b:1\nadvertise = 0.0.0.0:7001", "--rebuild");
+        assertTrue(warnings.toString(UTF_8).contains("warning: this node advertises"), () -> warnings.toString(UTF_8));
+
+        printTo(second, warnings, 0, first.toString(UTF_8));
+        assertEquals(first.toString(UTF_8).replaceAll(" +# .*", ""), second.toString(UTF_8).replaceAll(" +# .*", ""));
     }
 
     @Test
@@ -179,22 +186,29 @@ final class NodeSettingsTest {
         return dir.resolve("node.conf");
     }
 
+    /** Returns stdout and stderr together, which may include warnings of this account and machine. */
     private String print(int status, String settings, String... options) throws IOException {
+        final ByteArrayOutputStream said = new ByteArrayOutputStream();
+        printTo(said, said, status, settings, options);
+        return said.toString(UTF_8);
+    }
+
+    private void printTo(ByteArrayOutputStream stdout, ByteArrayOutputStream stderr, int status, String settings,
+                         String... options)
+        throws IOException {
         environment.put("BALSA_NODE_CONFIG", Files.writeString(file(), settings).toString());
         final CommandLine balsa = Main.commandLine("node");
         balsa.getSubcommands().get("node").getCommandSpec().preprocessor(new NodeSettings(environment));
-        final ByteArrayOutputStream said = new ByteArrayOutputStream();
         final PrintStream out = System.out;
         final PrintStream err = System.err;
-        System.setOut(new PrintStream(said, true, UTF_8));
-        System.setErr(System.out);
+        System.setOut(new PrintStream(stdout, true, UTF_8));
+        System.setErr(new PrintStream(stderr, true, UTF_8));
         try {
             assertEquals(status, balsa.execute(Stream.concat(Stream.of("node", "--print-config"), Stream.of(options))
-                .toArray(String[]::new)), () -> said.toString(UTF_8));
+                .toArray(String[]::new)), () -> stderr.toString(UTF_8));
         } finally {
             System.setOut(out);
             System.setErr(err);
         }
-        return said.toString(UTF_8);
     }
 }
