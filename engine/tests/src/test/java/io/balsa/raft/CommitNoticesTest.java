@@ -13,6 +13,7 @@ import io.balsa.raft.core.Role;
 import io.balsa.raft.spi.Codec;
 import io.balsa.raft.spi.RaftLog;
 import io.balsa.raft.spi.StateMachine;
+import io.balsa.raft.wire.TimeoutNowDecoder;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -174,6 +175,20 @@ class CommitNoticesTest {
         final CompletableFuture<?> waiting = group.agent(1).submit(COMMAND, LONG);
         group.runsFor(3);
 
+        assertFalse(waiting.isDone());
+        assertEquals(index, appliedAt(2));
+    }
+
+    @Test
+    void aCommandThatWaitsForATransferHoldsNoNoticeBack() {
+        group.network.port(1).holdsTemplate = TimeoutNowDecoder.TEMPLATE_ID;
+        final CompletableFuture<?> transfer = group.agent(1).handOver(3);
+        final long index = commitAt(1);
+
+        final CompletableFuture<?> waiting = group.agent(1).submit(COMMAND, LONG);
+        group.runsFor(3);
+
+        assertFalse(transfer.isDone());
         assertFalse(waiting.isDone());
         assertEquals(index, appliedAt(2));
     }
