@@ -56,7 +56,7 @@ class LifecycleTest {
             final String message = assertThrows(TransportException.class,
                 () -> AeronTransport.open(config(members))).getMessage();
             assertEquals("UDP port " + own.port() + " on 127.0.0.1 is in use; stop the process that has it or choose "
-                + "another port", message);
+                + "another port (a member also takes the port after its own)", message);
         }
         assertEquals(List.of(), leftovers());
         AeronTransport.open(config(members)).close();
@@ -71,7 +71,7 @@ class LifecycleTest {
             final String message = assertThrows(TransportException.class,
                 () -> AeronTransport.open(config(members))).getMessage();
             assertEquals("UDP port " + second + " on 127.0.0.1 is in use; stop the process that has it or choose "
-                + "another port", message);
+                + "another port (a member also takes the port after its own)", message);
         }
         assertEquals(List.of(), leftovers());
         AeronTransport.open(config(members)).close();

@@ -70,6 +70,7 @@ public record SocketBuffers(int receive, int send) {
 
     private static TransportException portInUse(Endpoint bind, Exception cause) {
         return new TransportException("UDP port " + bind.port() + " on " + bind.host()
-            + " is in use; stop the process that has it or choose another port", cause);
+            + " is in use; stop the process that has it or choose another port"
+            + " (a member also takes the port after its own)", cause);
     }
 }

@@ -60,14 +60,19 @@ final class Drops {
     /** Returns the cause and remedy to log for {@code reason}, or empty for {@code STALE}. */
     private Optional<String> advice(DropReason reason) {
         return switch (reason) {
-            case UNSEALED -> Optional.of("the sender uses no " + kind + " key. If it belongs here, give it the key");
+            case UNSEALED -> Optional.of("the sender uses no " + kind + " key. " + remedy("give it the key"));
             case WRONG_KEY -> Optional.of("the sender uses a " + kind + " key that this process lacks (here: " + key
-                + "). If it belongs here, "
-                + (kind.equals("client") ? "list the client's key at the port" : "give both the same key"));
+                + "). " + remedy("list the client's key at the port"));
             case DAMAGED -> Optional.of("they were cut, altered or forged. Check the network from that host");
             case MISDIRECTED -> Optional.of("another node or cluster than the expected one answers there. Check the "
                 + "members' ids and addresses, and the cluster's name");
             case STALE -> Optional.empty(); // every restart causes some
         };
+    }
+
+    /** Returns what to do about a sender's key. A client that calls a member's port must not get the cluster key. */
+    private String remedy(String forClientKey) {
+        return kind.equals("client") ? "If it belongs here, " + forClientKey
+            : "If it belongs to the cluster, give both the same key; a remote client must call a client port instead";
     }
 }
