@@ -86,7 +86,7 @@ public sealed interface SubmitOutcome<R extends @Nullable Object> {
         /** The time ran out while this member led with a full disk. */
         DISK_FULL("the leader's disk is full; free some space"),
         /** The node is stopping, is closed or has stopped; or the {@link CommandStream} is closed or has ended. */
-        STOPPED("the node or the stream has stopped"),
+        STOPPED("the node or the stream has stopped; if a stream has failed, its failure() says why"),
         /** The calling thread was interrupted. */
         INTERRUPTED("the caller was interrupted");
 
@@ -105,7 +105,7 @@ public sealed interface SubmitOutcome<R extends @Nullable Object> {
         /** The caller's time ran out, or the leader had no memory for the command, which ends the call early. */
         TIMEOUT("the time ran out"),
         /** The node or the {@link CommandStream} stopped while the command was under way. */
-        STOPPED("the node or the stream has stopped"),
+        STOPPED("the node or the stream has stopped; if a stream has failed, its failure() says why"),
         /** The calling thread was interrupted. */
         INTERRUPTED("the caller was interrupted"),
         /** The group has no such session. An earlier attempt may have been applied; no later one will be. */
