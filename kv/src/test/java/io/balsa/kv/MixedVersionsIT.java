@@ -163,9 +163,9 @@ class MixedVersionsIT {
         assertLinksAnswerEachOther(commit);
     }
 
-    /** Stands apart so that {@code .ci/run} builds only three former versions. */
+    /** Stands apart so that {@code .ci/run} builds only four former versions. */
     @ParameterizedTest
-    @ValueSource(strings = {"5df88623", "b8e52cdb"})
+    @ValueSource(strings = {"5df88623", "b8e52cdb", "e4ef2f68"})
     void theLinksOfOlderReleasesAnswerToo(String commit) throws Exception {
         assertLinksAnswerEachOther(commit);
     }
@@ -203,7 +203,7 @@ class MixedVersionsIT {
 
     @Test
     @DisplayName("1.3.0 blocks a raise by name, can return before it, and is fenced after it")
-    void theLastReleaseKnowsOnlyVersionZero() throws Exception {
+    void levelNineWithoutVersionsKnowsOnlyVersionZero() throws Exception {
         buildTheFormerVersion("e4ef2f68");
         final int first = FreePorts.neighbours(9);
         final List<String> ports = CountingMember.clientPorts(first);
@@ -303,6 +303,13 @@ class MixedVersionsIT {
 
     @ParameterizedTest(name = "with a cluster key: {0}")
     @ValueSource(booleans = {false, true})
+    @DisplayName("e4ef2f68 and today's version exchange large values, snapshots, leadership and directories")
+    void anOlderReleaseServesInOneGroup(boolean sealed) throws Exception {
+        assertServesTogetherAndUpgraded("e4ef2f68", 9, sealed);
+    }
+
+    @ParameterizedTest(name = "with a cluster key: {0}")
+    @ValueSource(booleans = {false, true})
     @DisplayName("the last release and today's version exchange large values, snapshots, leadership and directories")
     void theLastReleaseServesInOneGroup(boolean sealed) throws Exception {
         assertServesTogetherAndUpgraded(lastRelease(), 9, sealed);
@@ -329,6 +336,12 @@ class MixedVersionsIT {
     @DisplayName("at its level, a release finds all data in directories in which today's version was killed under load")
     void aKilledGroupReturnsToARelease(String commit, int level) throws Exception {
         assertKilledGroupReturns(commit, level);
+    }
+
+    @Test
+    @DisplayName("the last release finds all data in directories in which today's version was killed under load")
+    void theLastReleaseTakesAKilledGroupBack() throws Exception {
+        assertKilledGroupReturns(lastRelease(), 9);
     }
 
     private void assertKilledGroupReturns(String commit, int level) throws Exception {

@@ -36,7 +36,7 @@ final class LevelEightMessages {
             line("leader-count", count.buffer(), count.limit()));
     }
 
-    private static String line(String name, DirectBuffer frame, int length) {
+    static String line(String name, DirectBuffer frame, int length) {
         return name + " " + HexFormat.of().formatHex(frame.byteArray(), 0, length) + " " + read(frame);
     }
 

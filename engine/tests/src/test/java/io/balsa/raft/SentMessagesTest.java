@@ -19,8 +19,9 @@ import org.junit.jupiter.api.Test;
 class SentMessagesTest {
     private static final int HEADER = 8;
 
-    private final List<String> recorded = Stream.of("f1143fa", "98f7ee6", "fcb8a450", "5df88623", "b8e52cdb")
-        .flatMap(SentMessagesTest::recorded).toList();
+    private final List<String> recorded =
+        Stream.of("f1143fa", "98f7ee6", "fcb8a450", "5df88623", "b8e52cdb", "7d278b01")
+            .flatMap(SentMessagesTest::recorded).toList();
 
     private static Stream<String> recorded(String commit) {
         try (InputStream lines = SentMessagesTest.class.getResourceAsStream("/" + commit + "/messages.txt")) {
@@ -33,7 +34,7 @@ class SentMessagesTest {
     @Test
     @DisplayName("each recorded message is read to the same values")
     void theyAreReadAsBefore() {
-        assertEquals(10 + 7 + 13 + 2 + 4, recorded.size());
+        assertEquals(10 + 7 + 13 + 2 + 4 + 2, recorded.size());
         for (final String line : recorded) {
             final String[] words = line.split(" ", 3);
             final List<String> now =
@@ -55,8 +56,8 @@ class SentMessagesTest {
     @DisplayName("each message is written so that programs of those commits read the same values")
     void theyAreWrittenSoThatFormerProgramsReadThem() {
         final List<String> written = Stream.of(SentMessages.written(), LevelTwoMessages.written(),
-            LevelFiveMessages.written(), LevelEightMessages.written(), NoticeMessages.written())
-            .flatMap(List::stream).toList();
+            LevelFiveMessages.written(), LevelEightMessages.written(), NoticeMessages.written(),
+            RaiseMessages.written()).flatMap(List::stream).toList();
         assertEquals(recorded.size(), written.size());
         for (int i = 0; i < recorded.size(); i++) {
             final UnsafeBuffer before = bytes(recorded.get(i));

@@ -12,17 +12,18 @@ import java.util.HexFormat;
 import java.util.List;
 import java.util.stream.Stream;
 
+import io.balsa.client.internal.admin.VersionMessages;
 import org.junit.jupiter.api.Test;
 
 /** Reads and writes the messages between clients and ports of former versions. */
 class SentMessagesTest {
     private final List<String> recorded = new ArrayList<>();
     private final List<SentMessage> samples =
-        Stream.of(SentMessages.all(), LevelEightMessages.all(), PortListMessages.all(), PollMessages.all())
-            .flatMap(List::stream).toList();
+        Stream.of(SentMessages.all(), LevelEightMessages.all(), PortListMessages.all(), PollMessages.all(),
+            VersionMessages.all()).flatMap(List::stream).toList();
 
     SentMessagesTest() throws IOException {
-        for (final String commit : List.of("fcb8a450", "5df88623", "b8e52cdb", "e4ef2f68")) {
+        for (final String commit : List.of("fcb8a450", "5df88623", "b8e52cdb", "e4ef2f68", "7d278b01")) {
             recorded.addAll(Files.readAllLines(Path.of("src/test/resources", commit, "messages.txt")));
         }
     }
