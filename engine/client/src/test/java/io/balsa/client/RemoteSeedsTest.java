@@ -1,5 +1,7 @@
 package io.balsa.client;
 
+import static org.junit.jupiter.api.Assertions.assertDoesNotThrow;
+
 import java.util.function.Supplier;
 
 import io.balsa.raft.spi.Codec;
@@ -12,6 +14,8 @@ import io.balsa.raft.testkit.Simulation;
 import io.balsa.raft.testkit.Simulation.Feature;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 /** Clients that are no members under all the simulator's faults, while members come and go. */
 class RemoteSeedsTest {
@@ -48,9 +52,12 @@ class RemoteSeedsTest {
         Seeds.play(remote(), 30_000_000, Long.getLong("seeds", 3), line -> {});
     }
 
-    @Test
-    void aStreamWaitsForTheFirstCommitOfANewLeader() {
-        remote().run(10);
+    @ParameterizedTest(name = "seed {0} once found: {1}")
+    @CsvSource(delimiter = '|', textBlock = """
+        10 | a new leader ended a stream as not upgraded before its first commit
+        """)
+    void aSeedThatFoundAFaultHolds(long seed, String fault) {
+        assertDoesNotThrow(() -> remote().run(seed), fault);
     }
 
     /**

@@ -98,16 +98,21 @@ class ClusterTimeTest {
         }
     }
 
-    @ParameterizedTest(name = "seed {0}: {1}")
-    @CsvSource({
-        "1010699, the leader wakes in time for a timer",
-        "1030326, an old configuration replaces the addresses that two members had from handshakes",
-        "4000640, leader and follower look for each other at former addresses",
-        "4001559, a learner that has moved addresses a former incarnation of the leader",
-        "4003553, a rebuilt server hears the term of a removed one",
-        "4005449, learners whose logs take little at once catch up in time"})
-    void aSeedThatFoundAFaultHolds(long seed, String fault) {
-        assertTrue(simulation.runWithoutLink(seed).committed() > 0, fault);
+    @ParameterizedTest(name = "seed {0} once found: {2}")
+    @CsvSource(delimiter = '|', textBlock = """
+        # seed  | link  | fault
+        1010699 | false | the leader woke up to a millisecond late for a timer
+        1030326 | false | an old configuration replaced the addresses that two members had from handshakes
+        4000640 | false | leader and follower looked for each other at former addresses
+        4001559 | false | a learner that had moved addressed a former incarnation of the leader
+        4003553 | false | a rebuilt server waited for the term of a removed one
+        4005449 | false | learners whose logs took little at once caught up too late
+        9028997 | true  | a check expected the timer of a member that was removed before it was due
+        9036952 | true  | a check expected all timers after all members but one were removed
+        9072602 | true  | a learner that had moved was told that it was out, by an uncommitted membership
+        """)
+    void aSeedThatFoundAFaultHolds(long seed, boolean hasLink, String fault) {
+        assertTrue((hasLink ? simulation.run(seed) : simulation.runWithoutLink(seed)).committed() > 0, fault);
     }
 
     @ParameterizedTest(name = "seed {0}: {1}")
@@ -118,19 +123,6 @@ class ClusterTimeTest {
         "142, a timer stood still after the clocks were corrected"})
     void aSeedThatFoundAWrongLifetimeHolds(long seed, String fault) {
         assertTrue(simulation.run(seed).committed() > 0, fault);
-    }
-
-    @Test
-    void aLearnerThatMovedIsToldOfNoUncommittedNaming() {
-        assertTrue(simulation.run(9_072_602).committed() > 0);
-    }
-
-    @ParameterizedTest(name = "seed {0}: {1}")
-    @CsvSource({
-        "9028997, a member is removed before its timer is due",
-        "9036952, all members but one are removed before their timers are due"})
-    void noTimerIsExpectedOfARemovedServer(long seed, String story) {
-        assertTrue(simulation.run(seed).committed() > 0, story);
     }
 
     /** Three servers and their machines. */

@@ -1,5 +1,7 @@
 package io.balsa.raft;
 
+import static org.junit.jupiter.api.Assertions.assertDoesNotThrow;
+
 import java.util.SplittableRandom;
 import java.util.stream.LongStream;
 
@@ -94,9 +96,12 @@ class LinkTrialTest {
             .forEach(LinkTrialTest::play);
     }
 
-    @Test
-    void aRestartedFollowerIsOfferedTheSnapshotAtOnce() {
-        play(38);
+    @ParameterizedTest(name = "seed {0} once found: {1}")
+    @CsvSource(delimiter = '|', textBlock = """
+        38 | a restarted follower waited an election timeout for its snapshot
+        """)
+    void aSeedThatFoundAFaultHolds(long seed, String fault) {
+        assertDoesNotThrow(() -> play(seed), fault);
     }
 
     private static void play(long seed) {

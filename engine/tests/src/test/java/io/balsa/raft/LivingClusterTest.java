@@ -6,10 +6,13 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import java.util.List;
 
 import io.balsa.raft.testkit.Seeds;
+import io.balsa.raft.testkit.SimReport;
 import io.balsa.raft.testkit.Simulation;
 import org.junit.jupiter.api.DisplayName;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 /**
  * Groups whose members change all the time, in the same bad world as those of {@link SimulatorTest}. {@code -Dseed=N}
@@ -22,6 +25,10 @@ class LivingClusterTest {
     private final Simulation<Long> simulation = Simulation.ofRegisters().withGroupSizes(1, 3, 3, 3, 4, 5)
         .withNewcomers(3)
         .withReplay(seed -> "mvn -q -pl engine/tests -am verify -Dtest=LivingClusterTest -Dseed=" + seed);
+
+    private enum Count {
+        COMMITTED, CHANGES, INSTALLED
+    }
 
     @Test
     void aFewSeedsKeepEveryPromise() throws InterruptedException {
@@ -41,72 +48,30 @@ class LivingClusterTest {
         Seeds.play(simulation, 1_000_000, Long.getLong("seeds", SOAK_SEEDS), System.out::println);
     }
 
-    /** Nobody told it where the leader is, nor the leader where it is: it was left out for good. */
-    @Test
-    @DisplayName("a learner that lost its directory, and moved, finds the leader though it knows only two that follow")
-    void aLearnerThatLostItsDirectoryAndMovedFindsTheLeader() {
-        assertTrue(simulation.runWithoutLink(700_247).changes() > 0);
-    }
-
-    @Test
-    @DisplayName("a change of members that waits for room on the leader's disk goes on when there is some, not later")
-    void aChangeGoesOnWhenTheDiskHasRoom() {
-        assertTrue(simulation.runWithoutLink(2_003_582).committed() > 0);
-    }
-
-    @Test
-    @DisplayName("a removed server joins with an empty directory, and votes in a term in which its former one did")
-    void aServerUnderAnOldIdVotesAsAnother() {
-        assertTrue(simulation.runWithoutLink(2_012_193).changes() > 0);
-    }
-
-    @Test
-    @DisplayName("a newcomer that begins anew does not become a voter before the group knows its new directory")
-    void aNewcomerThatBeginsAnewIsNamedBeforeItVotes() {
-        assertTrue(simulation.runWithoutLink(2_016_315).committed() > 0);
-    }
-
-    @Test
-    @DisplayName("a learner that has moved and knows no other member is found once the operator names its address")
-    void aLearnerThatKnowsNoMemberIsMovedByTheOperator() {
-        assertTrue(simulation.runWithoutLink(3_000_781).committed() > 0);
-    }
-
-    @Test
-    @DisplayName("a server that loses its directory twice under one leader has the last one named")
-    void aServerThatIsRebuiltTwiceCountsAgain() {
-        assertTrue(simulation.runWithoutLink(3_007_516).committed() > 0);
-    }
-
-    @Test
-    @DisplayName("a log is compacted behind its own snapshot while a newer one, of another leader, has just arrived")
-    void aLogIsCompactedWhileANewerSnapshotArrives() {
-        assertTrue(simulation.runWithoutLink(1_011_520).installed() > 0);
-    }
-
-    @Test
-    @DisplayName("a leader that has removed itself is added again, and becomes the only voter")
-    void aRemovedLeaderIsAddedAgain() {
-        assertTrue(simulation.runWithoutLink(1_055_864).changes() > 0);
-    }
-
-    /** {@link PeerAddressesTest} stages that case. This run ends no change, since its newcomer's disk stays full. */
-    @Test
-    @DisplayName("the seed in which no candidate reached a moved voter keeps every promise")
-    void theSeedOfTheMovedVoterKeepsEveryPromise() {
-        assertTrue(simulation.runWithoutLink(1_063_240).committed() > 0);
-    }
-
-    @Test
-    @DisplayName("a leader dies in the cycle in which it commits by a configuration that its follower lacks")
-    void aLeaderDiesAsItCommitsByANewConfiguration() {
-        assertTrue(simulation.runWithoutLink(1_163_314).committed() > 0);
-    }
-
-    @Test
-    @DisplayName("a running voter is not removed just after an election while another one is down")
-    void aRemovalJustAfterAnElectionReliesOnNoDeadVoter() {
-        assertTrue(simulation.run(8).committed() > 0);
+    @ParameterizedTest(name = "seed {0} once found: {3}")
+    @CsvSource(delimiter = '|', textBlock = """
+        # seed  | link  | above 0   | fault
+        8       | true  | COMMITTED | a removal just after an election relied on a dead voter
+        700247  | false | CHANGES   | a wiped learner that had moved knew only followers, and never found the leader
+        1011520 | false | INSTALLED | the simulator refused a compaction behind a snapshot that had just arrived
+        1055864 | false | CHANGES   | a removed leader stepped down, although it had been added again
+        1063240 | false | COMMITTED | the only candidate that could win never reached a voter that had moved
+        1163314 | false | COMMITTED | a check judged a dead leader's commit by a follower's older configuration
+        2003582 | false | COMMITTED | a change waited for a heartbeat after the leader's disk had room again
+        2012193 | false | CHANGES   | a check charged a newcomer with the vote of a removed server of the same id
+        2016315 | false | COMMITTED | a wiped newcomer became a voter under its former storage id, and could not vote
+        3000781 | false | COMMITTED | the simulated operator neglected a moved learner that knew no other member
+        3007516 | false | COMMITTED | a voter that was rebuilt twice under one leader never counted again
+        9049017 | true  | CHANGES   | a check refused a late removal notice to a learner that had been added again
+        """)
+    void aSeedThatFoundAFaultHolds(long seed, boolean hasLink, Count count, String fault) {
+        final SimReport run = hasLink ? simulation.run(seed) : simulation.runWithoutLink(seed);
+        final long counted = switch (count) {
+            case COMMITTED -> run.committed();
+            case CHANGES -> run.changes();
+            case INSTALLED -> run.installed();
+        };
+        assertTrue(counted > 0, fault);
     }
 
     @Test
@@ -132,12 +97,6 @@ class LivingClusterTest {
     void aCrashedSurvivorFollowsNoSecondFounding() {
         assertTrue(simulation.run(10).committed() > 0);
         assertTrue(simulation.run(44).committed() > 0);
-    }
-
-    @Test
-    @DisplayName("a learner whose naming was lost hears of its removal just after it was added again")
-    void aLateWordOfARemovalHasItsProof() {
-        assertTrue(simulation.run(9_049_017).changes() > 0);
     }
 
     @Test

@@ -1,5 +1,7 @@
 package io.balsa.raft;
 
+import static org.junit.jupiter.api.Assertions.assertDoesNotThrow;
+
 import java.util.function.Supplier;
 
 import io.balsa.raft.spi.Codec;
@@ -10,6 +12,8 @@ import io.balsa.raft.testkit.Seeds;
 import io.balsa.raft.testkit.Simulation;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 /** States on disks that lose unforced checkpoints, fail and are wiped, under all the simulator's other faults. */
 class OnDiskSeedsTest {
@@ -61,9 +65,12 @@ class OnDiskSeedsTest {
         Seeds.playOrReplay(inMemory(), 15);
     }
 
-    @Test
-    void aFileIsDemandedOnlyWhenTheLoopIsAwake() {
-        plain().run(45);
+    @ParameterizedTest(name = "seed {0} once found: {1}")
+    @CsvSource(delimiter = '|', textBlock = """
+        45 | a snapshot file was demanded while the loop slept
+        """)
+    void aSeedThatFoundAFaultHolds(long seed, String fault) {
+        assertDoesNotThrow(() -> plain().run(seed), fault);
     }
 
     /** More of the same: {@code mvn -pl engine/tests -am -Psoak verify -Dtest=OnDiskSeedsTest -Dseeds=100000}. */

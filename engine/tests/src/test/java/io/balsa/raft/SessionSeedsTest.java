@@ -1,5 +1,7 @@
 package io.balsa.raft;
 
+import static org.junit.jupiter.api.Assertions.assertDoesNotThrow;
+
 import java.util.function.Supplier;
 
 import io.balsa.raft.spi.Codec;
@@ -9,6 +11,8 @@ import io.balsa.raft.testkit.Seeds;
 import io.balsa.raft.testkit.Simulation;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 /** Forwarding and sessions under all the simulator's faults, while members come and go. */
 class SessionSeedsTest {
@@ -41,19 +45,17 @@ class SessionSeedsTest {
         Seeds.playOrReplay(of(Alarms::new).withReadings(), 15);
     }
 
-    @Test
-    void aSubmissionThatAnIdleTransportRefusesIsOfferedAgainSoon() {
-        Simulation.ofRegisters().withSessions(Codec.LONG).run(500_083);
-    }
-
-    @Test
-    void aLinkThatWidensWakesItsSender() {
-        Simulation.ofRegisters().withSessions(Codec.LONG).run(601_283);
-    }
-
-    @Test
-    void aMemberWhoseSnapshotIsNotYetRestoredIsKeptFromASecondFounding() {
-        of(Registers::new).run(9_075_575);
+    @ParameterizedTest(name = "seed {0} once found: {2}")
+    @CsvSource(delimiter = '|', textBlock = """
+        # seed  | newcomers | fault
+        500083  | false     | a member slept on a submission that an idle transport had refused
+        601283  | false     | the simulator let a sender sleep when its link widened
+        9075575 | true      | the simulator let a second founding meet a member that had yet to restore its snapshot
+        """)
+    void aSeedThatFoundAFaultHolds(long seed, boolean hasNewcomers, String fault) {
+        final Simulation<Long> simulation =
+            hasNewcomers ? of(Registers::new) : Simulation.ofRegisters().withSessions(Codec.LONG);
+        assertDoesNotThrow(() -> simulation.run(seed), fault);
     }
 
     /** More of the same: {@code mvn -pl engine/tests -am -Psoak verify -Dtest=SessionSeedsTest -Dseeds=100000}. */

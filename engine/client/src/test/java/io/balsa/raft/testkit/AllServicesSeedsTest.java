@@ -1,5 +1,6 @@
 package io.balsa.raft.testkit;
 
+import static org.junit.jupiter.api.Assertions.assertDoesNotThrow;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
@@ -20,6 +21,7 @@ import io.balsa.raft.testkit.checks.Violation;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /**
@@ -108,35 +110,20 @@ class AllServicesSeedsTest {
         }
     }
 
-    @Test
-    void aKillFromTheTimeOfFaultsSparesTheHealthyGroup() {
-        simulationOf(601).run(601);
-        simulationOf(1_823).run(1_823);
-    }
-
-    @Test
-    void aFavouriteThatHasLostItsVoteIsPassedOver() {
-        simulationOf(103_589).run(103_589);
-    }
-
-    @Test
-    void streamsMayPushAMembersSessionOutOfATightTable() {
-        simulationOf(103_724).run(103_724);
-    }
-
-    @Test
-    void aWaitingChangeMayRemoveAMemberAfterTheFaults() {
-        simulationOf(204_909).run(204_909);
-    }
-
-    @Test
-    void aLeaderThatRemovesItselfEndsItsStreams() {
-        simulationOf(1_000_167).run(1_000_167);
-    }
-
-    @Test
-    void aLateGreetingOfAWipedLearnerLeavesItsSuccessorTheSeat() {
-        simulationOf(4_066_048).run(4_066_048);
+    @ParameterizedTest(name = "seed {0} once found: {1}")
+    @CsvSource(delimiter = '|', textBlock = """
+        601     | the simulator killed a member after the faults had ended
+        690     | a member that held commands back slept while its window widened
+        815     | a check refused the second entry of a command that came behind a gap
+        1823    | the simulator killed a member after the faults had ended
+        103589  | a check expected the member with the highest priority to lead after it had lost its vote
+        103724  | a check relied on a session that streams had pushed out of a tight table
+        204909  | a check asked a member that a waiting change then removed
+        1000167 | a check refused the end of a stream at a leader that had removed itself
+        4066048 | a late handshake of a wiped learner took the id from its successor
+        """)
+    void aSeedThatFoundAFaultHolds(long seed, String fault) {
+        assertDoesNotThrow(() -> simulationOf(seed).run(seed), fault);
     }
 
     @Test
@@ -180,16 +167,6 @@ class AllServicesSeedsTest {
     @Test
     void aRemoteStreamTakesOneEntryForEachCommand() {
         assertReached(Milestone.COMMAND_LOGGED_ONCE, 680);
-    }
-
-    @Test
-    void aCommandThatCameBehindAGapIsLoggedAgain() {
-        simulationOf(815).run(815);
-    }
-
-    @Test
-    void aMemberThatHoldsCommandsBackWakesForAWiderWindow() {
-        simulationOf(690).run(690);
     }
 
     @Test

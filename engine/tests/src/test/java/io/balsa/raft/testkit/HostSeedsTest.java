@@ -1,5 +1,6 @@
 package io.balsa.raft.testkit;
 
+import static org.junit.jupiter.api.Assertions.assertDoesNotThrow;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
@@ -11,6 +12,8 @@ import java.util.stream.LongStream;
 import io.balsa.raft.testkit.checks.Violation;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 /**
  * Runs hosts with hot, idle, slow and throwing groups: see {@link HostRun}.
@@ -68,52 +71,38 @@ class HostSeedsTest {
         LongStream.of(1, 9, 33, 34, 40).forEach(seed -> new HostRun(seed, false).play());
     }
 
-    @Test
+    @ParameterizedTest(name = "seed {0} once found: {1}")
+    @CsvSource(delimiter = '|', textBlock = """
+        10      | a restarted group woke the spread, which moved another group's leader
+        15      | a restarted group woke the spread, which moved another group's leader
+        37      | a restarted group woke the spread, which moved another group's leader
+        89      | a restarted group woke the spread, which moved another group's leader
+        158     | a restarted group woke the spread, which moved another group's leader
+        62      | a member without a leader kept the spread awake
+        129     | a member without a leader kept the spread awake
+        137     | a member without a leader kept the spread awake
+        1482    | a check refused a hand-over after a brief surplus of four leaders
+        2001387 | a check demanded a hand-over to a wiped member
+        2014397 | a check demanded a hand-over to a wiped member
+        2005794 | a check expected the spread to rest although a host was found late
+        2008907 | a check expected the spread to rest although a host was found late
+        2014694 | a check expected the spread to rest although a host was found late
+        2015796 | a voter that could not lead kept the spread awake
+        3006771 | a resting host kept the surplus that a late move gave it
+        3008621 | a resting host kept the surplus that a late move gave it
+        3008735 | a resting host kept the surplus that a late move gave it
+        4007973 | the simulated operator named only one of two hosts that had moved
+        4013078 | the simulated operator named only one of two hosts that had moved
+        """)
     @Tag("slow")
-    void aRestartedGroupMovesNoOtherLeader() {
-        LongStream.of(10, 15, 37, 89, 158).forEach(seed -> new HostRun(seed, false).play());
+    void aSeedThatFoundAFaultHolds(long seed, String fault) {
+        assertDoesNotThrow(() -> new HostRun(seed, false).play(), fault);
     }
 
     @Test
     @Tag("slow")
     void theSpreadRestsBesideASpareHost() {
         LongStream.of(2, 5, 7, 13, 36, 43, 44).forEach(seed -> new HostRun(seed, false).play());
-    }
-
-    @Test
-    void theSpreadRestsBesideAMemberWithoutALeader() {
-        LongStream.of(62, 129, 137).forEach(seed -> new HostRun(seed, false).play());
-    }
-
-    @Test
-    void aBriefSurplusOfFourMayWakeTheSpread() {
-        new HostRun(1_482, false).play();
-    }
-
-    @Test
-    void aWipedMemberIsOwedNoLeadership() {
-        LongStream.of(2_001_387, 2_014_397).forEach(seed -> new HostRun(seed, false).play());
-    }
-
-    @Test
-    void aHostThatIsFoundLateWakesTheSpreadOnce() {
-        LongStream.of(2_005_794, 2_008_907, 2_014_694).forEach(seed -> new HostRun(seed, false).play());
-    }
-
-    @Test
-    void theSpreadRestsBesideAVoterThatCannotLead() {
-        new HostRun(2_015_796, false).play();
-    }
-
-    @Test
-    @Tag("slow")
-    void aLateMoveWakesTheHostsThatRest() {
-        LongStream.of(3_006_771, 3_008_621, 3_008_735).forEach(seed -> new HostRun(seed, false).play());
-    }
-
-    @Test
-    void aHostThatGetsNoHandshakeFromAMovedOneNeedsItsAddress() {
-        LongStream.of(4_007_973, 4_013_078).forEach(seed -> new HostRun(seed, false).play());
     }
 
     @Test

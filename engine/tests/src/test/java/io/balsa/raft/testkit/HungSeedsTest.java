@@ -1,5 +1,6 @@
 package io.balsa.raft.testkit;
 
+import static org.junit.jupiter.api.Assertions.assertDoesNotThrow;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import java.util.Collections;
@@ -9,6 +10,8 @@ import io.balsa.raft.spi.Codec;
 import io.balsa.raft.spi.Durability;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 /**
  * Adds {@link Hangs} to the faults of machines with timers. {@code -Dseed=N} plays one seed and tells its last events.
@@ -42,14 +45,13 @@ class HungSeedsTest {
         return hangs.winner();
     }
 
-    @Test
-    void theGroupRecoversThoughItsFirstAnswerIsForAnOldCommit() {
-        play(1130, false);
-    }
-
-    @Test
-    void splitVotesDoNotCountAgainstAHungWinner() {
-        play(1_001_014, false);
+    @ParameterizedTest(name = "seed {0} once found: {1}")
+    @CsvSource(delimiter = '|', textBlock = """
+        1130    | the check of recovery stopped proposing after an answer for an old commit
+        1001014 | a check counted the time of split votes against a hung winner
+        """)
+    void aSeedThatFoundAFaultHolds(long seed, String fault) {
+        assertDoesNotThrow(() -> play(seed, false), fault);
     }
 
     @Test

@@ -19,6 +19,8 @@ import io.balsa.raft.testkit.Simulation.Feature;
 import io.balsa.raft.testkit.checks.Violation;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 /**
  * Ships two or three releases of {@link Tolls} under all the simulator's faults. {@code -Dseed=N} plays one seed and
@@ -116,14 +118,13 @@ class UpgradeSeedsTest {
         assertTrue(play(1_006_279).containsKey(Count.RAISE_REFUSED));
     }
 
-    @Test
-    void aKillThatWasPlannedUnderFaultsSparesTheLastCommand() {
-        assertDoesNotThrow(() -> play(1_004_499));
-        assertDoesNotThrow(() -> play(1_006_220));
-    }
-
-    @Test
-    void aRebuiltMemberMayVoteInTheTermOfItsUnheardCandidacy() {
-        assertDoesNotThrow(() -> play(3_003_612));
+    @ParameterizedTest(name = "seed {0} once found: {1}")
+    @CsvSource(delimiter = '|', textBlock = """
+        1004499 | the simulator killed a member during the last command, after the faults had ended
+        1006220 | the simulator killed a member during the last command, after the faults had ended
+        3003612 | a check refused the vote of a rebuilt member in the term of its own unheard candidacy
+        """)
+    void aSeedThatFoundAFaultHolds(long seed, String fault) {
+        assertDoesNotThrow(() -> play(seed), fault);
     }
 }
