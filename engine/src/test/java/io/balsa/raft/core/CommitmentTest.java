@@ -38,14 +38,14 @@ class CommitmentTest {
     }
 
     @Test
-    @DisplayName("T-31 a: an entry of an older term is not committed by counting (Figure 8)")
+    @DisplayName("an entry of an older term is not committed by counting (Figure 8)")
     void anEntryOfAnOlderTermIsNotCommittedByCounting() {
         final Server s1 = server(1).of(5).withLogTerms(1, 2).leadingTerm(4);
         s1.hears(ack(2, 2), ack(3, 2), ack(4, 2), ack(5, 2)).persists().committed(0).doesNotSay("commit 1");
     }
 
     @Test
-    @DisplayName("T-31 c, T-32: an entry of the current term commits all before it, in one step")
+    @DisplayName("an entry of the current term commits all before it, in one step")
     void anEntryOfTheCurrentTermCommitsAllBeforeIt() {
         final Server s1 = server(1).of(5).withLogTerms(1, 2).leadingTerm(4).proposes(1).persists()
             .hears(ack(2, 2), ack(3, 2));
@@ -54,7 +54,7 @@ class CommitmentTest {
     }
 
     @Test
-    @DisplayName("T-21: a follower takes no commands")
+    @DisplayName("a follower takes no commands")
     void aFollowerTakesNoCommands() {
         final Server s1 = server(1).inTerm(1).hears(append(2, 1)).forgets();
         assertEquals(RaftCore.NOT_LEADER, s1.core().propose());
@@ -62,13 +62,13 @@ class CommitmentTest {
     }
 
     @Test
-    @DisplayName("T-21: a leader in the minority takes commands and commits none")
+    @DisplayName("a leader in the minority takes commands and commits none")
     void aLeaderInTheMinorityCommitsNone() {
         server(1).of(5).leadingTerm(1).proposes(100).persists().hears(ack(2, 100)).committed(0);
     }
 
     @Test
-    @DisplayName("T-14: alone, a server commits what its disk holds, and keeps it over a restart")
+    @DisplayName("alone, a server commits what its disk holds, and keeps it over a restart")
     void aloneAServerCommitsWhatItsDiskHolds() {
         final Server s1 = server(1).of(1).leadingTerm(1).proposes(2).committed(0).persists().committed(2);
         s1.crashesAndRestarts().hasLogTerms(1, 1).hears().hasRole(Role.LEADER).hasTerm(2).proposes(1).persists()
@@ -76,7 +76,7 @@ class CommitmentTest {
     }
 
     @Test
-    @DisplayName("T-34: a leader that loses its copy right after the commit gets it back from the others")
+    @DisplayName("a leader that loses its copy right after the commit gets it back from the others")
     void aLeaderThatLosesItsCopyGetsItBack() {
         final Server s1 = server(1).leadingTerm(1).proposes(1).hears(ack(2, 1), ack(3, 1)).committed(1);
         s1.crashesAndRestarts().hasLogTerms().hears(requestVote(2, 2, 1, 1))

@@ -95,7 +95,7 @@ class FiguresTest {
     }
 
     @Test
-    @DisplayName("T-30: three wrong terms of twenty entries take at most five appends, among real servers")
+    @DisplayName("three wrong terms of twenty entries take at most five appends, among real servers")
     void threeWrongTermsTakeAtMostFiveAppends() {
         final Cluster cluster = Cluster.of(server(1).withLogTerms(LeaderReplicationTest.terms(5, 60)).inTerm(5),
             server(2).withLogTerms(LeaderReplicationTest.terms(5, 60)).drawingTimeoutsFrom(() -> 1 << 20),
@@ -111,7 +111,7 @@ class FiguresTest {
     }
 
     @Test
-    @DisplayName("T-30: of five, two that strayed for 10,000 entries in 30 terms are led back with one refusal each")
+    @DisplayName("of five, two that strayed for 10,000 entries in 30 terms are led back with one refusal each")
     @Tag("slow")
     void thirtyTermsOfTenThousandEntriesTakeOneRefusal() {
         final long[] kept = thirtyTerms(100, 32);

@@ -60,7 +60,7 @@ class FollowerReplicationTest {
     }
 
     @Test
-    @DisplayName("T-17: an append of an old term is refused with the current one; log, commit and timer stay")
+    @DisplayName("an append of an old term is refused with the current one; log, commit and timer stay")
     void anAppendOfAnOldTermIsRefused() {
         final Server s1 = server(1).withLogTerms(1, 1).inTerm(4).waits(TIMEOUT_MS - 1);
         s1.hears(append(2, 3).after(1, 1).entries(3, 3).commit(3))
@@ -69,14 +69,14 @@ class FollowerReplicationTest {
     }
 
     @Test
-    @DisplayName("T-18: a heartbeat beyond the end of the log is refused, whatever it says of the commit")
+    @DisplayName("a heartbeat beyond the end of the log is refused, whatever it says of the commit")
     void aHeartbeatBeyondTheEndIsRefused() {
         server(1).withLogTerms(1, 1).hears(append(2, 1).after(3, 1).commit(3))
             .says("follow 2", "to 2: refusal, term 1, prev 3, last 2, runs [1@1]").committed(0).hasLogTerms(1, 1);
     }
 
     @Test
-    @DisplayName("T-18: entries after an entry of another term are refused and change nothing")
+    @DisplayName("entries after an entry of another term are refused and change nothing")
     void entriesAfterAnEntryOfAnotherTermAreRefused() {
         server(1).withLogTerms(1, 1, 2).hears(append(2, 4).after(3, 3).entries(4).commit(4))
             .saysAmongOthers("to 2: refusal, term 4, prev 3, last 3, runs [1@1 2@3]")
@@ -91,7 +91,7 @@ class FollowerReplicationTest {
     }
 
     @Test
-    @DisplayName("T-19: an older, shorter append does not shorten the log, nor does an old heartbeat")
+    @DisplayName("an older, shorter append does not shorten the log, nor does an old heartbeat")
     void anOlderShorterAppendDoesNotShortenTheLog() {
         final Server s1 = server(1).inTerm(1).hears(append(2, 1).entries(1, 1, 1, 1)).persists().forgets();
         s1.hears(append(2, 1).entries(1, 1)).says("to 2: success, term 1, match 4, verified 4");
@@ -99,7 +99,7 @@ class FollowerReplicationTest {
     }
 
     @Test
-    @DisplayName("T-19: the log is cut from the first conflict on, not before")
+    @DisplayName("the log is cut from the first conflict on, not before")
     void theLogIsCutFromTheFirstConflictOn() {
         server(1).withLogTerms(1, 1, 2, 2).hears(append(3, 4).after(1, 1).entries(1, 3, 3)).says(
             "follow nobody", "persist term 4", "follow 3", "truncate from 3", "write 3/3", "write 4/3",
@@ -107,21 +107,21 @@ class FollowerReplicationTest {
     }
 
     @Test
-    @DisplayName("T-19: entries that follow exactly are appended, nothing is cut")
+    @DisplayName("entries that follow exactly are appended, nothing is cut")
     void entriesThatFollowExactlyAreAppended() {
         server(1).withLogTerms(1, 1).hears(append(3, 1).after(2, 1).entries(1))
             .says("follow 3", "write 3/1", "to 3: success, term 1, match 2, verified 3");
     }
 
     @Test
-    @DisplayName("T-20: an entry of another term is another entry, whatever its command")
+    @DisplayName("an entry of another term is another entry, whatever its command")
     void anEntryOfAnotherTermIsAnotherEntry() {
         server(1).withLogTerms(1, 2).hears(append(3, 3).after(1, 1).entries(3)).hasLogTerms(1, 3)
             .saysAmongOthers("truncate from 2");
     }
 
     @Test
-    @DisplayName("T-22: the commit index stops at the last entry known to be the leader's")
+    @DisplayName("the commit index stops at the last entry known to be the leader's")
     void theCommitIndexStopsAtTheLastEntryKnownToBeTheLeaders() {
         final Server s1 = server(1).withLogTerms(1, 1, 2).hears(append(3, 3).after(2, 1).commit(3));
         s1.committed(2).saysAmongOthers("commit 2").doesNotSay("commit 3");
@@ -129,7 +129,7 @@ class FollowerReplicationTest {
     }
 
     @Test
-    @DisplayName("T-23: the commit index never moves back")
+    @DisplayName("the commit index never moves back")
     void theCommitIndexNeverMovesBack() {
         final Server s1 = server(1).inTerm(1).hears(append(2, 1).entries(1, 1, 1).commit(3)).committed(3).forgets();
         s1.hears(append(2, 1).after(3, 1).commit(1)).committed(3).doesNotSay("commit");
@@ -143,7 +143,7 @@ class FollowerReplicationTest {
     }
 
     @Test
-    @DisplayName("T-33, T-35: what was acknowledged survives a crash; a suffix that was cut does not come back")
+    @DisplayName("what was acknowledged survives a crash; a suffix that was cut does not come back")
     void whatWasAcknowledgedSurvivesACrash() {
         final Server s1 = server(1).withLogTerms(1, 1, 1).hears(append(3, 2).after(1, 1).entries(2)).persists()
             .saysAmongOthers("to 3: success, term 2, match 2, verified 2");

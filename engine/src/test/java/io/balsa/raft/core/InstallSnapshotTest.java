@@ -24,7 +24,7 @@ class InstallSnapshotTest {
     @DisplayName("InstallSnapshot RPC, receiver implementation")
     class Receiver {
         @Test
-        @DisplayName("T-52, T-17: 1. reply immediately if term < currentTerm; log, commit and timer stay")
+        @DisplayName("1. reply immediately if term < currentTerm; log, commit and timer stay")
         void anOldTermIsRefused() {
             final Server s1 = server(1).withLogTerms(1, 1).inTerm(4).waits(TIMEOUT_MS - 1);
             s1.hears(install(2, 3, 9, 3)).says("refuse the snapshot, term 4").hasLogTerms(1, 1).committed(0);
@@ -32,7 +32,7 @@ class InstallSnapshotTest {
         }
 
         @Test
-        @DisplayName("T-52: of the current term, a candidate follows its sender and waits a whole timeout")
+        @DisplayName("of the current term, a candidate follows its sender and waits a whole timeout")
         void aCandidateFollows() {
             final Server s1 = server(1).withLogTerms(1).waits(TIMEOUT_MS).hasRole(Role.CANDIDATE).forgets();
             s1.waits(TIMEOUT_MS - 1).hears(install(2, 2, 5, 1)).hasRole(Role.FOLLOWER).hasTerm(2).hasVotedFor(1);
@@ -40,7 +40,7 @@ class InstallSnapshotTest {
         }
 
         @Test
-        @DisplayName("T-52: a newer term is adopted, and on disk before anything else")
+        @DisplayName("a newer term is adopted, and on disk before anything else")
         void aNewerTermIsAdopted() {
             server(1).withLogTerms(1).leadingTerm(2).hears(install(2, 7, 5, 3)).hasRole(Role.FOLLOWER).hasTerm(7)
                 .says("follow nobody", "persist term 7", "follow 2", "reset log to 5/3", "commit 5", "restore 5",
@@ -48,7 +48,7 @@ class InstallSnapshotTest {
         }
 
         @Test
-        @DisplayName("T-48: one that ends before what is committed here changes nothing, and its sender is told so")
+        @DisplayName("one that ends before what is committed here changes nothing, and its sender is told so")
         void oneThatEndsBeforeTheCommitIsIgnored() {
             final Server s1 = server(1).withLogTerms(1, 1, 1).hears(append(2, 1).after(3, 1).commit(3)).forgets();
             s1.hears(install(2, 1, 2, 1)).says("keep what it has", "to 2: success, term 1, match 3, verified 3");
@@ -57,7 +57,7 @@ class InstallSnapshotTest {
         }
 
         @Test
-        @DisplayName("T-49: 6. where the log has its last entry, with the same term, what follows is retained")
+        @DisplayName("6. where the log has its last entry, with the same term, what follows is retained")
         void whatFollowsIsRetained() {
             final Server s1 = server(1).withLogTerms(terms(1, 50));
             s1.hears(install(2, 1, 40, 1)).says("follow 2", "commit 40", "restore 40",
@@ -68,7 +68,7 @@ class InstallSnapshotTest {
         }
 
         @Test
-        @DisplayName("T-50: 7. where it has another entry there, all of it is discarded")
+        @DisplayName("7. where it has another entry there, all of it is discarded")
         void aLogThatPartsIsDiscarded() {
             final Server s1 = server(1).withLogTerms(terms(1, 39, 2, 11)).inTerm(3);
             s1.hears(install(2, 3, 40, 3)).says("follow 2", "reset log to 40/3", "commit 40", "restore 40",
@@ -212,7 +212,7 @@ class InstallSnapshotTest {
         }
 
         @Test
-        @DisplayName("L21: a refusal whose runs reach into what is gone brings a snapshot, and no entry before it")
+        @DisplayName("a refusal whose runs reach into what is gone brings a snapshot, and no entry before it")
         void aRefusalThatReachesIntoWhatIsGone() {
             for (final Message.Runs theirs : new Message.Runs[] {runs(), runs(1, 1), runs(1, 3), runs(1, 1, 1, 2)}) {
                 final Server s1 = leader().forgets();
@@ -246,7 +246,7 @@ class InstallSnapshotTest {
         }
 
         @Test
-        @DisplayName("T-51: snapshotting again before the answer teaches nothing: match is what was installed")
+        @DisplayName("snapshotting again before the answer teaches nothing: match is what was installed")
         void snapshottingAgainBeforeTheAnswer() {
             final Server s1 = leader().proposes(1).persists().hears(refusal(2, 6, 0, runs()), ack(3, 7)).committed(7);
             s1.snapshots(6).compacts(6).forgets();
@@ -268,7 +268,7 @@ class InstallSnapshotTest {
         }
 
         @Test
-        @DisplayName("T-53: compacting what is gone already does nothing; what is not committed must never go")
+        @DisplayName("compacting what is gone already does nothing; what is not committed must never go")
         void compactionIsGuarded() {
             final Server s1 = leader();
             s1.core().onCompacted(2);
@@ -279,7 +279,7 @@ class InstallSnapshotTest {
         }
 
         @Test
-        @DisplayName("T-15: a newer term in the answer to a snapshot deposes, and is on disk")
+        @DisplayName("a newer term in the answer to a snapshot deposes, and is on disk")
         void aNewerTermInAnAnswerDeposes() {
             leader().forgets().hears(snapshotAnswer(2, 8)).hasRole(Role.FOLLOWER).hasTerm(8)
                 .saysAmongOthers("persist term 8");
@@ -299,7 +299,7 @@ class InstallSnapshotTest {
         }
 
         @Test
-        @DisplayName("T-37: a log that was to be given up for its snapshot is given up now")
+        @DisplayName("a log that was to be given up for its snapshot is given up now")
         void aLogThatWasToBeGivenUp() {
             final Server behind = server(1).withLogTerms(1, 1).inTerm(3).withSnapshot(5, 3);
             behind.committed(5).says("reset log to 5/3");

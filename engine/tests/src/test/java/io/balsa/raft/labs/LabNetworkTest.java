@@ -59,7 +59,7 @@ class LabNetworkTest {
     }
 
     @Test
-    @DisplayName("NET-01 basic: what is asked arrives, and so does the answer")
+    @DisplayName("basic: what is asked arrives, and so does the answer")
     void basic() {
         call(1);
         play(10);
@@ -68,7 +68,7 @@ class LabNetworkTest {
     }
 
     @Test
-    @DisplayName("NET-03 disable: nothing passes a cut link, and everything once it is joined")
+    @DisplayName("disable: nothing passes a cut link, and everything once it is joined")
     void disable() {
         disable(true);
         call(1);
@@ -91,7 +91,7 @@ class LabNetworkTest {
     }
 
     @Test
-    @DisplayName("NET-04 17 calls are counted, in all and where they arrived; a greeting is none")
+    @DisplayName("17 calls are counted, in all and where they arrived; a greeting is none")
     void counts() {
         for (int i = 0; i < 17; i++) {
             call(i);
@@ -113,7 +113,7 @@ class LabNetworkTest {
     }
 
     @Test
-    @DisplayName("NET-05 bytes: every request, and the replies that arrive")
+    @DisplayName("bytes: every request, and the replies that arrive")
     void bytes() {
         for (int i = 0; i < 17; i++) {
             call(i);
@@ -138,7 +138,7 @@ class LabNetworkTest {
     }
 
     @Test
-    @DisplayName("NET-06 200 at once: each is answered once, in any order")
+    @DisplayName("200 at once: each is answered once, in any order")
     void concurrent() {
         for (int i = 0; i < 200; i++) {
             call(i);
@@ -150,7 +150,7 @@ class LabNetworkTest {
     }
 
     @Test
-    @DisplayName("NET-07 unreliable: of 300 calls some 270 are executed, some 243 answered")
+    @DisplayName("unreliable: of 300 calls some 270 are executed, some 243 answered")
     void unreliable() {
         rule.setUnreliable(true);
         for (int i = 0; i < 300; i++) {
@@ -162,7 +162,7 @@ class LabNetworkTest {
     }
 
     @Test
-    @DisplayName("NET-08 unreliable, 20 at once: some are lost, some overtaken")
+    @DisplayName("unreliable, 20 at once: some are lost, some overtaken")
     void concurrentUnreliable() {
         rule.setUnreliable(true);
         for (int i = 0; i < 20; i++) {
@@ -174,7 +174,7 @@ class LabNetworkTest {
     }
 
     @Test
-    @DisplayName("NET-09 20 calls while disabled: none delays one made after, and that one alone is executed")
+    @DisplayName("20 calls while disabled: none delays one made after, and that one alone is executed")
     void regression() {
         disable(true);
         for (int i = 0; i < 20; i++) {
@@ -191,7 +191,7 @@ class LabNetworkTest {
     }
 
     @Test
-    @DisplayName("NET-10 a server that is removed while it works never answers")
+    @DisplayName("a server that is removed while it works never answers")
     void removedServer() {
         call(1);
         schedule.runNext(schedule.now() + MS); // the request arrives
@@ -225,7 +225,7 @@ class LabNetworkTest {
     }
 
     @Test
-    @DisplayName("NET-11 100,000 calls, each counted and answered")
+    @DisplayName("100,000 calls, each counted and answered")
     void many() {
         for (int i = 0; i < 100_000; i++) {
             call(i);
