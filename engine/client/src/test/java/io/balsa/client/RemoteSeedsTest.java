@@ -17,7 +17,15 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-/** Clients that are no members under all the simulator's faults, while members come and go. */
+/**
+ * Clients that are no members under all the simulator's faults, while members come and go.
+ *
+ * <p>It plays seeds with one command of a caller in flight, and with up to 16: the million from 30,000,000 on, which
+ * {@code SessionSeedsTest} describes.
+ *
+ * <p>In about three seeds of ten the remote clients share a narrow path: {@code SimWire} gives it a rate, and models
+ * the link's queues. {@code FlowSeedsTest} overloads such a path.
+ */
 class RemoteSeedsTest {
     private static Simulation<Long> remote() {
         return remote(Registers::new);

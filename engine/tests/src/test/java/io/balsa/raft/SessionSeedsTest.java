@@ -14,7 +14,12 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-/** Forwarding and sessions under all the simulator's faults, while members come and go. */
+/**
+ * Forwarding and sessions under all the simulator's faults, while members come and go.
+ *
+ * <p>In the million seeds from 30,000,000 on, each caller with a {@link CommandId} has up to 16 commands in flight, and
+ * retries any of them. In other seeds it has one. This test and {@code RemoteSeedsTest} play both kinds.
+ */
 class SessionSeedsTest {
     private static Simulation<Long> of(Supplier<StateMachine<Long>> machine) {
         return Simulation.of(machine, Registers::command).withSessions(Codec.LONG).withGroupSizes(1, 3, 3, 3, 5)

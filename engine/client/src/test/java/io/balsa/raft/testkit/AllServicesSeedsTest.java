@@ -32,6 +32,21 @@ import org.junit.jupiter.params.provider.ValueSource;
  *
  * <p>{@code -Dseed=N} plays one seed and tells its last events. {@code -Dseeds=N} plays that many, from
  * {@code -Dseeds.first=N} on.
+ *
+ * <p>The test goes on after a failure, names up to 20 seeds, and counts how often each part was exercised:
+ *
+ * <pre>
+ * mvn -pl engine/client -am -Psoak verify -Dtest=AllServicesSeedsTest -Dseeds=100000 -Dseeds.first=2000000
+ * </pre>
+ *
+ * <p>An overloaded seed has slow calls of the state machine, large replies and a crowd of callers. Its failures begin
+ * with {@code Progress}, {@code Work} or {@code Bytes}. To add such a check, add a method to {@link TurnTrials},
+ * {@link WorkTrials} or {@link ByteTrials}. That changes which trials a seed draws, so run the planted bugs of
+ * {@code OverloadMutantsTest} afterwards.
+ *
+ * <p>Some seeds begin just below 2^31 and 2^32 in index, term and sequence; {@link OldAge} sets them there. The million
+ * seeds from 30,000,000 on have several commands of a caller in flight, as {@code SessionSeedsTest} describes. The
+ * million from 40,000,000 on have the crash hints of {@link SimHints}.
  */
 class AllServicesSeedsTest {
     private static final int MAX_FAILURES = 20;
@@ -189,7 +204,6 @@ class AllServicesSeedsTest {
         assertReached(Milestone.IDLE_STREAM_RENEWED, 5);
     }
 
-    /** More: {@code mvn -pl engine/client -am -Psoak verify -Dtest=AllServicesSeedsTest -Dseeds=100000}. */
     @Test
     @Tag("soak")
     void soak() throws InterruptedException {

@@ -17,6 +17,14 @@ import org.junit.jupiter.params.provider.ValueSource;
 /**
  * Gives whole nodes crash hints, by script and by {@link SimHints}. {@code -Dseed=N} plays one seed and tells its last
  * events. {@code -Dseeds=N} plays that many, from {@code -Dseeds.first=N} on.
+ *
+ * <p>In the million seeds from 40,000,000 on, single members and hosts get true, late and false hints.
+ * {@code AllServicesSeedsTest} and {@link HostSeedsTest} take the same seeds. This test plays brief runs with leases,
+ * priorities, changing members and memory quorums:
+ *
+ * <pre>
+ * mvn -pl engine/tests -am verify -Dtest=HintSeedsTest -Dseeds=10000 -Dseeds.first=40100000
+ * </pre>
  */
 class HintSeedsTest {
     private static final int USUAL_SEEDS = 24;

@@ -16,10 +16,30 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 /**
- * Runs hosts with hot, idle, slow and throwing groups: see {@link HostRun}.
+ * Runs hosts with hot, idle, slow and throwing groups, each under the checks of a single group: see {@link HostRun}.
+ * The loop, the lanes and the spread of leaders are the real classes. {@link SimHost} and {@link SimMember} model the
+ * threads of {@code HostRunner} and {@code PooledNodeRunner}, so change them together. After the faults the leaders
+ * must become even (failures begin with {@code Spread}), and a healthy group must keep its term and be held up for
+ * 50 ms at most ({@code Neighbours}).
  *
- * <p>{@code -Dseed=N} plays one seed and tells the last events of each group. {@code -Dseeds=N} plays that many, from
- * {@code -Dseeds.first=N} on. From seed 5,000,000 on, groups and hosts also come and go.
+ * <p>{@code -Dseed=N} plays one seed, prints the last events of each group, and writes no page. {@code -Dseeds=N} plays
+ * that many, from {@code -Dseeds.first=N} on:
+ *
+ * <pre>
+ * mvn -pl engine/tests -am -Psoak verify -Dtest=HostSeedsTest -Dseeds=20000 -Dseeds.first=2000000
+ * </pre>
+ *
+ * <p>From seed 5,000,000 on, a program also adds, loses and retires hosts, and creates and deletes groups. Some hosts
+ * miss a deletion, are down at a founding, or found a rival with other members. Half of these seeds have a memory
+ * budget of 1 to 32 KiB. Their own failures begin with {@code Turnover}, {@code Foundings} or {@code Budget}.
+ * Tombstones are a list and the log is simulated, so these seeds cover neither the files of a deletion nor the memory
+ * of the log's tail.
+ *
+ * <pre>
+ * mvn -pl engine/tests -am -Psoak verify -Dtest=HostSeedsTest -Dseeds=10000 -Dseeds.first=6000000
+ * </pre>
+ *
+ * <p>The million seeds from 40,000,000 on have the crash hints of {@link SimHints}.
  */
 class HostSeedsTest {
     private static final int USUAL_SEEDS = 32;
@@ -117,7 +137,6 @@ class HostSeedsTest {
         LongStream.of(5_000_098, 5_000_100, 5_000_142, 5_000_149).forEach(seed -> new HostRun(seed, false).play());
     }
 
-    /** More: {@code mvn -pl engine/tests -am -Psoak verify -Dtest=HostSeedsTest -Dseeds=20000}. */
     @Test
     @Tag("soak")
     void soak() throws InterruptedException {

@@ -16,6 +16,13 @@ import org.junit.jupiter.params.provider.CsvSource;
 /**
  * Adds {@link Hangs} to the faults of machines with timers. {@code -Dseed=N} plays one seed and tells its last events.
  * {@code -Dseeds=N} plays that many, from {@code -Dseeds.first=N} on.
+ *
+ * <p>A run hangs single state machines. Once the faults end, it hangs all followers but one and silences the leader. A
+ * hung winner must leave within the stall timeout and five election timeouts, and the sound member must serve:
+ *
+ * <pre>
+ * mvn -pl engine/tests -am verify -Dtest=HungSeedsTest -Dseeds=10000 -Dseeds.first=1000
+ * </pre>
  */
 @Tag("slow")
 class HungSeedsTest {

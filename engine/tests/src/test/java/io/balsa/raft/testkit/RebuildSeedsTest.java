@@ -10,7 +10,15 @@ import io.balsa.raft.testkit.Rebuilds.Count;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-/** Directories of every standing are started with a rebuild, under all the simulator's faults. */
+/**
+ * Wipes disks, and starts directories of every standing with a rebuild, under all the simulator's faults. After the
+ * faults it follows the members' own advice, and every listed voter must vote. It counts the starts and the cures by
+ * standing:
+ *
+ * <pre>
+ * mvn -pl engine/tests -am verify -Dtest=RebuildSeedsTest -Dseeds=5000 -Dseeds.first=7000000
+ * </pre>
+ */
 @Tag("slow")
 class RebuildSeedsTest {
     private static final Simulation<Long> SIMULATION =

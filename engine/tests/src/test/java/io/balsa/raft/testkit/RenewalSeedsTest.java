@@ -6,7 +6,16 @@ import io.balsa.raft.testkit.checks.Violation;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-/** Checks that members and learners cost nothing once they have left, in a log that keeps all their entries. */
+/**
+ * Checks that members and learners cost nothing once they have left, in a log that keeps all their entries.
+ *
+ * <p>It replaces 200 voters without a compaction, with truncated changes, restarts and removed members that return.
+ * Each member's transport must end with the peers of a new group:
+ *
+ * <pre>
+ * mvn -pl engine/tests -am verify -Dtest=RenewalSeedsTest -Dseeds=100
+ * </pre>
+ */
 @Tag("slow")
 class RenewalSeedsTest {
     private static void play(int ids, Consumer<Renewal> script) throws InterruptedException {

@@ -23,8 +23,18 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 /**
- * Ships two or three releases of {@link Tolls} under all the simulator's faults. {@code -Dseed=N} plays one seed and
- * tells its last events. {@code -Dseeds=N} plays that many, from {@code -Dseeds.first=N} on, and names those that fail.
+ * Ships two releases of {@link Tolls} under all the simulator's faults, and in a third of the seeds another that drops
+ * version 0. Seeds draw sessions, streams, the feed, newcomers, rebuilds and states on disk. {@code Rollout} acts as
+ * the operator, {@code Releases} checks each start and refusal against the disk, and {@code VersionWatch} checks the
+ * version of each call.
+ *
+ * <p>{@code -Dseed=N} plays one seed and tells its last events. {@code -Dseeds=N} plays that many, from
+ * {@code -Dseeds.first=N} on. The test goes on after a failure, names up to 20 seeds, and counts how often each case
+ * occurred:
+ *
+ * <pre>
+ * mvn -pl engine/tests -am verify -Dtest=UpgradeSeedsTest -Dseeds=10000 -Dseeds.first=1000000
+ * </pre>
  */
 @Tag("slow")
 class UpgradeSeedsTest {

@@ -19,6 +19,8 @@ import org.junit.jupiter.api.Test;
 /**
  * Offers more than a path or a member can serve, and requires that most of what they can serve arrives in time. The low
  * bits of a seed choose the case, and the seed draws sizes, latency and arrivals.
+ *
+ * <p>The members are scripted. {@code SimWire} gives the path its rate, and models the link's queues.
  */
 @SuppressWarnings("FutureReturnValueIgnored") // the actions only count
 class FlowSeedsTest {
