@@ -217,16 +217,20 @@ class ReconfigurationTest {
     void aNewcomerThatLostSomethingIsNotClose() {
         final Server leader = leader();
         leader.changesTo(1, 2, 3, 4).persists().hears(ack(2, 2), ack(3, 2)).committed(2);
-        for (int i = 0; i < 10; i++) {
-            leader.waits(1).hears(ack(4, 2).ofNonVoter());
-        }
-        assertVoters(leader, 1, 2, 3);
+        assertServer4StaysANewcomer(leader);
         final long sinceWiped = 99; // and the group still knows the directory before this one
         leader.core().belonging().onNewcomer(4, sinceWiped);
-        leader.waits(1).hears(ack(4, 2).ofNonVoter());
-        assertVoters(leader, 1, 2, 3);
+        assertServer4StaysANewcomer(leader);
         leader.hears(new Message.Handshake(4, true)).hears(ack(2, 2), ack(4, 2).ofNonVoter());
         assertVoters(leader, 1, 2, 3, 4);
+    }
+
+    /** Lets server 2 answer too, since an open quorum probe would hold any newcomer back. */
+    private void assertServer4StaysANewcomer(Server leader) {
+        for (int i = 0; i < 10; i++) {
+            leader.waits(1).hears(ack(2, 2), ack(4, 2).ofNonVoter());
+        }
+        assertVoters(leader, 1, 2, 3);
     }
 
     @Test

@@ -581,6 +581,22 @@ class SubmitTest {
     }
 
     @Test
+    void aNewLeaderAsksForNoUpgradeBeforeItsFirstCommit() {
+        foundWith(Levels.newest(), Levels.newest(), Levels.newest());
+        final CommandId id = new CommandId(openSession(), 1);
+        group.restarts(1, machine(1));
+        group.winsElection(1);
+        group.network.cut(1, 2);
+        group.network.cut(1, 3);
+        assertEquals(new Rejected<>(Reason.NO_LEADER), await(group.agent(1).submitInOrder(id, COMMAND, SHORT)));
+        assertTrue(group.agent(1).leadership().leads());
+        assertEquals(Levels.FIRST, group.agent(1).leadership().level(), "it knows of no committed upgrade yet");
+        group.network.heal();
+        await(group.agent(1).submitInOrder(id, COMMAND, LONG)).orElseThrow();
+        assertApplied(1);
+    }
+
+    @Test
     void aMemberWithoutSessionsDelaysTheirFirstUseAndStopsAfterIt() {
         startAtLevel2();
         group.nodesMayStop();
