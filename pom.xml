@@ -48,7 +48,7 @@
     <agrona.version>2.6.0</agrona.version>
     <sbe.version>1.38.1</sbe.version>
     <chronicle-queue.version>2026.4</chronicle-queue.version>
-    <netty.version>4.2.7.Final</netty.version>
+    <netty.version>4.2.21.Final</netty.version>
     <jspecify.version>1.0.1</jspecify.version>
     <pcollections.version>5.0.0</pcollections.version>
     <picocli.version>4.7.7</picocli.version>

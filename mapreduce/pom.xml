@@ -19,7 +19,7 @@
     <test.forks>3</test.forks>
     <jnr-ffi.version>2.2.15</jnr-ffi.version>
     <!-- at least that of Spark, which finds this one where it looks for its own -->
-    <zstd-jni.version>1.5.7-9</zstd-jni.version>
+    <zstd-jni.version>1.5.7-28</zstd-jni.version>
     <commons-compress.version>1.28.0</commons-compress.version>
     <xz.version>1.12</xz.version>
     <duckdb.version>2.0.0.1</duckdb.version>
@@ -226,8 +226,6 @@
       <id>spark</id>
       <properties>
         <test.excluded>slow,${test.long}</test.excluded>
-        <!-- Spark's, for the tests that run it in their own process -->
-        <netty.version>4.2.13.Final</netty.version>
         <spark.home>${project.build.directory}/spark-home</spark.home>
         <!-- what Kryo writes jobs and splits with looks into these, and Spark has two loggers to choose from -->
         <spark.opens>

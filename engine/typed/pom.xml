@@ -15,7 +15,7 @@
     <module.name>io.balsa.typed</module.name>
     <!-- the tests in real time mostly wait for elections, and the store waits for them -->
     <test.forks>3</test.forks>
-    <jackson.version>2.22.3</jackson.version>
+    <jackson.version>2.22.4</jackson.version>
   </properties>
 
   <dependencies>

@@ -17,7 +17,6 @@
     <maven.deploy.skip>true</maven.deploy.skip>
     <!-- the libraries disagree on versions of what they share, and nothing here is shipped -->
     <enforcer.skip>true</enforcer.skip>
-    <netty.version>4.2.18.Final</netty.version>
   </properties>
 
   <dependencies>
