@@ -1,7 +1,8 @@
 package io.balsa.raft.testkit;
 
+import io.balsa.raft.spi.Membership;
 import io.balsa.raft.spi.RaftLog;
-import io.balsa.raft.testkit.checks.Deciders;
+import org.agrona.concurrent.UnsafeBuffer;
 
 /**
  * One entry of a simulated log, immutable and shared between memory and disk. {@link #chain()} digests the entry and
@@ -99,7 +100,8 @@ public final class LogEntry {
     /** Returns the version of the rules after this entry, which is 0 before the first configuration. */
     int version() {
         if (configuration != null && configuration.version < 0) {
-            configuration.version = Deciders.members(configuration).version();
+            final byte[] encoded = configuration.command;
+            configuration.version = Membership.decode(new UnsafeBuffer(encoded), 0, encoded.length).version();
         }
         return configuration == null ? 0 : configuration.version;
     }
