@@ -72,8 +72,9 @@
     <errorprone.version>2.52.0</errorprone.version>
     <nullaway.version>0.14.4</nullaway.version>
 
-    <!-- What Agrona and Chronicle need of the JDK. The manifests of the runnable jars repeat it; see JvmFlagsTest. -->
-    <jvm.flags>"@${ci.folder}/../engine/node/bin/jvm.args"</jvm.flags>
+    <!-- What Agrona and Chronicle need of the JDK. The manifests of the runnable jars repeat it; see JvmFlagsTest.
+         An IDE runs no BeanShell and drops an argLine that it cannot resolve, so ci.folder would not do here. -->
+    <jvm.flags>"@${maven.multiModuleProjectDirectory}/engine/node/bin/jvm.args"</jvm.flags>
 
     <!-- With assertions on, this class of Chronicle walks all its instances for each new one, and every log adds some. -->
     <test.assertions>-ea -da:net.openhft.chronicle.core.threads.CleaningThreadLocal</test.assertions>

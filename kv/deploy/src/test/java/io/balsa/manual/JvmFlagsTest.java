@@ -29,6 +29,13 @@ final class JvmFlagsTest {
             all("\\s(-[-D]\\w\\S*)", Page.read(Page.ROOT.resolve("engine/example/pom.xml"))));
     }
 
+    /** An IDE knows only what the poms and Maven itself define, and drops an {@code argLine} with anything else. */
+    @Test
+    void theTestsFlagsNeedNoScriptOfTheBuild() {
+        final String poms = Page.read(Page.ROOT.resolve("pom.xml")) + Page.read(Page.ROOT.resolve("mapreduce/pom.xml"));
+        assertDefined("argLine", poms);
+    }
+
     /** Messages name single flags, and so does the start of a worker, which has no checkout. */
     @Test
     void theProductNamesNoFlagThatTheFileLacks() {
@@ -40,6 +47,14 @@ final class JvmFlagsTest {
             .flatMap(file -> all("(java\\.base/[\\w.]+=ALL-UNNAMED)", Page.read(file)).stream()).toList();
         assertFalse(named.isEmpty());
         named.forEach(flag -> assertTrue(FLAGS.contains(flag), flag));
+    }
+
+    private static void assertDefined(String property, String poms) {
+        final List<String> values = all("<" + Pattern.quote(property) + "/?>([^<]*)<", poms);
+        assertFalse(values.isEmpty(), "no pom defines " + property);
+        for (final String used : all("\\$\\{(?!maven\\.multiModule)(.*?)}", String.join(" ", values))) {
+            assertDefined(used, poms);
+        }
     }
 
     private static List<String> words(String regex, String text) {
