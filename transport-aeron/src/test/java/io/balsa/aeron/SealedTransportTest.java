@@ -3,7 +3,7 @@ package io.balsa.aeron;
 import org.junit.jupiter.api.Tag;
 
 /** Keeps the contract with a cluster key, in datagrams as short as between hosts. */
-@Tag("processes")
+@Tag("system")
 class SealedTransportTest extends FragmentedTransportTest {
     private final ClusterKey key = ClusterKey.generate();
 
