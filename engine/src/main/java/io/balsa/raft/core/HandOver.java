@@ -2,22 +2,27 @@ package io.balsa.raft.core;
 
 /**
  * Transfers leadership with only a short pause for callers (thesis §3.10). Commands go on until the successor keeps
- * pace ({@code CatchUp.isClose}) and has applied what was committed when the transfer began. Then they are refused, for
- * an election timeout at most, until the successor has the whole log and this server has committed and applied all of
- * it. The successor is then told to campaign. If it fails to win within another timeout, plus the time that its disk
- * needs for a vote, this leader takes commands again. A hand-over ends with the leadership.
+ * pace ({@code CatchUp.isClose}) and has applied what was committed when the transfer began. Then they are refused
+ * until the successor has the whole log and this server has committed and applied all of it. Each of these two waits
+ * has an election timeout. The successor is then told to campaign. If it fails to win within another timeout, plus the
+ * time that its disk needs for a vote, this leader takes commands again. A hand-over ends with the leadership.
+ *
+ * <p>A saturated group keeps about an election timeout of work in its log. So each wait has up to two timeouts of
+ * <em>overtime</em>, while the successor's state machine {@linkplain ApplyPace keeps up} with this server's, at a pace
+ * that will finish the work by then.
  *
  * <p>A leader that may choose takes the {@linkplain Successors best} voter. Once a lesser one could take over, the best
  * has two more heartbeat intervals to get that far.
  *
  * <p>The wait for this server's state machine only lets its callers have their replies. So the successor is also called
- * at the end of that timeout, if this machine has been half a timeout behind the successor's. Where both are slow,
- * the transfer is abandoned: it would cost those callers their replies, and help nobody.
+ * at the end of that timeout, if this machine has been half a timeout behind the successor's. Where both are too
+ * slow, the transfer is abandoned: it would cost those callers their replies, and help nobody.
  */
 final class HandOver {
     /** A follower learns a commit from one heartbeat, and reports it as applied in its answer to the next. */
     private static final int HEARTBEATS_FOR_BEST = 2;
     private static final long MIN_QUESTION_GAP_NS = 1_000_000;
+    private static final int OVERTIME_TIMEOUTS = 2;
 
     /**
      * The phases of a transfer. While {@code WAITING} for the successor to keep pace, the leader accepts commands. It
@@ -34,6 +39,7 @@ final class HandOver {
     private final Electorate electorate;
     private final Successors successors;
     private final CatchUp catchUp;
+    private final ApplyPace pace;
     private final Lease lease;
     private final Effects effects;
     private final long timeoutNs;
@@ -53,8 +59,11 @@ final class HandOver {
     private long neededIndex;
     /** When a leader that chooses stops waiting for the best voter, and takes any that can take over. */
     private long settlesNs;
-    /** When the present step times out. */
+    /** When the present step times out, unless it earns overtime. */
     private long deadlineNs;
+    private boolean allowsOvertime;
+    /** Whether this server's state machine took over half a timeout to reach {@code neededIndex}. */
+    private boolean isSaturated;
     /** The successor's applied index at {@code sampledNs}. The next sample is taken once it is applied here too. */
     private long sampledIndex;
     private long sampledNs;
@@ -76,6 +85,7 @@ final class HandOver {
         this.successors = successors;
         this.catchUp = catchUp;
         this.effects = effects;
+        pace = new ApplyPace(peers, effects, settings.electionTimeoutNs());
         timeoutNs = settings.electionTimeoutNs();
         heartbeatNs = settings.heartbeatNs();
         stallNs = settings.diskStallNs();
@@ -106,7 +116,10 @@ final class HandOver {
             }
             step = Step.WAITING;
             deadlineNs = nowNs + timeoutNs;
-            settlesNs = deadlineNs;
+            settlesNs = Long.MAX_VALUE;
+            allowsOvertime = true;
+            isSaturated = false;
+            pace.begin(state.commitIndex, nowNs);
         }
         return server == RaftState.NOBODY || server == rows.id(target);
     }
@@ -117,6 +130,11 @@ final class HandOver {
         final boolean isUnderWay = begin(server, nowNs);
         isOffer |= isNew;
         return isUnderWay;
+    }
+
+    /** Holds each wait of the transfer under way to one election timeout. */
+    void forbidOvertime() {
+        allowsOvertime = false;
     }
 
     /**
@@ -153,23 +171,49 @@ final class HandOver {
 
     private void chooseAgain(long nowNs) {
         final long candidates = candidateRows(nowNs);
+        final boolean isLate = nowNs - deadlineNs >= 0;
         long able = 0;
+        long awaited = 0;
         for (long rest = candidates; rest != 0; rest &= rest - 1) {
             final int row = Long.numberOfTrailingZeros(rest);
             catchUp.follow(row, nowNs);
             able |= canTakeOver(row, nowNs) ? 1L << row : 0;
+            awaited |= !isLate || isWorthAwaiting(row, nowNs) ? 1L << row : 0;
         }
         if (able != 0) {
             settlesNs = Math.min(settlesNs, nowNs + HEARTBEATS_FOR_BEST * heartbeatNs);
         }
-        if (candidates != 0) {
-            target = bestOf(able != 0 && nowNs >= settlesNs ? able : candidates, nowNs);
+        if ((able | awaited) != 0) {
+            target = bestOf(able != 0 && nowNs >= settlesNs ? able : able | awaited, nowNs);
         }
     }
 
     private boolean canTakeOver(int row, long nowNs) {
         return peers.heardNs[row] > begunNs && !peers.full[row] && peers.matchIndex[row] >= neededIndex
             && peers.appliedIndex[row] >= neededIndex && catchUp.isClose(row, nowNs);
+    }
+
+    private boolean earnsOvertime(long nowNs) {
+        return step == Step.WAITING ? isWorthAwaiting(target, nowNs) : step == Step.DRAINING && isWorthDraining(nowNs);
+    }
+
+    /** Lets the successor's state machine be a timeout behind this server's, as it may be without a backlog. */
+    private boolean isWorthAwaiting(int row, long nowNs) {
+        return isSaturated && !peers.full[row] && peers.matchIndex[row] >= neededIndex && catchUp.isClose(row, nowNs)
+            && pace.keepsUp(row, 0, nowNs) && finishesInOvertime(row, neededIndex, nowNs)
+            && !effects.hasApplied(pace.indexAfter(row, timeoutNs, nowNs) + 1);
+    }
+
+    /** Allows for older reports, since only heartbeats bring them now. This server must keep up too. */
+    private boolean isWorthDraining(long nowNs) {
+        return isDrained() && pace.keepsUp(target, heartbeatNs, nowNs)
+            && finishesInOvertime(target, log.lastIndex(), nowNs)
+            && effects.hasApplied(pace.indexAfter(target, -(timeoutNs / 2 + heartbeatNs), nowNs));
+    }
+
+    private boolean finishesInOvertime(int row, long index, long nowNs) {
+        final long leftNs = deadlineNs + OVERTIME_TIMEOUTS * timeoutNs - nowNs;
+        return allowsOvertime && leftNs > 0 && pace.indexAfter(row, leftNs, nowNs) >= index;
     }
 
     private boolean mayLead(int row) {
@@ -194,13 +238,14 @@ final class HandOver {
         if (step == Step.NONE) {
             return;
         }
+        pace.follow(nowNs);
         if (step == Step.DRAINING && nowNs - deadlineNs >= 0 && isDrained() && hasLagged) {
             beginCalling(nowNs);
         }
         if (step == Step.WAITING) {
             awaitSuccessor(nowNs);
         }
-        if (nowNs - deadlineNs >= 0 || !mayLead(target)) {
+        if (!mayLead(target) || (nowNs - deadlineNs >= 0 && !earnsOvertime(nowNs))) {
             step = Step.NONE;
         }
         if (step == Step.DRAINING) {
@@ -218,6 +263,7 @@ final class HandOver {
     }
 
     private void awaitSuccessor(long nowNs) {
+        isSaturated |= nowNs - begunNs >= timeoutNs / 2 && !effects.hasApplied(neededIndex);
         if (choosesTarget) {
             chooseAgain(nowNs);
         } else {
@@ -230,6 +276,7 @@ final class HandOver {
             deadlineNs = nowNs + timeoutNs;
             sampledIndex = 0;
             hasLagged = false;
+            pace.begin(state.commitIndex, nowNs);
         }
     }
 
@@ -251,7 +298,8 @@ final class HandOver {
         if (step != Step.WAITING) {
             return Long.MAX_VALUE;
         }
-        return choosesTarget && settlesNs > nowNs ? Math.min(settlesNs, questionNs) : questionNs;
+        final long choiceNs = nowNs < deadlineNs ? Math.min(settlesNs, deadlineNs) : settlesNs;
+        return choosesTarget && choiceNs > nowNs ? Math.min(choiceNs, questionNs) : questionNs;
     }
 
     boolean hasCalledSince(long sinceNs) {

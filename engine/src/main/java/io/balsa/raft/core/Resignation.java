@@ -41,6 +41,9 @@ final class Resignation {
             isCounted = false;
             hasFailed = !handOver.begin(RaftState.NOBODY, nowNs);
         }
+        if (mustLeave) { // every moment in office holds callers up
+            handOver.forbidOvertime();
+        }
         if (!isUnderWay() || !hasFailed) {
             return false;
         }

@@ -7,10 +7,14 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import java.util.ArrayList;
 import java.util.List;
+import java.util.function.LongUnaryOperator;
 
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.DisplayName;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Whom server 1 chooses among voters 2, 3 and 4, and what each step of the hand-over waits for (thesis §3.10). */
 class HandOverStepsTest {
@@ -374,6 +378,131 @@ class HandOverStepsTest {
         lease.recover();
         lease.recover();
         assertEquals(List.of(7L), shell.noOps);
+    }
+
+    /** Commits a log that ends at {@code lastIndex}, of which each state machine has applied two entries. */
+    private void commitBacklog(int lastIndex) {
+        log.append(2, (int) (lastIndex - log.lastIndex()));
+        state.commitTo(lastIndex);
+        shell.appliedIndex = 2;
+        for (int server = 2; server <= 4; server++) {
+            peers.appliedIndex[row(server)] = 2;
+        }
+    }
+
+    private void awaitBacklog(int named, int entries) {
+        commitBacklog(2 + entries);
+        begin(named);
+    }
+
+    private void drainBacklog(int entries) {
+        drainBesideAMachineAt(2);
+        commitBacklog(2 + entries);
+    }
+
+    /**
+     * Returns how long the present wait lasts. Each function maps the time to the entries that a state machine has
+     * applied of the backlog. The followers begin with server 2.
+     */
+    private long waitNs(LongUnaryOperator leader, LongUnaryOperator... followers) {
+        final boolean wasDraining = handOver.isDraining();
+        long elapsedNs = 0;
+        while (handOver.target() != NOBODY && handOver.isDraining() == wasDraining && shell.called.isEmpty()) {
+            assertTrue(++elapsedNs <= 3 * TIMEOUT_NS, "the wait has a bound");
+            shell.appliedIndex = Math.min(log.lastIndex(), 2 + leader.applyAsLong(elapsedNs));
+            for (int i = 0; i < followers.length; i++) {
+                peers.appliedIndex[row(2 + i)] = Math.min(log.lastIndex(), 2 + followers[i].applyAsLong(elapsedNs));
+                peers.matchIndex[row(2 + i)] = log.lastIndex();
+                peers.heardNs[row(2 + i)] = nowNs + 1;
+            }
+            after(1);
+        }
+        return elapsedNs;
+    }
+
+    private void assertGivenUpAfter(long lengthNs, LongUnaryOperator leader, LongUnaryOperator successor) {
+        assertEquals(lengthNs, waitNs(leader, successor));
+        assertEquals(NOBODY, handOver.target());
+    }
+
+    private void beginWait(boolean isDraining, int entries) {
+        if (isDraining) {
+            drainBacklog(entries);
+        } else {
+            awaitBacklog(2, entries);
+        }
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void saturatedMachinesThatKeepPaceGetOvertime(boolean isDraining) {
+        beginWait(isDraining, 850);
+        assertEquals(850, waitNs(ns -> ns, ns -> ns));
+        assertTrue(handOver.isDraining());
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void aBacklogThatWouldOutlastTheOvertimeGetsNone(boolean isDraining) {
+        beginWait(isDraining, 901);
+        assertGivenUpAfter(TIMEOUT_NS, ns -> ns, ns -> ns);
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void aHungSuccessorGetsNoOvertime(boolean isDraining) {
+        beginWait(isDraining, 400);
+        assertGivenUpAfter(TIMEOUT_NS, ns -> ns, ns -> Math.min(ns, 150));
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void aSlowerSuccessorGetsNoOvertime(boolean isDraining) {
+        beginWait(isDraining, 400);
+        assertGivenUpAfter(TIMEOUT_NS, ns -> ns, ns -> ns / 2);
+    }
+
+    @ParameterizedTest
+    @CsvSource({"300, 700", "301, 300"})
+    void aSuccessorMayBeOneTimeoutBehindTheLeader(long behindNs, long lengthNs) {
+        commitBacklog(702);
+        shell.appliedIndex += behindNs;
+        begin(2);
+        assertEquals(lengthNs, waitNs(ns -> behindNs + ns, ns -> ns));
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void aLeaderThatMustLeaveGivesNoOvertime(boolean isDraining) {
+        beginWait(isDraining, 400);
+        handOver.forbidOvertime();
+        assertGivenUpAfter(TIMEOUT_NS, ns -> ns, ns -> ns);
+    }
+
+    @Test
+    void aLeaderWithoutABacklogGivesNoOvertime() {
+        awaitBacklog(2, 310);
+        assertGivenUpAfter(TIMEOUT_NS, ns -> 310, ns -> ns);
+    }
+
+    @Test
+    void overtimeEndsWhenBothMachinesStandStill() {
+        awaitBacklog(2, 400);
+        assertGivenUpAfter(350 + TIMEOUT_NS / 2, ns -> Math.min(ns, 350), ns -> Math.min(ns, 350));
+    }
+
+    @Test
+    void overtimeEndsAfterTwoTimeouts() {
+        drainBacklog(880);
+        assertGivenUpAfter(3 * TIMEOUT_NS, ns -> Math.max(0, ns - 50), ns -> ns);
+    }
+
+    @Test
+    void overtimeGoesToTheBestVoterThatKeepsPace() {
+        peers.declinesOffers[row(3)] = true;
+        awaitBacklog(NOBODY, 400);
+        assertEquals(420, waitNs(ns -> ns, ns -> 0, ns -> ns, ns -> Math.max(0, ns - 20)));
+        assertEquals(4, handOver.target());
     }
 
     /** Notes calls and no-ops. Unlike that of a {@link Server}, its state machine can lag and its log can be full. */

@@ -238,6 +238,24 @@ class OverloadTest {
     }
 
     @Test
+    void aSaturatedGroupHandsOverAndCostsNoReply() {
+        start(Levels.newest());
+        final List<CompletableFuture<SubmitOutcome<Long>>> submitted =
+            Stream.of(1, 2, 3).flatMap(id -> burst(id, 800, PATIENT).stream()).toList();
+        group.runsFor(2 * ELECTION_MS);
+        final AgentGroup.Answers before = AgentGroup.offer(group.agent(1), 100, 1);
+        group.runsFor(1);
+        final CompletableFuture<Optional<String>> handOver = group.agent(1).handOver(2);
+        group.runsFor(ELECTION_MS);
+        final AgentGroup.Answers during = AgentGroup.offer(group.agent(1), 100, 1);
+
+        assertEquals(Optional.empty(), await(handOver));
+        assertEquals(200, before.committed + during.committed);
+        assertEquals(submitted.size(), count(submitted, Applied.class));
+        assertEquals(2, group.agent(3).status().leaderId());
+    }
+
+    @Test
     void anOlderMemberGetsAnEntryOfItsOwn() {
         start(Levels.JOINED_COPIES - 1);
         assertEquals(2, entriesOfACommandAndItsCopies());
