@@ -9,6 +9,7 @@ import java.util.function.Supplier;
 
 import io.balsa.raft.internal.session.SessionMachine;
 import io.balsa.raft.internal.status.FlightEvents;
+import io.balsa.raft.shared.ThreadGuard;
 import io.balsa.raft.spi.Codec;
 import io.balsa.raft.spi.GuardedLogger;
 import io.balsa.raft.spi.StateMachine;
@@ -126,9 +127,8 @@ public final class WarmUp {
     /** Returns null if the process can start no thread. */
     private @Nullable Thread tryToStart(Runnable task) {
         try {
-            final Thread thread = threads.newThread(task);
-            thread.setUncaughtExceptionHandler((ended, failure) -> LOGGER.log(System.Logger.Level.DEBUG,
-                "the warm-up failed, so the first commands may be slow: " + failure));
+            final Thread thread = threads.newThread(ThreadGuard.ending(task, failure -> LOGGER.log(
+                System.Logger.Level.DEBUG, "the warm-up failed, so the first commands may be slow: " + failure)));
             thread.start();
             return thread;
         } catch (OutOfMemoryError noThread) {

@@ -1,5 +1,7 @@
 package io.balsa.harness;
 
+import java.util.concurrent.locks.LockSupport;
+
 /**
  * Fills the heap of a test's child JVM to its last bytes, as a bad request of a service does. Between {@link #fill} and
  * {@link #free}, the test may run only code that it has run before, since the JVM allocates to link a call.
@@ -28,5 +30,34 @@ public final class FullHeap {
 
     public static synchronized void free() {
         held = null;
+    }
+
+    /** Makes one thread run out of heap at a chosen place, so that the allocations of its handlers fail too. */
+    public static final class Trap {
+        private static final long POLL_NS = 1_000_000;
+
+        private final OutOfMemoryError error = new OutOfMemoryError("Java heap space");
+        private volatile boolean isAwaited;
+        private volatile Thread victim;
+
+        /** Waits until the test is in {@link #awaitHandling}, fills the heap, and throws. */
+        public void spring() {
+            while (!isAwaited) {
+                LockSupport.parkNanos(POLL_NS);
+            }
+            fill();
+            victim = Thread.currentThread();
+            throw error;
+        }
+
+        /** Waits until the thread that has sprung the trap waits or has ended. The heap stays full. */
+        public void awaitHandling() {
+            Thread watched = Thread.currentThread(); // the first round links the calls
+            while (watched.getState() == Thread.State.RUNNABLE) {
+                LockSupport.parkNanos(POLL_NS);
+                isAwaited = true;
+                watched = victim == null ? watched : victim;
+            }
+        }
     }
 }

@@ -8,6 +8,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.locks.LockSupport;
+import java.util.function.Consumer;
 import java.util.function.Predicate;
 import java.util.function.UnaryOperator;
 
@@ -26,6 +27,8 @@ import io.balsa.raft.internal.thread.LoopIdle;
 import io.balsa.raft.internal.thread.NodeLog;
 import io.balsa.raft.internal.thread.NodeThread;
 import io.balsa.raft.internal.thread.Stop;
+import io.balsa.raft.shared.HeapReserve;
+import io.balsa.raft.shared.ThreadGuard;
 import io.balsa.raft.spi.GroupId;
 import io.balsa.raft.spi.RaftException;
 import io.balsa.raft.spi.StateMachine;
@@ -77,7 +80,10 @@ public final class HostRunner {
      */
     private final AtomicLong visitOnLoop = new AtomicLong(NO_VISIT);
     private final CompletableFuture<Void> closed = new CompletableFuture<>();
-    private final Runnable drive = this::drive;
+    private final Runnable drive = ThreadGuard.ending(this::drive, this::failLoop);
+    private final Runnable poll = ThreadGuard.resuming(this::poll, this::fail);
+    private final Consumer<Duration> stopMembers = this::stopMembers;
+    private final Runnable closeTransport = ThreadGuard.resuming(this::closeTransport, this::warnOfFailedClose);
     /** The members whose visits have left the loop. The watcher removes them when those have ended. */
     private final Map<PooledNodeRunner<?>, Boolean> besideLoop = new ConcurrentHashMap<>();
     private long visitCount;
@@ -89,6 +95,8 @@ public final class HostRunner {
     private volatile boolean closing;
     private volatile boolean running = true;
     private volatile boolean loopHasEnded;
+    /** Is true if the loop was passed on, and there was no memory to queue it. The watcher then tries again. */
+    private volatile boolean isLoopVacant;
     private volatile @Nullable Throwable failure;
 
     /** Builds a host without starting it. The constructor of {@link HostLoop} describes the arguments. */
@@ -225,32 +233,40 @@ public final class HostRunner {
 
     /** Runs turns until the host ends, or until this thread loses the loop. */
     private void drive() {
-        try {
-            final Visitor visitor = new Visitor();
-            Objects.requireNonNull(NodeThread.current()).leaveSharedLoopBy(() -> passLoopOn(visitor.visit));
-            boolean isLast;
-            do {
-                idle.begin();
-                isLast = !running; // one more turn sends the members' last frames
-                final int work = loop.turn(visitor);
-                if (work == HostLoop.LOOP_IS_GONE) {
-                    idle.wake(); // The loop's new thread must learn that the visit has ended.
-                    return;
-                }
-                if (work > 0) {
-                    idle.worked(nowNs());
-                } else if (!isLast) {
-                    memberOnLoop = null;
-                    idle.rest(nowNs(), loop.restNs());
-                }
-            } while (!isLast);
-        } catch (Throwable e) {
-            synchronized (this) { // The monitor ensures that no member is added after the failure.
-                failure = e;
+        final Visitor visitor = new Visitor();
+        Objects.requireNonNull(NodeThread.current()).leaveSharedLoopBy(() -> passLoopOn(visitor.visit));
+        boolean isLast;
+        do {
+            idle.begin();
+            isLast = !running; // one more turn sends the members' last frames
+            final int work = loop.turn(visitor);
+            if (work == HostLoop.LOOP_IS_GONE) {
+                idle.wake(); // The loop's new thread must learn that the visit has ended.
+                return;
             }
-        }
+            if (work > 0) {
+                idle.worked(nowNs());
+            } else if (!isLast) {
+                memberOnLoop = null;
+                idle.rest(nowNs(), loop.restNs());
+            }
+        } while (!isLast);
         loopHasEnded = true;
         wakeWatcher();
+    }
+
+    private void failLoop(Throwable thrown) {
+        HeapReserve.awaitRoomAfter(thrown); // the watcher needs threads to end the members
+        fail(thrown);
+        loopHasEnded = true;
+        wakeWatcher();
+    }
+
+    /** Makes the watcher end all members. The monitor ensures that no member is added after the failure. */
+    private synchronized void fail(Throwable thrown) {
+        if (failure == null) {
+            failure = thrown;
+        }
     }
 
     /** Runs the visits of one thread, for as long as it is the loop. */
@@ -274,12 +290,19 @@ public final class HostRunner {
     }
 
     private void visitBesideLoop(PooledNodeRunner<?> member) {
-        besideLoop.put(member, true);
+        final Runnable visit;
+        try {
+            besideLoop.put(member, true);
+            visit = () -> {
+                member.visit();
+                idle.wake();
+            };
+        } catch (Error e) {
+            member.visits().end(nowNs(), 0); // or no visit could ever shut the member down
+            throw e;
+        }
         wakeWatcher();
-        pools.loops.execute(() -> {
-            member.visit();
-            idle.wake();
-        });
+        pools.loops.execute(visit);
     }
 
     /**
@@ -291,8 +314,16 @@ public final class HostRunner {
         if (visit != NO_VISIT && member != null && visit == visitOnLoop.get()) {
             besideLoop.put(member, true); // This comes first, since it may run out of memory.
             if (visitOnLoop.compareAndSet(visit, NO_VISIT)) {
-                pools.loops.execute(drive);
+                queueLoop();
             }
+        }
+    }
+
+    /** Never runs the loop on the calling thread, whose visit or watch would then stand still for good. */
+    private void queueLoop() {
+        isLoopVacant = false;
+        if (!pools.loops.offer(drive)) {
+            isLoopVacant = true;
         }
     }
 
@@ -306,40 +337,57 @@ public final class HostRunner {
 
     /** Runs the watcher thread, which outlives the loop so that it can end the members if the loop fails. */
     private void watch() {
-        pools.loops.execute(drive);
+        queueLoop();
+        while (needsWatcher()) {
+            poll.run();
+        }
+        Thread.interrupted();
+        closeTransport.run();
+    }
+
+    private boolean needsWatcher() {
+        return !loopHasEnded || (running && !loop.members().isEmpty());
+    }
+
+    private void poll() {
         long lastVisit = NO_VISIT;
         long lastPass = Long.MIN_VALUE;
         long passesInRow = 0;
         long besideUntil = 0;
         long loggingNs = LOGGING_NS;
-        for (long polls = 1; !loopHasEnded || (running && !loop.members().isEmpty()); polls++) {
+        for (long polls = 1; needsWatcher(); polls++) {
             Thread.interrupted(); // A set interrupt flag would end each park at once.
             awaitPoll(loggingNs);
-            try {
-                if (lastVisit != NO_VISIT && lastVisit == visitOnLoop.get()) {
-                    passesInRow = polls <= lastPass + 2 ? passesInRow + 1 : 1;
-                    besideUntil = groupsBlockTogether(passesInRow) ? polls + POLLS_BESIDE_LOOP : besideUntil;
-                    lastPass = polls;
-                }
-                visitsAllBesideLoop = polls < besideUntil;
-                passLoopOn(lastVisit);
-                pools.loops.callThread(); // again, if a thread could not start before
-                lastVisit = visitOnLoop.get();
-                watchVisits();
-                if (nowNs() >= loggingNs) {
-                    // The default heartbeats of a host's first members wake this thread at the same multiples anyway.
-                    loggingNs = (nowNs() / LOGGING_NS + 1) * LOGGING_NS;
-                    loop.members().forEach(PooledNodeRunner::logWarnings);
-                }
-                if (!closing) {
-                    silentHosts.logOutages(Warnings.NOTICES_HELD_NS);
-                }
-                endMembersAfterFailure();
-            } catch (OutOfMemoryError e) {
-                // The loop runs out of memory as well, and reports it.
+            endMembersAfterFailure();
+            if (isLoopVacant) {
+                queueLoop();
+            }
+            if (lastVisit != NO_VISIT && lastVisit == visitOnLoop.get()) {
+                passesInRow = polls <= lastPass + 2 ? passesInRow + 1 : 1;
+                besideUntil = groupsBlockTogether(passesInRow) ? polls + POLLS_BESIDE_LOOP : besideUntil;
+                lastPass = polls;
+            }
+            visitsAllBesideLoop = polls < besideUntil;
+            passLoopOn(lastVisit);
+            pools.loops.callThread(); // again, if a thread could not start before
+            lastVisit = visitOnLoop.get();
+            watchVisits();
+            if (nowNs() >= loggingNs) {
+                // The default heartbeats of a host's first members wake this thread at the same multiples anyway.
+                loggingNs = (nowNs() / LOGGING_NS + 1) * LOGGING_NS;
+                loop.members().forEach(PooledNodeRunner::logWarnings);
+            }
+            if (!closing) {
+                silentHosts.logOutages(Warnings.NOTICES_HELD_NS);
             }
         }
-        Thread.interrupted();
+    }
+
+    private void warnOfFailedClose(Throwable thrown) {
+        log.warn("could not close all its parts, whose ports may stay taken: " + Stop.oneLine(thrown), thrown);
+    }
+
+    private void closeTransport() {
         try {
             transport.close();
         } finally {
@@ -393,10 +441,10 @@ public final class HostRunner {
 
     private void endMembersAfterFailure() {
         final Throwable thrown = failure;
-        if (thrown != null) { // there is no loop any more
+        if (thrown != null) {
             for (final PooledNodeRunner<?> member : loop.members()) {
                 member.fail(thrown);
-                if (member.visits().begin(nowNs())) {
+                if (loopHasEnded && member.visits().begin(nowNs())) {
                     visitBesideLoop(member);
                 }
             }
@@ -409,6 +457,7 @@ public final class HostRunner {
      * {@code timeout} counts, and closing may take longer than that.
      */
     public void stop(Duration timeout) {
+        final Runnable stop = () -> stopAll(timeout);
         final boolean isFirst;
         synchronized (this) {
             isFirst = !closing;
@@ -416,10 +465,10 @@ public final class HostRunner {
         }
         if (NodeThread.isOf(pools)) {
             if (isFirst) {
-                Thread.ofPlatform().name(name + "-close").start(() -> stopAll(timeout));
+                Thread.ofPlatform().name(name + "-close").start(ThreadGuard.ending(stop, this::warnOfFailedClose));
             }
         } else if (isFirst) {
-            Threads.uninterrupted(() -> stopAll(timeout));
+            Threads.uninterrupted(stop);
         } else {
             closed.join();
         }
@@ -428,13 +477,20 @@ public final class HostRunner {
     private void stopAll(Duration timeout) {
         try {
             loop.refuseLeaderships();
-            HostStop.stop(loop.members(), timeout);
+            ThreadGuard.insist(stopMembers, timeout); // a member that outlasts the loop would never end
         } finally {
             running = false;
             idle.wake();
             Threads.join(watcher, NodeRunner.CLOSE_TIMEOUT_NS);
-            pools.close(POOL_END_NS);
-            closed.complete(null);
+            try {
+                pools.close(POOL_END_NS);
+            } finally {
+                closed.complete(null);
+            }
         }
+    }
+
+    private void stopMembers(Duration timeout) {
+        HostStop.stop(loop.members(), timeout);
     }
 }

@@ -8,6 +8,7 @@ import java.util.concurrent.TimeUnit;
 
 import io.balsa.raft.Outcome;
 import io.balsa.raft.internal.call.HandOvers;
+import io.balsa.raft.shared.HeapReserve;
 import io.balsa.raft.spi.Threads;
 import org.jspecify.annotations.NullMarked;
 import org.jspecify.annotations.Nullable;
@@ -57,7 +58,7 @@ final class HostStop {
                 Threads.pause(POLL_NS);
             }
         } catch (OutOfMemoryError e) {
-            // The members end without their hand-overs, which frees memory.
+            HeapReserve.awaitRoomAfter(e); // The members then end without their hand-overs.
         }
         NodeRunner.closeAll(members, NodeRunner.CLOSE_TIMEOUT_NS);
     }

@@ -13,6 +13,7 @@ import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.Consumer;
 import java.util.function.LongSupplier;
 import java.util.function.LongUnaryOperator;
 import java.util.function.Supplier;
@@ -32,7 +33,10 @@ import io.balsa.raft.internal.status.Listeners;
 import io.balsa.raft.internal.status.StalledDisks;
 import io.balsa.raft.internal.thread.NodeLog;
 import io.balsa.raft.internal.thread.NodeThread;
+import io.balsa.raft.internal.thread.SideTask;
 import io.balsa.raft.internal.thread.Stop;
+import io.balsa.raft.shared.HeapReserve;
+import io.balsa.raft.shared.ThreadGuard;
 import io.balsa.raft.spi.GroupFate;
 import io.balsa.raft.spi.GuardedLogger;
 import io.balsa.raft.spi.StateMachine;
@@ -57,6 +61,8 @@ public abstract class NodeRunner<R extends @Nullable Object> {
     /** A shutdown waits this long for pending calls to be answered, which suffices unless a completion blocks. */
     static final long ANSWERS_NS = TimeUnit.SECONDS.toNanos(5);
 
+    /** Bounds the runs of a shutdown's step, since a failed part may throw its old error at each call. */
+    private static final int MAX_ATTEMPTS = 8;
     private static final long STATUS_TIMEOUT_MS = 1_000;
     private static final long STATUS_POLL_NS = 20_000;
     /** The longest that a close waits for a member's listeners, and again for its leader listeners and its futures. */
@@ -76,6 +82,7 @@ public abstract class NodeRunner<R extends @Nullable Object> {
     private final Listeners listeners;
     private final LeaderListeners leaderListeners;
     private final CompletableFuture<Optional<String>> end = new CompletableFuture<>();
+    private final Consumer<@Nullable Throwable> shutDown = this::shutDown;
     private final LongSupplier clock;
     private final long startedNs;
     /** Counts the requests for a status. {@code statusAnswered} is the count that {@code status} answers. */
@@ -93,6 +100,7 @@ public abstract class NodeRunner<R extends @Nullable Object> {
     NodeRunner(RaftConfig config, Storage storage, VoteStore votes, Transport transport, StateMachine<R> stateMachine,
                Resources resources, Optional<Executor> listenerPool, Optional<StalledDisks> hostDisks,
                System.Logger logger, LongSupplier clock) {
+        HeapReserve.renew();
         this.clock = clock;
         startedNs = clock.getAsLong();
         name = nameOf(config, storage);
@@ -167,6 +175,12 @@ public abstract class NodeRunner<R extends @Nullable Object> {
     /** Returns whether the loop may be waiting for the calling thread. */
     abstract boolean holdsUpLoop();
 
+    /** Starts a shutdown's {@code answers} on another thread. */
+    abstract void startBeside(SideTask answers);
+
+    /** Waits for {@code answers}, and interrupts them after {@code ANSWERS_NS}. Runs them here if no thread has. */
+    abstract void awaitBeside(SideTask answers);
+
     /** Stops the runner's own threads that write to the storage. */
     abstract void beforeStorageCloses();
 
@@ -211,77 +225,94 @@ public abstract class NodeRunner<R extends @Nullable Object> {
         return clock.getAsLong() - startedNs;
     }
 
-    /**
-     * Shuts the member down. Each step runs even if an earlier one throws. The storage closes after all that writes to
-     * it. The final status is taken before {@code ended} is set, since callers then stop waiting for a newer one.
-     * {@code thrown} is the failure that stops the member, or null.
-     */
+    /** Shuts the member down, once the heap has room. {@code thrown} is the failure that stops it, or null. */
     final void end(@Nullable Throwable thrown) {
-        attempt(() -> {
-            if (thrown != null) {
-                recordFailure(thrown);
-            }
-            warnings.logHeldNotices();
-            if (parts.state.applier.heldUpAt() != 0) {
-                log.warn("closes, and waits for the state machine, which is still at entry "
-                    + parts.state.applier.heldUpAt());
-            }
-        });
-        attempt(cycle::resign);
-        attempt(parts.events::resign);
-        // Answers run in parallel: a hung disk must not delay callers, nor a hung completion keep the files open.
-        final Runnable awaitAnswers = answerBeside(() -> attempt(cycle::answerAll));
-        attempt(parts.transport::close);
-        attempt(this::beforeStorageCloses);
-        attempt(cycle::keepCommitted);
-        attempt(cycle::closeState);
-        attempt(parts.storage::close);
-        awaitAnswers.run();
-        attempt(diskStall::close);
-        attempt(() -> status = cycle.status());
-        attempt(() -> listeners.publish(new RaftEvent.Stopped(status.appliedIndex(), status.failure())));
-        attempt(listeners::end);
-        attempt(leaderListeners::end);
-        attempt(() -> metrics = NodeReports.metrics(parts, status));
-        ended = true;
-        attempt(this::afterEnd);
-        end.complete(status.failure());
-        GuardedLogger.flush();
+        running = false;
+        ThreadGuard.insist(shutDown, thrown);
+    }
+
+    /** Throws only before the first step, so a repetition runs no step twice. */
+    private void shutDown(@Nullable Throwable thrown) {
+        HeapReserve.awaitRoomAfter(thrown);
+        final Runnable[] steps;
+        try {
+            steps = shutdownSteps(thrown);
+        } catch (Error e) {
+            HeapReserve.awaitRoomAfter(e);
+            throw e;
+        }
+        for (final Runnable step : steps) {
+            attempt(step);
+        }
     }
 
     /**
-     * Starts {@code answers} on another thread. Returns a step that waits for that thread, and interrupts it after
-     * {@code ANSWERS_NS}. If the thread could not start, the step runs {@code answers} itself.
+     * The storage closes after all that writes to it. The final status is taken before {@code ended} is set, since
+     * callers then stop waiting for a newer one. Answers run in parallel: a hung disk must not delay callers, nor a
+     * hung completion keep the files open.
      */
-    Runnable answerBeside(Runnable answers) {
-        final NodeThread beside = new NodeThread(threadOwner(), name + "-answers", answers);
-        beside.thread().setDaemon(true);
-        attempt(beside::start);
-        return () -> {
-            if (beside.thread().getState() == Thread.State.NEW) { // no memory for a thread
-                answers.run();
-            }
-            if (!Threads.join(beside.thread(), ANSWERS_NS)) {
-                beside.interrupt();
-            }
-        };
+    private Runnable[] shutdownSteps(@Nullable Throwable thrown) {
+        final Runnable answerAll = cycle::answerAll;
+        final SideTask answers = new SideTask(() -> attempt(answerAll));
+        return new Runnable[] {
+            () -> logEnd(thrown),
+            cycle::resign,
+            parts.events::resign,
+            () -> startBeside(answers),
+            parts.transport::close,
+            this::beforeStorageCloses,
+            cycle::keepCommitted,
+            cycle::closeState,
+            parts.storage::close,
+            () -> awaitBeside(answers),
+            diskStall::close,
+            () -> status = cycle.status(),
+            () -> listeners.publish(new RaftEvent.Stopped(status.appliedIndex(), status.failure())),
+            listeners::end,
+            leaderListeners::end,
+            () -> metrics = NodeReports.metrics(parts, status),
+            () -> ended = true,
+            this::afterEnd,
+            () -> end.complete(cycle.failure()),
+            GuardedLogger::flush};
     }
 
-    /** Runs {@code step}, and passes whatever it throws to {@link #recordFailure}. Throws nothing. */
-    final void attempt(Runnable step) {
-        try {
-            step.run();
-        } catch (Throwable e) {
+    private void logEnd(@Nullable Throwable thrown) {
+        if (thrown != null) {
+            recordFailure(thrown);
+        }
+        warnings.logHeldNotices();
+        if (parts.state.applier.heldUpAt() != 0) {
+            log.warn("closes, and waits for the state machine, which is still at entry "
+                + parts.state.applier.heldUpAt());
+        }
+    }
+
+    /**
+     * Runs {@code step}, and passes whatever it throws to {@link #recordFailure}. After a full heap it waits for room,
+     * and runs the step again. Throws nothing.
+     */
+    private void attempt(Runnable step) {
+        Throwable thrown = null;
+        for (int attempts = 0; attempts < MAX_ATTEMPTS; attempts++) {
             try {
-                recordFailure(e);
-            } catch (Throwable noMemory) {
-                // the next step may free some
+                if (thrown != null) {
+                    recordFailure(thrown);
+                }
+                if (thrown == null || ThreadGuard.isFullHeap(thrown)) {
+                    thrown = null;
+                    step.run();
+                }
+                return;
+            } catch (Throwable e) {
+                HeapReserve.awaitRoomAfter(e);
+                thrown = thrown == null ? e : thrown;
             }
         }
     }
 
     /** Logs {@code thrown} as a reason why the member stops. The status keeps the first such reason. */
-    final void recordFailure(Throwable thrown) {
+    private void recordFailure(Throwable thrown) {
         final Stop stop = Stop.because(thrown);
         cycle.keepReason(stop.reason());
         if (stop.reason().equals(loggedReason)) { // a broken port throws again when it is closed

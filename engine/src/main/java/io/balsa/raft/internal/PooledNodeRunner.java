@@ -22,6 +22,7 @@ import io.balsa.raft.internal.thread.LoopOwner;
 import io.balsa.raft.internal.thread.NodeThread;
 import io.balsa.raft.internal.thread.PoolShare;
 import io.balsa.raft.internal.thread.SideTask;
+import io.balsa.raft.shared.ThreadGuard;
 import io.balsa.raft.spi.GroupFate;
 import io.balsa.raft.spi.GroupId;
 import io.balsa.raft.spi.Membership;
@@ -35,8 +36,6 @@ import org.jspecify.annotations.Nullable;
 @NullMarked
 final class PooledNodeRunner<R extends @Nullable Object> extends NodeRunner<R> implements HostedMember {
     private static final long POLL_NS = 5_000_000;
-    /** A shutdown that ran out of memory is retried after this time. */
-    private static final long SHUTDOWN_RETRY_NS = 1_000_000_000;
     /** Caps the time charged for a visit outside user code, since such a visit has mostly waited for a core. */
     private static final long MAX_ENGINE_VISIT_NS = 5_000_000;
 
@@ -47,6 +46,7 @@ final class PooledNodeRunner<R extends @Nullable Object> extends NodeRunner<R> i
     private final GroupTransport transport;
     private final HostedCycle hostedCycle;
     private final PoolShare futures;
+    private final Runnable guardedVisit = ThreadGuard.ending(this::runVisit, this::endInVisit);
     /** How long one call of the state machine may last before the watcher ends its visit. */
     private final long takeOverNs;
     /** This lock prevents an interrupt from reaching a thread that has moved on to another member. */
@@ -107,26 +107,26 @@ final class PooledNodeRunner<R extends @Nullable Object> extends NodeRunner<R> i
 
     /** Runs one duty cycle, or shuts the member down if it was closed or has failed. Throws nothing. */
     void visit() {
+        guardedVisit.run();
+    }
+
+    private void runVisit() {
         final NodeThread self = NodeThread.current();
         visitor = self;
-        try {
-            if (running && runCycle(self)) {
-                return;
-            }
-        } catch (Throwable e) {
-            failure = e;
+        if (!running || !runCycle(self)) {
+            endInVisit(failure);
         }
-        running = false;
+    }
+
+    /** The visit stays under way for good, so that no other begins. */
+    private void endInVisit(@Nullable Throwable thrown) {
         try {
             NodeThread.leaveSharedLoop();
-            end(failure);
-        } catch (Throwable noMemory) {
-            failure = failure == null ? noMemory : failure;
+        } catch (OutOfMemoryError e) {
+            // The watcher passes the loop on.
         }
+        end(thrown);
         leave();
-        if (!ended) { // otherwise the visit stays under way, so that no other begins
-            visits.end(host.clock.getAsLong(), SHUTDOWN_RETRY_NS);
-        }
     }
 
     /**
@@ -324,12 +324,14 @@ final class PooledNodeRunner<R extends @Nullable Object> extends NodeRunner<R> i
         return !mayWait();
     }
 
-    /** Runs {@code answers} on the host's pool, in place of a new thread. */
     @Override
-    Runnable answerBeside(Runnable answers) {
-        final SideTask task = new SideTask(answers);
-        attempt(() -> host.pools.loops.execute(task));
-        return () -> task.finish(ANSWERS_NS);
+    void startBeside(SideTask answers) {
+        host.pools.loops.execute(answers);
+    }
+
+    @Override
+    void awaitBeside(SideTask answers) {
+        answers.finish(ANSWERS_NS);
     }
 
     @Override

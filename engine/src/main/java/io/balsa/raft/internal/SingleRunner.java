@@ -19,6 +19,8 @@ import io.balsa.raft.internal.thread.LoopIdle;
 import io.balsa.raft.internal.thread.LoopOwner;
 import io.balsa.raft.internal.thread.NodeThread;
 import io.balsa.raft.internal.thread.OffLoopVotes;
+import io.balsa.raft.internal.thread.SideTask;
+import io.balsa.raft.shared.ThreadGuard;
 import io.balsa.raft.spi.StateMachine;
 import io.balsa.raft.spi.Storage;
 import io.balsa.raft.spi.ThreadOptions;
@@ -39,9 +41,11 @@ public final class SingleRunner<R extends @Nullable Object> extends NodeRunner<R
     private static final int OFF_LOOP_THREADS = 3;
     /** The longest time that the watcher waits, before a poll, for the member to begin applying entries. */
     private static final long REST_NS = TimeUnit.MILLISECONDS.toNanos(250);
-    private static final int RESERVE_BYTES = 256 << 10;
     private static final Duration DEFAULT_APPLY_BUDGET = RaftConfig.of(0, List.of(0)).applyBudget();
 
+    // A takeover renames both threads, and must not need heap for that.
+    private final String loopName = name + "-loop";
+    private final String watcherName = name + "-watch";
     private final OffLoopVotes votes;
     private final ThreadPoolExecutor offLoop;
     /** The least time that a call of the state machine or a force lasts before the watcher takes the loop. */
@@ -52,9 +56,9 @@ public final class SingleRunner<R extends @Nullable Object> extends NodeRunner<R
     private volatile NodeThread second;
     /** Is whichever of {@code first} and {@code second} runs the loop now. */
     private volatile NodeThread loop;
-    /** Is freed before the shutdown, so that the shutdown can allocate even when the heap is full. */
-    @SuppressWarnings("UnusedVariable") // only its space is used
-    private byte @Nullable [] reserve = new byte[RESERVE_BYTES];
+    /** The failure of another thread than the loop, which the loop gives as its reason to end. */
+    private volatile @Nullable Throwable failure;
+    private @Nullable NodeThread answering;
 
     /** Builds the member without starting it. */
     private SingleRunner(RaftConfig config, Storage storage, OffLoopVotes votes, Transport transport,
@@ -63,19 +67,20 @@ public final class SingleRunner<R extends @Nullable Object> extends NodeRunner<R
         super(config, storage, votes, transport, stateMachine, Resources.ofOwn(Runtime.getRuntime().maxMemory()),
             Optional.empty(), Optional.empty(), logger, clock);
         this.votes = votes;
+        final ThreadFactory workers = Thread.ofPlatform().name(name + "-snapshot-", 1).daemon().factory();
         offLoop = new ThreadPoolExecutor(OFF_LOOP_THREADS, OFF_LOOP_THREADS, 10, TimeUnit.SECONDS,
-            new LinkedBlockingQueue<>(), Thread.ofPlatform().name(name + "-snapshot-", 1).daemon().factory());
+            new LinkedBlockingQueue<>(), work -> workers.newThread(ThreadGuard.ending(work, this::replaceWorker)));
         offLoop.allowCoreThreadTimeOut(true); // most of the time there is nothing to do
         if (config.applyBudget().equals(DEFAULT_APPLY_BUDGET)) { // a program's own choice is a bound
             parts.state.applier.allowStretching();
         }
         takeOverNs = config.heartbeatInterval().toNanos() / 2;
-        first = new NodeThread(this, name + "-loop", () -> run(true));
-        second = new NodeThread(this, name + "-watch", () -> run(false));
+        first = newThread(true);
+        second = newThread(false);
         loop = first;
         idle = new LoopIdle(storage.log()::onProgress, transport.bell(), config.thrifty(), strategy);
         futures = FutureThreads.forRuns(Thread.ofPlatform().name(name + "-future-", 1).daemon().factory());
-        futures.keepOneWhile(() -> !ended);
+        futures.keepOneWhile(() -> true); // until afterEnd: a kept future holds the pool, and must not hold the member
     }
 
     /**
@@ -132,6 +137,30 @@ public final class SingleRunner<R extends @Nullable Object> extends NodeRunner<R
         }
     }
 
+    private NodeThread newThread(boolean isLoop) {
+        return new NodeThread(this, isLoop ? loopName : watcherName, ThreadGuard.ending(() -> run(isLoop), this::fail));
+    }
+
+    /** Ends the member for a failure of the calling thread. Only the loop may touch the member's parts. */
+    private void fail(Throwable thrown) {
+        if (loop.isCurrent()) {
+            end(thrown);
+        } else {
+            failure = thrown;
+            running = false;
+            wake();
+        }
+    }
+
+    /** Replaces a thread of {@code offLoop} that has failed between two tasks. The pool tries that only once. */
+    private void replaceWorker(Throwable thrown) {
+        if (ThreadGuard.isFullHeap(thrown)) {
+            offLoop.prestartCoreThread();
+        } else {
+            fail(thrown);
+        }
+    }
+
     /** Runs one of the two threads, which swap the roles of loop and watcher at each takeover. */
     private void run(boolean isLoop) {
         TimerSlack.lower();
@@ -150,7 +179,7 @@ public final class SingleRunner<R extends @Nullable Object> extends NodeRunner<R
      * @return true if the calling thread is the loop now; false if the node has ended
      */
     private boolean watch() {
-        Thread.currentThread().setName(name + "-watch");
+        Thread.currentThread().setName(watcherName);
         long call = LoopOwner.FREE;
         long sinceNs = 0;
         int polls = 0;
@@ -173,7 +202,7 @@ public final class SingleRunner<R extends @Nullable Object> extends NodeRunner<R
                 && (seen > 0 ? parts.loopOwner.take(seen) : cycle.forces().take(-seen))) {
                 final NodeThread former = loop;
                 loop = first.isCurrent() ? first : second;
-                Thread.currentThread().setName(name + "-loop");
+                Thread.currentThread().setName(loopName);
                 if (seen < 0) {
                     replace(former);
                 }
@@ -189,18 +218,13 @@ public final class SingleRunner<R extends @Nullable Object> extends NodeRunner<R
      */
     private void replace(NodeThread stalled) {
         stalled.thread().setName(name + "-force");
-        try {
-            final NodeThread next = new NodeThread(this, name + "-watch", () -> run(false));
-            if (stalled == first) {
-                first = next;
-            } else {
-                second = next;
-            }
-            next.start();
-        } catch (OutOfMemoryError e) {
-            running = false;
-            attempt(() -> recordFailure(e));
+        final NodeThread next = newThread(false);
+        if (stalled == first) {
+            first = next;
+        } else {
+            second = next;
         }
+        next.start();
     }
 
     /**
@@ -209,37 +233,29 @@ public final class SingleRunner<R extends @Nullable Object> extends NodeRunner<R
      * or a failure.
      */
     private boolean drive() {
-        @Nullable
-        Throwable failure = null;
-        try {
-            while (running) {
-                idle.begin();
-                final long cycleNs = nowNs();
-                final int work = cycle.doWork(cycleNs);
-                if (work == DutyCycle.LOOP_IS_GONE) {
-                    idle.wake(); // The loop's new thread must pick up the result of the call.
-                    return true;
-                }
-                answerStatus();
-                standInForWatcher();
-                if (cycle.isForceDue()) {
-                    final DutyCycle.Forced forced = cycle.forceAndApply();
-                    if (forced != DutyCycle.Forced.KEPT_LOOP) {
-                        idle.wake();
-                        return forced == DutyCycle.Forced.LOST_LOOP_IN_CALL;
-                    }
-                    idle.worked(cycleNs);
-                } else if (work > 0) {
-                    idle.worked(cycleNs);
-                } else {
-                    idle.rest(cycleNs, cycle.restNs());
-                }
+        while (running) {
+            idle.begin();
+            final long cycleNs = nowNs();
+            final int work = cycle.doWork(cycleNs);
+            if (work == DutyCycle.LOOP_IS_GONE) {
+                idle.wake(); // The loop's new thread must pick up the result of the call.
+                return true;
             }
-        } catch (Throwable e) {
-            failure = e;
+            answerStatus();
+            standInForWatcher();
+            if (cycle.isForceDue()) {
+                final DutyCycle.Forced forced = cycle.forceAndApply();
+                if (forced != DutyCycle.Forced.KEPT_LOOP) {
+                    idle.wake();
+                    return forced == DutyCycle.Forced.LOST_LOOP_IN_CALL;
+                }
+                idle.worked(cycleNs);
+            } else if (work > 0) {
+                idle.worked(cycleNs);
+            } else {
+                idle.rest(cycleNs, cycle.restNs());
+            }
         }
-        running = false;
-        reserve = null;
         end(failure);
         return false;
     }
@@ -284,12 +300,31 @@ public final class SingleRunner<R extends @Nullable Object> extends NodeRunner<R
     }
 
     @Override
+    void startBeside(SideTask answers) {
+        final NodeThread beside = new NodeThread(this, name + "-answers", answers);
+        beside.thread().setDaemon(true);
+        beside.start();
+        answering = beside;
+    }
+
+    @Override
+    void awaitBeside(SideTask answers) {
+        final NodeThread beside = answering;
+        if (beside == null) {
+            answers.run();
+        } else if (!Threads.join(beside.thread(), ANSWERS_NS)) {
+            beside.interrupt();
+        }
+    }
+
+    @Override
     void beforeStorageCloses() {
         votes.close();
     }
 
     @Override
     void afterEnd() {
+        futures.keepOneWhile(() -> false);
         LockSupport.unpark((loop == first ? second : first).thread());
         offLoop.shutdown(); // the storage is closed: what still runs comes to its end by itself
     }

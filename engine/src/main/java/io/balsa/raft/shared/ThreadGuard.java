@@ -86,20 +86,25 @@ public final class ThreadGuard implements Runnable {
 
     /**
      * Returns whether a full heap has caused {@code thrown}, so that the same step may succeed later. A lack of threads
-     * or of direct memory does not count. Nor does a class that failed to load or link, which the JVM never tries again.
+     * or of direct memory does not count. Nor does a class that failed to load or link, which the JVM never retries.
      */
     public static boolean isFullHeap(Throwable thrown) {
+        return fullHeapIn(thrown) != null;
+    }
+
+    /** Returns the error for which {@link #isFullHeap} holds, or null. */
+    public static @Nullable OutOfMemoryError fullHeapIn(Throwable thrown) {
         Throwable cause = thrown;
         for (int depth = 0; depth < MAX_DEPTH && cause != null && !(cause instanceof LinkageError); depth++) {
             final String message = cause instanceof OutOfMemoryError ? cause.getMessage() : null;
             for (final String beginning : FULL_HEAP) {
                 if (message != null && message.startsWith(beginning)) {
-                    return true;
+                    return (OutOfMemoryError) cause;
                 }
             }
             cause = cause.getCause();
         }
-        return false;
+        return null;
     }
 
     /** Pauses, and returns the length of the next pause. */

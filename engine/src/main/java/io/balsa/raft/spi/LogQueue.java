@@ -20,7 +20,8 @@ final class LogQueue {
     private static final long FLUSH_NS = TimeUnit.SECONDS.toNanos(1);
 
     private final LongConsumer gaps;
-    private final Queue<Runnable> lines = new ArrayDeque<>();
+    /** Never grows, since a growth that fails loses all lines. The report of a gap takes one more place. */
+    private final Queue<Runnable> lines = new ArrayDeque<>(MAX_LINES + 1);
     /** The number of dropped lines for which no report is queued yet. */
     private long dropped;
     private @Nullable Thread writer;

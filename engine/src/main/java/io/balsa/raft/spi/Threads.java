@@ -46,7 +46,8 @@ public final class Threads {
         long leftNs = timeoutNs;
         while (!ended && leftNs > 0) {
             try {
-                ended = thread.join(Duration.ofNanos(leftNs));
+                thread.join(leftNs / 1_000_000, (int) (leftNs % 1_000_000)); // a Duration would need heap
+                ended = !thread.isAlive();
             } catch (InterruptedException e) {
                 interrupted = true;
             }

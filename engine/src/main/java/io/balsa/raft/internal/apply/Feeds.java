@@ -1,7 +1,6 @@
 package io.balsa.raft.internal.apply;
 
 import java.time.Duration;
-import java.util.ArrayDeque;
 import java.util.Queue;
 import java.util.concurrent.CompletableFuture;
 
@@ -10,6 +9,7 @@ import io.balsa.raft.core.RaftCore;
 import io.balsa.raft.internal.session.SessionEntry;
 import io.balsa.raft.internal.status.VersionHistory;
 import io.balsa.raft.internal.thread.Mailbox;
+import io.balsa.raft.internal.thread.WholeQueue;
 import io.balsa.raft.shared.FileFailures;
 import io.balsa.raft.spi.RaftLog;
 import io.balsa.raft.spi.StateMachine;
@@ -42,7 +42,7 @@ public final class Feeds {
     private final FeedHorizon horizon;
     private final VersionHistory versions;
     private final Mailbox<FeedRequest> asked = new Mailbox<>(request -> request.refuse(STOPPED));
-    private final Queue<FeedRequest> waiting = new ArrayDeque<>();
+    private final Queue<FeedRequest> waiting = new WholeQueue<>();
     private final SessionEntry sessionEntry = new SessionEntry();
     private final RaftLog.EntryConsumer copy = this::copy;
     /** The request that {@code doWork} has taken out of {@code waiting} to serve it, or null. */
@@ -111,6 +111,7 @@ public final class Feeds {
         int taken = 0;
         for (FeedRequest request = asked.poll(); request != null; request = taken < maxWaiting ? asked.poll() : null) {
             taken++;
+            served = request; // where stop() finds it, if memory runs out here
             if (waiting.size() >= maxWaiting) {
                 request.refuse(maxWaiting + " requests wait at this member; ask again later");
             } else {
@@ -118,6 +119,7 @@ public final class Feeds {
                 waiting.add(request);
                 dueNs = nowNs;
             }
+            served = null;
         }
         return taken;
     }
@@ -246,8 +248,9 @@ public final class Feeds {
         if (served != null) {
             served.refuse(STOPPED);
         }
-        for (FeedRequest request = waiting.poll(); request != null; request = waiting.poll()) {
-            request.refuse(STOPPED);
+        while (!waiting.isEmpty()) {
+            served = waiting.remove();
+            served.refuse(STOPPED);
         }
     }
 }

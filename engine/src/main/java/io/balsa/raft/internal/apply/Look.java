@@ -8,13 +8,14 @@ import java.util.function.Supplier;
 import io.balsa.raft.LookOutcome;
 import io.balsa.raft.Outcome;
 import io.balsa.raft.ReadCompletion;
+import io.balsa.raft.internal.call.RepeatableCompletion;
 import io.balsa.raft.internal.thread.NodeThread;
 
 /**
  * Holds one call of {@code RaftNode.look}: a read-only function that runs between two commands, once the state is fresh
  * enough for the requested kind of read.
  */
-public final class Look<T> implements ReadCompletion {
+public final class Look<T> implements ReadCompletion, RepeatableCompletion {
     /** The timeout of a caller that has named none. */
     public static final long NO_TIMEOUT = Long.MAX_VALUE;
 

@@ -6,6 +6,7 @@ import io.balsa.raft.Completion;
 import io.balsa.raft.Outcome;
 import io.balsa.raft.ReadCompletion;
 import io.balsa.raft.internal.thread.NodeThread;
+import io.balsa.raft.shared.ThreadGuard;
 import org.agrona.LangUtil;
 
 /**
@@ -17,10 +18,17 @@ import org.agrona.LangUtil;
 public final class Callers {
     private enum Answer { COMMITTED, REJECTED, INDETERMINATE, READABLE, NOT_READABLE }
 
+    static {
+        // A shutdown needs these classes, and one whose initialiser meets a full heap stays broken.
+        final Object[] unused = {Answer.COMMITTED, Outcome.Reason.STOPPED, Waiter.unknown()};
+    }
+
     private final Slots slots;
     private final CallMeters meters;
     private final BooleanSupplier statesDiffer;
     private boolean isolated;
+    /** The completion that has lost its slot, and then failed to pass its answer on; or null. */
+    private Object unanswered;
     private volatile Throwable thrown;
 
     /** While {@code statesDiffer}, a read is refused even at the end of its wait. */
@@ -86,6 +94,32 @@ public final class Callers {
         if (caller == null) {
             return; // the caller has its answer already, from a cycle that did not run to its end
         }
+        call(caller, answer, number, detail);
+    }
+
+    /** Answers as stopped the caller whose answer has failed, if there is one. */
+    void repeatFailedAnswer() {
+        final Object caller = unanswered;
+        unanswered = null;
+        tellStopped(caller);
+    }
+
+    /** Answers as stopped all callers that still have a slot, and frees the slots. */
+    void abandonAll() {
+        for (int slot = 0; slot < slots.made(); slot++) {
+            tellStopped(slots.free(slot));
+        }
+    }
+
+    private void tellStopped(Object caller) {
+        if (caller instanceof Completion) {
+            call(caller, Answer.INDETERMINATE, 0, Outcome.Cause.STOPPED);
+        } else if (caller != null) {
+            call(caller, Answer.NOT_READABLE, Outcome.Rejected.NO_LEADER, Outcome.Reason.STOPPED);
+        }
+    }
+
+    private void call(Object caller, Answer answer, long number, Object detail) {
         if (!(caller instanceof OwnCompletion)) {
             NodeThread.releaseWakeups();
         }
@@ -99,6 +133,9 @@ public final class Callers {
                 case NOT_READABLE -> ((ReadCompletion) caller).onNotReadable((Outcome.Reason) detail, (int) number);
             }
         } catch (Throwable e) {
+            if (caller instanceof RepeatableCompletion && ThreadGuard.isFullHeap(e)) {
+                unanswered = caller;
+            }
             recordOrRethrow(e);
         } finally {
             NodeThread.leaveUserCode();

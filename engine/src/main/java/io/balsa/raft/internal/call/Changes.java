@@ -1,7 +1,6 @@
 package io.balsa.raft.internal.call;
 
 import java.time.Duration;
-import java.util.ArrayDeque;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Objects;
@@ -29,6 +28,7 @@ import io.balsa.raft.internal.identity.Upgrades;
 import io.balsa.raft.internal.peer.ChangeFields;
 import io.balsa.raft.internal.status.Members;
 import io.balsa.raft.internal.thread.Mailbox;
+import io.balsa.raft.internal.thread.WholeQueue;
 import io.balsa.raft.shared.ChangeRefusals;
 import io.balsa.raft.spi.Levels;
 import io.balsa.raft.spi.Membership;
@@ -64,7 +64,7 @@ public final class Changes {
     private final ForwardedChanges forwarded;
     private final Mailbox<Asked> asked = new Mailbox<>(one -> one.outcome.complete(CLOSED));
     /** Holds the changes that the loop has taken from {@code asked}, oldest first. */
-    private final Queue<Asked> waiting = new ArrayDeque<>();
+    private final Queue<Asked> waiting = new WholeQueue<>();
     /** How many callers of this node have no outcome yet. */
     private final AtomicInteger unanswered = new AtomicInteger();
     private volatile boolean refusing;

@@ -1,6 +1,5 @@
 package io.balsa.raft.internal.call;
 
-import java.util.ArrayDeque;
 import java.util.Optional;
 import java.util.Queue;
 import java.util.concurrent.CompletableFuture;
@@ -9,6 +8,7 @@ import io.balsa.raft.Outcome;
 import io.balsa.raft.core.RaftCore;
 import io.balsa.raft.core.Role;
 import io.balsa.raft.internal.thread.Mailbox;
+import io.balsa.raft.internal.thread.WholeQueue;
 
 /** Queues transfers of leadership and reports their outcomes. */
 public final class HandOvers {
@@ -19,7 +19,7 @@ public final class HandOvers {
 
     private final RaftCore core;
     private final Mailbox<Request> asked = new Mailbox<>(one -> one.outcome.complete(CLOSED));
-    private final Queue<Request> waiting = new ArrayDeque<>();
+    private final Queue<Request> waiting = new WholeQueue<>();
 
     /** Represents one request for a leadership transfer. */
     public static final class Request {

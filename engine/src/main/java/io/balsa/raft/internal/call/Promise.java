@@ -7,6 +7,8 @@ import io.balsa.raft.Completion;
 import io.balsa.raft.Outcome;
 import io.balsa.raft.ReadCompletion;
 import io.balsa.raft.ReadOutcome;
+import io.balsa.raft.shared.HeapReserve;
+import io.balsa.raft.shared.ThreadGuard;
 
 /**
  * Adapts a completion to a future. The future completes on {@code threads}, so its dependent stages may block, and it
@@ -34,9 +36,27 @@ public abstract class Promise<T> implements OwnCompletion {
 
     final void complete(T answer) {
         try {
-            future.completeAsync(() -> answer, threads);
+            threads.execute(() -> settle(future, answer, null));
         } catch (Error e) {
-            future.complete(answer);
+            settle(future, answer, null);
+        }
+    }
+
+    /**
+     * Completes {@code future}, with {@code failure} unless that is null. A dependent stage that fails in a full heap
+     * keeps the others from running, and each further attempt goes on behind it.
+     */
+    private static <T> void settle(CompletableFuture<T> future, T value, Throwable failure) {
+        while (true) {
+            try {
+                final boolean unused = failure == null ? future.complete(value) : future.completeExceptionally(failure);
+                return;
+            } catch (OutOfMemoryError e) {
+                if (!ThreadGuard.isFullHeap(e)) {
+                    throw e;
+                }
+                HeapReserve.awaitRoomAfter(e);
+            }
         }
     }
 
@@ -47,13 +67,8 @@ public abstract class Promise<T> implements OwnCompletion {
      */
     public static <T> CompletableFuture<T> of(CompletableFuture<T> onLoop, Executor threads) {
         final CompletableFuture<T> told = new CompletableFuture<>();
-        final CompletableFuture<T> unused = onLoop.whenCompleteAsync((value, failure) -> {
-            if (failure == null) {
-                told.complete(value);
-            } else {
-                told.completeExceptionally(failure);
-            }
-        }, onLoop.isDone() ? Runnable::run : threads);
+        final CompletableFuture<T> unused = onLoop.whenCompleteAsync((value, failure) -> settle(told, value, failure),
+            onLoop.isDone() ? Runnable::run : threads);
         return told;
     }
 

@@ -15,9 +15,11 @@ import io.balsa.raft.Reading;
 import io.balsa.raft.core.RaftCore;
 import io.balsa.raft.internal.identity.FirstVersion;
 import io.balsa.raft.internal.status.Stages;
+import io.balsa.raft.shared.HeapReserve;
 import io.balsa.raft.spi.BufferGrowth;
 import io.balsa.raft.spi.MemoryBudget;
 import io.balsa.raft.spi.RaftLog;
+import io.balsa.raft.spi.Threads;
 import org.agrona.BitUtil;
 import org.agrona.DirectBuffer;
 import org.agrona.MutableDirectBuffer;
@@ -55,6 +57,9 @@ public class Proposals<R> {
     /** The offset in a record of the time of a command's offer, or of a read's {@code maxAgeNs}. */
     private static final int OFFERED = 8;
     private static final int COMMAND_OFFSET = 16;
+    /** A member that has failed waits for this many pauses, about a second, for the offers under way. */
+    private static final int STOP_ROUNDS = 10_000;
+    private static final long STOP_PAUSE_NS = 50_000;
 
     private final RaftCore core;
     private final RaftLog log;
@@ -187,7 +192,12 @@ public class Proposals<R> {
         ProposalRing.Link link = rings.newest();
         int record = link.claim(type, COMMAND_OFFSET + length);
         while (record < 0) {
-            link = rings.after(link);
+            try {
+                link = rings.after(link);
+            } catch (Throwable e) { // a shutdown would wait for the slot
+                slots.free(slot);
+                throw e;
+            }
             if (link == null && type == COMMAND && rings.isOverBudget()) {
                 return publishLong(slot, version, buffer, offset, length);
             }
@@ -480,18 +490,23 @@ public class Proposals<R> {
      * Refuses new offers, and answers all accepted ones. It spins until concurrent offers have finished. Appended
      * commands become indeterminate, and the rest are refused. Exceptions of completions are swallowed.
      */
-    public void stop() {
+    public void stop(boolean hasFailed) {
         stopped = true;
-        do {
+        for (int round = 0; round < STOP_ROUNDS || !hasFailed; round++) {
             try {
+                callers.repeatFailedAnswer();
                 abandon(Outcome.Cause.STOPPED);
                 reads.stop();
                 rings.read(refuse, Integer.MAX_VALUE);
+                if (slots.allAreFree()) {
+                    return;
+                }
+                Threads.pause(STOP_PAUSE_NS);
             } catch (Throwable e) {
-                // A completion threw. It was answered; the others still wait.
+                HeapReserve.awaitRoomAfter(e); // A completion threw, and the others still wait.
             }
-            Thread.onSpinWait();
-        } while (!slots.allAreFree());
+        }
+        callers.abandonAll(); // the failure has struck while the loop moved a slot from one queue to the next
     }
 
     private ControlledMessageHandler.Action refuse(int type, MutableDirectBuffer buffer, int offset, int length) {

@@ -104,6 +104,10 @@ public final class Slots {
         return free.size() == made;
     }
 
+    int made() {
+        return made;
+    }
+
     /** Returns the number of slots in use, which is approximate while other threads take some. */
     public int taken() {
         return Math.max(0, made - free.size());

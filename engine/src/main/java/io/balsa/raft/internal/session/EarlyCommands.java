@@ -1,6 +1,5 @@
 package io.balsa.raft.internal.session;
 
-import java.util.ArrayDeque;
 import java.util.List;
 import java.util.Queue;
 import java.util.function.Consumer;
@@ -9,6 +8,7 @@ import java.util.stream.Stream;
 
 import io.balsa.raft.internal.call.LevelWaits;
 import io.balsa.raft.internal.call.VersionGate;
+import io.balsa.raft.internal.thread.WholeQueue;
 
 /**
  * Holds the submitted commands that are {@linkplain VersionGate early}, until their version is committed or a read has
@@ -20,7 +20,7 @@ final class EarlyCommands {
     private final Consumer<Submission<?>> admit;
     private final Consumer<Submission<?>> reject;
     /** The commands, in the order of their arrival. */
-    private final Queue<Waiting> waiting = new ArrayDeque<>();
+    private final Queue<Waiting> waiting = new WholeQueue<>();
     /** The barrier that new commands join, or null. It has not been polled, so its read begins after their calls. */
     private LevelWaits.Barrier next;
     /** The lowest version of a waiting command, or less. */
@@ -53,12 +53,13 @@ final class EarlyCommands {
         final int before = waiting.size();
         if (gate.has(lowest)) {
             final List<Submission<?>> due = commands().filter(command -> gate.has(command.version)).toList();
+            due.forEach(admit); // first, so that a shutdown finds those that a failure leaves
             waiting.removeIf(one -> gate.has(one.command.version));
             lowest = commands().mapToInt(command -> command.version).min().orElse(Integer.MAX_VALUE);
-            due.forEach(admit);
         }
         while (!waiting.isEmpty() && hasPassed(waiting.element().barrier, nowNs)) {
-            reject.accept(waiting.remove().command);
+            reject.accept(waiting.element().command);
+            waiting.remove();
         }
         return before - waiting.size();
     }

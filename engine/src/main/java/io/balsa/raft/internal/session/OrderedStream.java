@@ -16,6 +16,7 @@ import io.balsa.raft.CommandStream;
 import io.balsa.raft.SubmitOutcome;
 import io.balsa.raft.SubmitOutcome.Cause;
 import io.balsa.raft.SubmitOutcome.Reason;
+import io.balsa.raft.shared.HeapReserve;
 import io.balsa.raft.spi.Causes;
 import io.balsa.raft.spi.RaftException;
 import org.agrona.BitUtil;
@@ -422,6 +423,7 @@ public final class OrderedStream<R extends @Nullable Object> {
     }
 
     private void stopForLostAnswer(Throwable e) {
+        HeapReserve.awaitRoomAfter(e);
         stop("the stream could not take an answer (" + e + "): read the state and open another stream");
     }
 
@@ -558,8 +560,15 @@ public final class OrderedStream<R extends @Nullable Object> {
         failure = reason;
         closed = true;
         ended = true;
-        cancelAttempts(firstUnanswered, nextSequence); // a route may still hold commands that waited for a retry
-        session.end(cycleNs);
+        try {
+            cancelAttempts(firstUnanswered, nextSequence); // a route may still hold commands that waited for a retry
+            session.end(cycleNs);
+        } finally {
+            answerAll(first, later);
+        }
+    }
+
+    private void answerAll(SubmitOutcome<?> first, SubmitOutcome<?> later) {
         limits.releaseFreed();
         for (SubmitOutcome<?> unanswered = first; firstUnanswered < nextSequence; unanswered = later) {
             final Submission<?> command = at(firstUnanswered);
@@ -577,7 +586,7 @@ public final class OrderedStream<R extends @Nullable Object> {
     private void rejectArrivals() {
         for (Submission<?> command = arrivals.takeAll(); command != null; command = command.unlink()) {
             limits.release(dropBytes(command));
-            command.decide(new SubmitOutcome.Rejected<>(Reason.STOPPED));
+            command.decide(Submission.rejection(Reason.STOPPED));
             command.dispatch();
         }
     }

@@ -67,7 +67,7 @@ final class SubmissionQueue {
     /** Makes a rejection the outcome of {@code submission}, and returns it for the caller to complete. */
     private Submission<?> reject(Submission<?> submission, SubmitOutcome.Reason reason) {
         submission.body = null;
-        submission.decide(new SubmitOutcome.Rejected<>(reason));
+        submission.decide(Submission.rejection(reason));
         count(submission);
         return submission;
     }

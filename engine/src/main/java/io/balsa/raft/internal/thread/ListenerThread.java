@@ -4,6 +4,7 @@ import java.util.Optional;
 import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
 
+import io.balsa.raft.shared.ThreadGuard;
 import io.balsa.raft.spi.Threads;
 import org.jspecify.annotations.Nullable;
 
@@ -15,6 +16,7 @@ public final class ListenerThread {
     private final String name;
     private final Optional<Executor> pool;
     private final Runnable deliver;
+    private final Runnable run = this::run;
     private volatile @Nullable Thread thread;
     private boolean isSignalled;
     private boolean isRunning;
@@ -22,12 +24,12 @@ public final class ListenerThread {
 
     /**
      * Starts no thread yet. Each run of {@code deliver} must deliver all pending events, and then return. It may throw
-     * only {@code OutOfMemoryError}, and only after it has consumed an event.
+     * only after it has consumed an event.
      */
     public ListenerThread(String name, Optional<Executor> pool, Runnable deliver) {
         this.name = name;
         this.pool = pool;
-        this.deliver = deliver;
+        this.deliver = ThreadGuard.ending(deliver, thrown -> signal());
     }
 
     /**
@@ -40,9 +42,9 @@ public final class ListenerThread {
             notifyAll();
         } else if (pool.isPresent()) {
             isRunning = true;
-            pool.get().execute(this::run);
+            pool.get().execute(run);
         } else {
-            thread = Thread.ofPlatform().name(name).daemon().start(this::run);
+            thread = Thread.ofPlatform().name(name).daemon().start(run);
             isRunning = true;
         }
     }
@@ -54,11 +56,7 @@ public final class ListenerThread {
     private void run() {
         thread = Thread.currentThread();
         while (awaitSignal()) {
-            try {
-                deliver.run();
-            } catch (OutOfMemoryError e) {
-                signal();
-            }
+            deliver.run();
         }
     }
 

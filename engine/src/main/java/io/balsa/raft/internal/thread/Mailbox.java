@@ -3,7 +3,10 @@ package io.balsa.raft.internal.thread;
 import java.util.Collection;
 import java.util.Queue;
 import java.util.concurrent.ConcurrentLinkedQueue;
+import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Consumer;
+
+import io.balsa.raft.shared.ThreadGuard;
 
 /**
  * Carries requests from any thread to the loop. Each is taken by the loop or refused, exactly once, also when it races
@@ -14,6 +17,8 @@ public final class Mailbox<T> {
     private final Queue<T> queue;
     private final Consumer<T> refusal;
     private volatile boolean closed;
+    /** The request that {@link #drainTo} has failed to move. That failure ends the loop. */
+    private final AtomicReference<T> dropped = new AtomicReference<>();
 
     /**
      * Makes a mailbox. {@code refusal} answers the requests that the loop will never take, on any thread that posts or
@@ -44,7 +49,12 @@ public final class Mailbox<T> {
     /** Moves all queued requests to {@code taken}, oldest first. */
     public void drainTo(Collection<T> taken) {
         for (T request = queue.poll(); request != null; request = queue.poll()) {
-            taken.add(request);
+            try {
+                taken.add(request);
+            } catch (OutOfMemoryError e) {
+                dropped.set(request);
+                throw e;
+            }
         }
     }
 
@@ -64,8 +74,9 @@ public final class Mailbox<T> {
     /** Refuses the requests that wait, and all later ones. */
     public void close() {
         closed = true;
-        for (T request = queue.poll(); request != null; request = queue.poll()) {
-            refusal.accept(request);
+        final T oldest = dropped.getAndSet(null);
+        for (T request = oldest == null ? queue.poll() : oldest; request != null; request = queue.poll()) {
+            ThreadGuard.insist(refusal, request);
         }
     }
 }

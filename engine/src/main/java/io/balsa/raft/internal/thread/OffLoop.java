@@ -3,9 +3,10 @@ package io.balsa.raft.internal.thread;
 import java.util.ArrayDeque;
 import java.util.Queue;
 import java.util.concurrent.Callable;
-import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.Executor;
 import java.util.function.Consumer;
+
+import io.balsa.raft.shared.ThreadGuard;
 
 /**
  * Runs slow disk work on other threads than the loop: writing, reading and receiving snapshots. The tasks of one
@@ -13,7 +14,8 @@ import java.util.function.Consumer;
  */
 public final class OffLoop {
     private final Executor executor;
-    private final Queue<Runnable> finished = new ConcurrentLinkedQueue<>();
+    /** The oldest finished job. The jobs link each other, so that one can finish in a full heap. */
+    private volatile Lane.Job<?> finished;
 
     /** Uses {@code executor}, which must be able to run one task of each lane at the same time. */
     public OffLoop(Executor executor) {
@@ -26,11 +28,30 @@ public final class OffLoop {
      */
     public int deliver() {
         int delivered = 0;
-        for (Runnable next = finished.poll(); next != null; next = finished.poll()) {
-            next.run();
+        while (finished != null) {
+            takeFinished().deliver();
             delivered++;
         }
         return delivered;
+    }
+
+    private synchronized Lane.Job<?> takeFinished() {
+        final Lane.Job<?> oldest = finished;
+        finished = oldest.next;
+        return oldest;
+    }
+
+    /** The list holds at most one job of each lane. */
+    private synchronized void addFinished(Lane.Job<?> job) {
+        Lane.Job<?> last = finished;
+        if (last == null) {
+            finished = job;
+            return;
+        }
+        while (last.next != null) {
+            last = last.next;
+        }
+        last.next = job;
     }
 
     /** Runs tasks one at a time, in the order of their submission. Only the loop calls it. */
@@ -42,28 +63,54 @@ public final class OffLoop {
          * Queues {@code task}. The loop later calls {@code done} with its result, or {@code failed} with what it threw.
          */
         public <T> void run(Callable<T> task, Consumer<T> done, Consumer<Throwable> failed) {
-            waiting.add(() -> executor.execute(() -> {
-                Runnable outcome;
-                try {
-                    final T result = task.call();
-                    outcome = () -> done.accept(result);
-                } catch (Throwable e) {
-                    outcome = () -> failed.accept(e);
-                }
-                final Runnable handed = outcome;
-                finished.add(() -> {
-                    busy = false;
-                    handed.run();
-                    startNextIfIdle();
-                });
-            }));
+            final Job<T> job = new Job<>(task, done, failed);
+            waiting.add(ThreadGuard.ending(job::run, job::fail));
             startNextIfIdle();
         }
 
         private void startNextIfIdle() {
             if (!busy && !waiting.isEmpty()) {
                 busy = true;
-                waiting.remove().run();
+                executor.execute(waiting.remove());
+            }
+        }
+
+        private final class Job<T> {
+            private final Callable<T> task;
+            private final Consumer<T> done;
+            private final Consumer<Throwable> failed;
+            private T result;
+            private Throwable failure;
+            private Job<?> next;
+
+            Job(Callable<T> task, Consumer<T> done, Consumer<Throwable> failed) {
+                this.task = task;
+                this.done = done;
+                this.failed = failed;
+            }
+
+            void run() {
+                try {
+                    result = task.call();
+                    addFinished(this);
+                } catch (Exception e) {
+                    fail(e);
+                }
+            }
+
+            void fail(Throwable thrown) {
+                failure = thrown;
+                addFinished(this);
+            }
+
+            void deliver() {
+                busy = false;
+                if (failure == null) {
+                    done.accept(result);
+                } else {
+                    failed.accept(failure);
+                }
+                startNextIfIdle();
             }
         }
     }

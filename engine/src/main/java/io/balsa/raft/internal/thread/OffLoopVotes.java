@@ -3,6 +3,7 @@ package io.balsa.raft.internal.thread;
 import java.util.Optional;
 import java.util.concurrent.locks.LockSupport;
 
+import io.balsa.raft.shared.ThreadGuard;
 import io.balsa.raft.spi.Causes;
 import io.balsa.raft.spi.StorageException;
 import io.balsa.raft.spi.Threads;
@@ -21,6 +22,7 @@ public final class OffLoopVotes implements VoteStore, AutoCloseable {
     private final Transport transport;
     private final Optional<Transport.Bell> bell;
     private final Thread writer;
+    private final Runnable guardedWrite = ThreadGuard.ending(this::write, thrown -> this.failure = thrown);
     private Runnable whileWaiting = () -> {};
 
     /** This field and the next two hold the request for the writer thread. Setting {@code asked} publishes them. */
@@ -28,7 +30,7 @@ public final class OffLoopVotes implements VoteStore, AutoCloseable {
     private int votedFor;
     private boolean promotes;
     /** The failure of the last request, or null. Clearing {@code asked} publishes it. */
-    private RuntimeException failure;
+    private Throwable failure;
     /** True from the request for a vote until the writer thread has stored it or failed. */
     private volatile boolean asked;
     private volatile boolean closed;
@@ -106,7 +108,9 @@ public final class OffLoopVotes implements VoteStore, AutoCloseable {
             }
         }
         if (failure != null) {
-            throw failure;
+            throw failure instanceof RuntimeException own ? own
+                : new StorageException("the vote in term " + term + " could not be forced (" + Causes.of(failure)
+                    + "): this node stops, since it cannot know what its disk holds", failure);
         }
     }
 
@@ -121,17 +125,12 @@ public final class OffLoopVotes implements VoteStore, AutoCloseable {
     private void runWriter() {
         while (!closed) {
             if (asked) {
-                try {
-                    write();
-                } catch (RuntimeException e) {
-                    failure = e;
-                } catch (Throwable e) {
-                    failure = new StorageException("the vote in term " + term + " could not be forced (" + Causes.of(e)
-                        + "): this node stops, since it cannot know what its disk holds", e);
-                }
+                guardedWrite.run();
                 Thread.interrupted(); // An interrupt flag that the store left set would end each park at once.
                 asked = false;
-                bell.ifPresent(Transport.Bell::ring);
+                if (bell.isPresent()) { // linking a lambda would need heap
+                    bell.get().ring();
+                }
             } else {
                 LockSupport.park(this);
             }

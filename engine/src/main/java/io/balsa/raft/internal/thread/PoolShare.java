@@ -54,7 +54,11 @@ public final class PoolShare implements RunExecutor {
 
     private void runTurn() {
         isTurnQueued.set(false);
-        runningThreads.add(Thread.currentThread());
+        try {
+            runningThreads.add(Thread.currentThread());
+        } catch (OutOfMemoryError e) {
+            // The tasks must run all the same. At worst, a close does not wait for the last one.
+        }
         try {
             int left = TASKS_PER_TURN;
             for (Runnable task = tasks.poll(); task != null; task = --left > 0 ? tasks.poll() : null) {

@@ -1,5 +1,6 @@
 package io.balsa.raft.internal.thread;
 
+import io.balsa.raft.shared.ThreadGuard;
 import io.balsa.raft.spi.BufferGrowth;
 import io.balsa.raft.spi.RaftException;
 
@@ -14,8 +15,11 @@ public record Stop(String reason, Throwable trace) {
 
     /** Describes what a cycle of the loop has thrown. */
     public static Stop because(Throwable thrown) {
-        if (thrown instanceof OutOfMemoryError error) {
-            return new Stop("this process is out of memory (" + oneLine(thrown) + "): this node stops; "
+        final OutOfMemoryError error = thrown instanceof OutOfMemoryError own ? own : ThreadGuard.fullHeapIn(thrown);
+        // A wrapper that lacks the remedy blames the disk, the network or the state machine.
+        if (error != null && !(thrown instanceof RaftException
+            && String.valueOf(thrown.getMessage()).contains(BufferGrowth.remedy(error)))) {
+            return new Stop("this process is out of memory (" + oneLine(error) + "): this node stops; "
                 + BufferGrowth.remedy(error) + ", or less to hold, and start it again", thrown);
         }
         if (thrown instanceof RaftException) {

@@ -11,6 +11,13 @@ final class TaskQueue {
     /** The thread that takes the last task of a run removes that run. Other threads pass over it meanwhile. */
     private final Queue<Run> runs = new ConcurrentLinkedQueue<>();
 
+    static {
+        // The first use loads and links code. In a full heap that would lose a task, or break the class for good.
+        final TaskQueue first = new TaskQueue();
+        first.offer(() -> {});
+        first.poll();
+    }
+
     private static final class Run {
         static final AtomicIntegerFieldUpdater<Run> TAKEN = AtomicIntegerFieldUpdater.newUpdater(Run.class, "taken");
 
@@ -69,10 +76,19 @@ final class TaskQueue {
     }
 
     private @Nullable Run firstWithTasks() {
-        final Run first = runs.peek();
-        if (first == null || !first.isSpent()) {
-            return first;
+        Run first = runs.peek();
+        while (first != null && first.isSpent()) {
+            try {
+                return laterWithTasks();
+            } catch (OutOfMemoryError noIterator) {
+                runs.remove(first);
+                first = runs.peek();
+            }
         }
+        return first;
+    }
+
+    private @Nullable Run laterWithTasks() {
         for (final Run later : runs) {
             if (!later.isSpent()) {
                 return later;

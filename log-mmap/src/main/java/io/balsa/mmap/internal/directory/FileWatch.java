@@ -116,7 +116,7 @@ public final class FileWatch {
                 }
             }
         } catch (RuntimeException | Error e) {
-            // as for lack of memory; the preparer must go on, and checks again
+            dueNanos = nowNanos + PERIOD_NANOS; // as for lack of memory; the preparer must go on, and checks again
         }
         return dueNanos - nowNanos;
     }

@@ -121,7 +121,7 @@ public final class LogWiring {
         final SegmentReuse reuse = new SegmentReuse(runDirectory, firstSegment, config.segmentBytes(), level, disk);
         final SegmentPreparer preparer = new SegmentPreparer(runDirectory, config.segmentBytes(), recovered, disk,
             zeros, length, directories, reuse, watch, new DescriptorShortage(runDirectory, progress, timing.clock()),
-            name + "-log-preparer", pools.map(LogPools::chores));
+            progress, name + "-log-preparer", pools.map(LogPools::chores));
         preparer.start(firstSegment);
         LogWriter writer = null;
         Journal journal = null;

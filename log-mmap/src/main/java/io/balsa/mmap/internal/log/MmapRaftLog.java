@@ -553,8 +553,11 @@ public final class MmapRaftLog implements RaftLog, MemoryBudget.Borrower {
         endBatch();
         progress.close();
         runner.awaitEnd();
-        coldReader.close();
-        preparer.stop();
+        try {
+            coldReader.close();
+        } finally {
+            preparer.stop();
+        }
         ChronicleLibrary.forgetEndedThreads();
     }
 

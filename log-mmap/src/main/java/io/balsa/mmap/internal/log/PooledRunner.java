@@ -19,7 +19,7 @@ final class PooledRunner implements WriterRunner {
 
     PooledRunner(LogWriter writer, SegmentPreparer preparer, Progress progress, Executor forces,
                  ColdReader coldReader) {
-        this.task = new PooledTask(forces, writer::writePooled);
+        this.task = new PooledTask(forces, writer::writePooled, writer::fail);
         this.preparer = preparer;
         this.progress = progress;
         this.coldReader = coldReader;

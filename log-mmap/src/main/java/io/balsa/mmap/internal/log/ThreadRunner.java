@@ -7,6 +7,7 @@ import java.util.concurrent.locks.LockSupport;
 import io.balsa.mmap.internal.tail.Progress;
 import io.balsa.mmap.internal.writer.LogWriter;
 import io.balsa.mmap.internal.writer.SegmentPreparer;
+import io.balsa.raft.shared.ThreadGuard;
 import io.balsa.raft.spi.Durability;
 import io.balsa.raft.spi.Threads;
 
@@ -36,16 +37,12 @@ final class ThreadRunner implements WriterRunner {
 
     @Override
     public void start() {
-        // The thread is a daemon, so that a log left open by a failed start does not keep the process alive.
-        thread = factory.isPresent() ? Threads.start(factory.get(), name, this::write)
-            : Thread.ofPlatform().name(name).daemon().start(this::write);
-        preparer.setReadyCallback(this::unpark);
-    }
-
-    private void write() {
         // The JVM throws the fault of a mapped page at a point of its choice, which may lie in the writer's handlers.
-        Thread.currentThread().setUncaughtExceptionHandler((failed, e) -> writer.fail(e));
-        writer.run();
+        final Runnable write = ThreadGuard.ending(writer, writer::fail);
+        // The thread is a daemon, so that a log left open by a failed start does not keep the process alive.
+        thread = factory.isPresent() ? Threads.start(factory.get(), name, write)
+            : Thread.ofPlatform().name(name).daemon().start(write);
+        preparer.setReadyCallback(this::unpark);
     }
 
     @Override

@@ -2,6 +2,8 @@ package io.balsa.mmap.internal.tail;
 
 import java.nio.ByteBuffer;
 
+import io.balsa.raft.shared.HeapReserve;
+import io.balsa.raft.shared.ThreadGuard;
 import io.balsa.raft.spi.StorageException;
 import org.agrona.concurrent.UnsafeBuffer;
 
@@ -28,21 +30,17 @@ public final class Progress {
     private static final int PARKED = 1;
     private static final int LENT = 2;
 
-    /** Describes the failure that has poisoned the log. */
-    public record Failure(String message, Throwable cause) {
-        StorageException toException() {
-            return new StorageException(message, cause);
-        }
-    }
-
     private final UnsafeBuffer fields = new UnsafeBuffer(ByteBuffer.allocateDirect(LENGTH));
-    private volatile Failure failure;
+    /** The message of the first failure, or null. Setting it publishes {@code cause}. */
+    private volatile String failure;
+    private Throwable cause;
     // Only the loop thread uses failureTold.
     private boolean failureTold;
     private volatile boolean closing;
     private volatile Runnable listener = () -> {};
 
     public Progress() {
+        HeapReserve.renew();
         fields.putLong(DURABLE_ENTRY, NO_ENTRY);
     }
 
@@ -147,20 +145,21 @@ public final class Progress {
         return fields.getIntVolatile(WRITER) == RUNNING;
     }
 
-    /** Fails the log for good and wakes the loop thread. Only the first failure is kept. Any thread may call this. */
-    public void poison(String message, Throwable cause) {
-        poison(new Failure(message, cause));
-    }
-
     /**
-     * Fails the log with a preallocated failure and wakes the loop thread, unless the log has failed already. It works
-     * when the heap is full.
+     * Fails the log for good and wakes the loop thread. Only the first failure is kept. Any thread may call this, and
+     * it allocates nothing.
      */
-    public synchronized void poison(Failure first) {
+    public synchronized void poison(String message, Throwable thrown) {
         if (failure == null) {
-            failure = first;
+            cause = thrown;
+            failure = message;
             listener.run();
         }
+    }
+
+    /** Returns what has caused the first failure, or null. */
+    public synchronized Throwable cause() {
+        return cause;
     }
 
     public boolean poisoned() {
@@ -169,10 +168,11 @@ public final class Progress {
 
     /** Throws a {@link StorageException} if the log has failed, on every call. The loop thread calls it. */
     public void checkHealthy() {
-        final Failure found = failure;
+        final String found = failure;
         if (found != null) {
             failureTold = true;
-            throw found.toException();
+            throw new StorageException(cause != null && ThreadGuard.isFullHeap(cause)
+                ? "the log has stopped, since the heap was full; open it again with more memory" : found, cause);
         }
     }
 

@@ -15,11 +15,14 @@ import io.balsa.raft.shared.FileFailures;
 public final class DirectoryForces {
     private final Disk disk;
     private final Progress progress;
-    private volatile IOException failure;
+    /** Is no constant, which the JVM would allocate at its first use. */
+    private final String withoutMemory;
+    private volatile Throwable failure;
 
     public DirectoryForces(Disk disk, Progress progress) {
         this.disk = disk;
         this.progress = progress;
+        withoutMemory = "memory ran out while a folder of the log was forced; start this node again with more";
     }
 
     /**
@@ -33,6 +36,16 @@ public final class DirectoryForces {
             throw new IOException(directory + ": not forced, since that failed before: " + failure.getMessage(),
                 failure);
         }
+        try {
+            forceOrFail(directory);
+        } catch (OutOfMemoryError e) { // it may stand in for the exception of a failed force
+            progress.poison(withoutMemory, e);
+            failure = e;
+            throw e;
+        }
+    }
+
+    private void forceOrFail(Path directory) throws IOException {
         try {
             disk.forceDirectory(directory);
         } catch (IOException e) {

@@ -27,6 +27,8 @@ import io.balsa.mmap.record.RecordHeaderEncoder;
 import io.balsa.mmap.record.ResetDecoder;
 import io.balsa.mmap.record.SegmentHeaderEncoder;
 import io.balsa.mmap.record.TruncateDecoder;
+import io.balsa.raft.shared.HeapReserve;
+import io.balsa.raft.shared.ThreadGuard;
 import io.balsa.raft.spi.Causes;
 import io.balsa.raft.spi.Durability;
 import io.balsa.raft.spi.Durations;
@@ -71,8 +73,8 @@ public final class LogWriter implements Runnable {
     private final LongSupplier clock;
     private final ForcePause pause;
     private final LogLevel level;
-    /** The preallocated failure for an {@code Error} that escapes the usual handling, as when the heap is full. */
-    private final Progress.Failure lateFailure;
+    /** The preallocated message for an {@code Error} that escapes the usual handling, as when the heap is full. */
+    private final String lateFailure;
     private final StaleBytes stale;
     private final EntryPacker packer;
     /**
@@ -139,8 +141,8 @@ public final class LogWriter implements Runnable {
         this.pause = new ForcePause(progress,
             identity.durability() == Durability.MEMORY_QUORUM ? config.forcePause().toNanos() : 0, clock);
         this.level = level;
-        this.lateFailure = new Progress.Failure(runDirectory + ": a write failed on a mapped page or for lack of "
-            + "memory; nothing since counts as durable, stop this node and check the disk and the heap", null);
+        this.lateFailure = runDirectory + ": a write failed on a mapped page or for lack of "
+            + "memory; nothing since counts as durable, stop this node and check the disk and the heap";
         this.packer = new EntryPacker(tail);
         this.documentPerEntry = config.documentPerEntry();
         this.nextIndex = recovered.lastIndex() + 1;
@@ -209,7 +211,7 @@ public final class LogWriter implements Runnable {
         try {
             return write(false);
         } catch (Error late) { // see writeBorrowed
-            progress.poison(lateFailure);
+            progress.poison(lateFailure, late);
             return !isReleased && write(false);
         }
     }
@@ -244,6 +246,10 @@ public final class LogWriter implements Runnable {
      * @param cause an {@link InternalError} is a mapped page that could not be read or written (SIGBUS)
      */
     public void fail(Throwable cause) {
+        if (ThreadGuard.isFullHeap(cause)) { // wording it could initialise a class, which would stay broken
+            progress.poison(lateFailure, cause);
+            return;
+        }
         progress.poison(journal.namedFile() + ": write or force failed: " + Causes.of(cause)
             + "; nothing since counts as durable, stop this node and check the disk", cause);
     }
@@ -308,7 +314,7 @@ public final class LogWriter implements Runnable {
         try {
             return writeAndGiveBack();
         } catch (Error late) { // the JVM throws the fault of a mapped page at a point of its choice; or no memory
-            progress.poison(lateFailure);
+            progress.poison(lateFailure, late);
             progress.giveBack();
             return true;
         }
@@ -516,6 +522,7 @@ public final class LogWriter implements Runnable {
     /** Closes the files, also after a failure. An error in closing fails the log. */
     public void release() {
         isReleased = true;
+        HeapReserve.awaitRoomAfter(progress.cause());
         zeros.leave();
         try {
             try (stale) {

@@ -1,10 +1,12 @@
 package io.balsa.mmap.internal.writer;
 
-import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.BooleanSupplier;
+import java.util.function.Consumer;
+
+import io.balsa.raft.shared.ThreadGuard;
 
 /**
  * Runs the work of one of a log's threads on a pool. A <i>pooled</i> log has such tasks in place of threads. Runs never
@@ -18,17 +20,19 @@ public final class PooledTask {
 
     private final Executor pool;
     private final BooleanSupplier work;
-    private final Runnable task = this::run;
+    private final Runnable task;
     private final AtomicInteger state = new AtomicInteger(IDLE);
-    private final CompletableFuture<Void> end = new CompletableFuture<>();
+    private boolean hasEnded;
     private volatile Thread runner;
 
     /**
      * Creates an idle task.
      *
      * @param work does all that is due, and returns false when it has ended for good
+     * @param report takes what the work throws, which ends it too
      */
-    public PooledTask(Executor pool, BooleanSupplier work) {
+    public PooledTask(Executor pool, BooleanSupplier work, Consumer<Throwable> report) {
+        task = ThreadGuard.ending(this::run, report);
         this.pool = pool;
         this.work = work;
     }
@@ -49,7 +53,24 @@ public final class PooledTask {
     public void awaitEnd() {
         wake();
         unpark();
-        end.join();
+        boolean wasInterrupted = false;
+        synchronized (this) { // a monitor needs no heap
+            while (!hasEnded) {
+                try {
+                    wait();
+                } catch (InterruptedException e) {
+                    wasInterrupted = true;
+                }
+            }
+        }
+        if (wasInterrupted) {
+            Thread.currentThread().interrupt();
+        }
+    }
+
+    private synchronized void end() {
+        hasEnded = true;
+        notifyAll();
     }
 
     /** Work that has ended never becomes idle, so it is never scheduled again. */
@@ -69,7 +90,7 @@ public final class PooledTask {
         } finally {
             runner = null;
             if (!goesOn) {
-                end.complete(null);
+                end();
             }
         }
     }

@@ -11,6 +11,7 @@ import java.util.Optional;
 import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
+import java.util.function.Consumer;
 
 import io.balsa.mmap.internal.directory.FileWatch;
 import io.balsa.mmap.internal.directory.LogLength;
@@ -22,7 +23,9 @@ import io.balsa.mmap.internal.segment.SegmentFiles;
 import io.balsa.mmap.internal.segment.SegmentSpace;
 import io.balsa.mmap.internal.segment.SegmentTable;
 import io.balsa.mmap.internal.segment.SegmentView;
+import io.balsa.mmap.internal.tail.Progress;
 import io.balsa.raft.shared.FileFailures;
+import io.balsa.raft.shared.ThreadGuard;
 import io.balsa.raft.spi.Causes;
 import io.balsa.raft.spi.GuardedLogger;
 import io.balsa.raft.spi.Threads;
@@ -93,7 +96,8 @@ public final class SegmentPreparer implements Runnable {
 
     public SegmentPreparer(Path runDirectory, int segmentBytes, Recovered recovered, SpareSpace disk, ZeroedAhead zeros,
                            LogLength length, DirectoryForces directories, SegmentReuse reuse, FileWatch watch,
-                           DescriptorShortage shortage, String threadName, Optional<Executor> pool) {
+                           DescriptorShortage shortage, Progress progress, String threadName,
+                           Optional<Executor> pool) {
         this.runDirectory = runDirectory;
         this.segmentBytes = segmentBytes;
         this.segments = recovered.segments();
@@ -104,8 +108,13 @@ public final class SegmentPreparer implements Runnable {
         this.shortage = shortage;
         this.reuse = reuse;
         this.watch = watch;
-        this.task = pool.map(chores -> new PooledTask(chores, this::doWhatIsDue)).orElse(null);
-        this.thread = task == null ? Thread.ofPlatform().name(threadName).daemon().unstarted(this) : null;
+        // An error that escapes a step may hide a failed force, so it fails the log.
+        final String failure = runDirectory + ": the log's next segments can no longer be prepared";
+        final Consumer<Throwable> report = thrown -> progress.poison(ThreadGuard.isFullHeap(thrown) ? failure
+            : failure + ": " + Causes.of(thrown) + "; start this node again", thrown);
+        this.task = pool.map(chores -> new PooledTask(chores, this::doWhatIsDue, report)).orElse(null);
+        this.thread = task == null
+            ? Thread.ofPlatform().name(threadName).daemon().unstarted(ThreadGuard.ending(this, report)) : null;
         zeros.setPreparerWake(this::wake);
         length.setPreparerWake(this::wake);
         disk.setRenewCallback(this::wake);
@@ -330,7 +339,12 @@ public final class SegmentPreparer implements Runnable {
         try {
             prepare(segment);
         } catch (IOException | RuntimeException | Error e) {
-            // Every error is caught: if the preparer ended, the log would report for ever that it is merely busy.
+            if (ThreadGuard.isFullHeap(e)) {
+                return false; // the disk has refused nothing, and the next step tries again
+            }
+            if (e instanceof LinkageError broken) {
+                throw broken; // no later attempt could succeed
+            }
             if (FileFailures.lacksDescriptors(e)) {
                 shortage.report();
             } else if (!isRefusalLogged) {
@@ -425,7 +439,7 @@ public final class SegmentPreparer implements Runnable {
             tidyFailed = false;
             return true;
         } catch (IOException | RuntimeException | Error e) {
-            if (!tidyFailed) {
+            if (!tidyFailed && !ThreadGuard.isFullHeap(e)) {
                 warn("the space of compacted entries cannot be freed; it will be tried again", e);
             }
             tidyFailed = true;

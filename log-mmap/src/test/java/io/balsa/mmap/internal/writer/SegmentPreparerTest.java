@@ -58,7 +58,7 @@ final class SegmentPreparerTest {
             final Recovered recovered = new Recovered(segments, 0, 1, 0, 0, 0, 0, null, null, null, 0);
             new SegmentPreparer(dir, segmentBytes, recovered, new SpareSpace(disk), zeros, length,
                 new DirectoryForces(disk, progress), null, new FileWatch(dir, segments, null, progress, 0),
-                new DescriptorShortage(dir, progress, () -> 0), "preparer", Optional.empty()).stop();
+                new DescriptorShortage(dir, progress, () -> 0), progress, "preparer", Optional.empty()).stop();
         }
         assertEquals(List.of(false, false), disk.opened.stream().map(FileChannel::isOpen).toList());
     }

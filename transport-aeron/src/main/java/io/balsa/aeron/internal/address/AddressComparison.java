@@ -12,6 +12,7 @@ import java.util.regex.Pattern;
 
 import io.balsa.aeron.Endpoint;
 import io.balsa.aeron.internal.Endpoints;
+import io.balsa.raft.shared.ThreadGuard;
 import io.balsa.raft.spi.Transport.AddressMatch;
 
 /**
@@ -84,8 +85,10 @@ public final class AddressComparison {
         }
         if (!lookups.containsKey(endpoint.host()) && lookups.size() < MAX_NAMES) {
             askedNs = nowNs;
-            lookups.put(endpoint.host(), CompletableFuture.supplyAsync(() -> resolve(endpoint), threads)
-                .exceptionally(failure -> Optional.empty()));
+            final CompletableFuture<Optional<InetAddress>> found = new CompletableFuture<>();
+            threads.execute(ThreadGuard.ending(() -> found.complete(resolve(endpoint)),
+                failure -> found.complete(Optional.empty())));
+            lookups.put(endpoint.host(), found);
         }
         return lookups.getOrDefault(endpoint.host(), CompletableFuture.completedFuture(Optional.empty()));
     }

@@ -9,6 +9,7 @@ import java.util.concurrent.atomic.AtomicReference;
 
 import io.balsa.aeron.Endpoint;
 import io.balsa.aeron.internal.Endpoints;
+import io.balsa.raft.shared.ThreadGuard;
 
 /**
  * Finds the address of one endpoint given by name, and finds it again where the name leads to another one. A name
@@ -85,7 +86,7 @@ public final class AddressLookup {
         if (nowNs - nextAtNs >= 0) {
             underWay = true;
             Thread.ofPlatform().daemon().name("balsa-lookup-" + endpoint.host())
-                .start(() -> answer.set(askWhateverHappens()));
+                .start(ThreadGuard.ending(() -> answer.set(new Answer(ask(endpoint, names))), this::answerNone));
         }
         return Optional.empty();
     }
@@ -103,12 +104,8 @@ public final class AddressLookup {
     }
 
     /** A look-up that brought no answer at all would never be followed by another, and the peer be lost for good. */
-    private Answer askWhateverHappens() {
-        try {
-            return new Answer(ask(endpoint, names));
-        } catch (RuntimeException | Error e) {
-            return new Answer(Optional.empty());
-        }
+    private void answerNone(Throwable unused) {
+        answer.set(new Answer(Optional.empty()));
     }
 
     /** Where names are looked up; numeric addresses are answered at once. */

@@ -11,6 +11,7 @@ import io.aeron.driver.MediaDriver;
 import io.aeron.driver.buffer.LogFactory;
 import io.aeron.driver.buffer.RawLog;
 import io.aeron.driver.status.SystemCounterDescriptor;
+import io.balsa.raft.shared.ThreadGuard;
 import io.balsa.raft.spi.Trees;
 
 /**
@@ -95,7 +96,10 @@ public final class LogAllocator implements LogFactory {
             return CompletableFuture.completedFuture(true);
         }
         final Path file = files.find(name);
-        return CompletableFuture.supplyAsync(() -> files.fill(file, term), offLoop);
+        final CompletableFuture<Boolean> filled = new CompletableFuture<>();
+        offLoop.execute(
+            ThreadGuard.resuming(() -> filled.complete(files.fill(file, term)), filled::completeExceptionally));
+        return filled;
     }
 
     private static boolean isReservedAtOnce(int term, boolean isSparse) {

@@ -1,0 +1,62 @@
+package io.balsa.raft.shared;
+
+import io.balsa.raft.spi.Threads;
+import org.jspecify.annotations.NullMarked;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Finds room on the heap for a member's shutdown. A file or socket whose close has failed midway stays open for good,
+ * so the shutdown first waits for the program to free memory. If none comes, as when the member's own state fills the
+ * heap, it gets a reserve that the members of the JVM share.
+ */
+@NullMarked
+public final class HeapReserve {
+    /** The probes before the reserve is freed. A time would run out in the pauses of the collector alone. */
+    private static final int PATIENT_PROBES = 15;
+    private static final long PAUSE_NS = 200_000_000;
+    private static final int AMPLE_BYTES = 2 << 20;
+    private static final int SCANT_BYTES = 16 << 10;
+    /** G1 allocates only in free regions, and gives an array a region of its own from half that size. */
+    private static final int RESERVE_BYTES = Math.clamp(Runtime.getRuntime().maxMemory() / 2048, 512 << 10, 16 << 20);
+
+    private static volatile byte @Nullable [] reserve;
+    @SuppressWarnings("UnusedVariable") // keeps the compiler from removing the allocation
+    private static volatile byte @Nullable [] probe;
+
+    private HeapReserve() {
+    }
+
+    /** Sets the reserve aside, unless it is there. Each start of a member calls it. */
+    public static void renew() {
+        if (reserve == null) {
+            reserve = new byte[RESERVE_BYTES];
+        }
+    }
+
+    /** Waits until the heap has room, if {@code failure} shows that it was full. */
+    public static void awaitRoomAfter(@Nullable Throwable failure) {
+        if (failure != null && ThreadGuard.isFullHeap(failure)) {
+            awaitRoom();
+        }
+    }
+
+    /** One thread probes at a time, since the members of a host would fill the heap again together. */
+    private static synchronized void awaitRoom() {
+        for (long probes = 1; !fits(reserve == null ? SCANT_BYTES : AMPLE_BYTES); probes++) {
+            Threads.pause(PAUSE_NS);
+            if (probes >= PATIENT_PROBES) {
+                reserve = null;
+            }
+        }
+    }
+
+    private static boolean fits(int bytes) {
+        try {
+            probe = new byte[bytes];
+            probe = null;
+            return true;
+        } catch (OutOfMemoryError e) {
+            return false;
+        }
+    }
+}

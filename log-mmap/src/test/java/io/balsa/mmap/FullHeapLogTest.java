@@ -1,0 +1,85 @@
+package io.balsa.mmap;
+
+import static org.junit.jupiter.api.Assertions.assertThrows;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import java.io.IOException;
+import java.nio.MappedByteBuffer;
+import java.nio.channels.FileChannel;
+import java.nio.file.Path;
+
+import io.balsa.harness.FullHeap;
+import io.balsa.harness.Jvm;
+import io.balsa.mmap.internal.disk.ForwardingDisk;
+import io.balsa.mmap.internal.disk.RealDisk;
+import io.balsa.raft.spi.RaftLog;
+import io.balsa.raft.spi.StorageException;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/** Fills the heap on the log's own and pooled threads, and keeps it full while they handle the error. */
+@Tag("system")
+class FullHeapLogTest {
+    @Test
+    void anAllocationIsRepeatedAndAForceFailsTheLog(@TempDir Path dir) throws Exception {
+        Jvm.withFlags(TrappedDisk.class, "-Xmx24m", "-XX:MaxDirectMemorySize=256m", "-XX:+UseSerialGC", Jvm.QUICK_START)
+            .with(dir).run().expect(0);
+    }
+
+    /** Runs out of heap in the preparer's first allocation, and in one force of the writer. */
+    static final class TrappedDisk extends ForwardingDisk {
+        private static final int ENTRIES = 40;
+
+        private final Thread opener = Thread.currentThread();
+        private final FullHeap.Trap inAllocation = new FullHeap.Trap();
+        private final FullHeap.Trap inForce = new FullHeap.Trap();
+        private volatile boolean trapsAllocation = true;
+        private volatile boolean trapsForce;
+
+        private TrappedDisk() {
+            super(RealDisk.REAL);
+        }
+
+        public static void main(String[] args) {
+            new TrappedDisk().run(Directories.formatted(Path.of(args[0], "single")), false);
+            new TrappedDisk().run(Directories.formatted(Path.of(args[0], "pooled")), true);
+        }
+
+        private void run(Path dir, boolean isPooled) {
+            try (MmapStorage storage = Seams.openOnStoppedClock(dir, Directories.SMALL, this, isPooled)) {
+                final RaftLog log = storage.log();
+                inAllocation.awaitHandling();
+                FullHeap.free();
+                Directories.appendDurably(log, 1, ENTRIES, 30_000); // more than two segments hold
+
+                Directories.awaitRoom(log, 100);
+                trapsForce = true;
+                Directories.append(log, 1, 100);
+                inForce.awaitHandling();
+                FullHeap.free();
+                final String reason = assertThrows(StorageException.class, () -> log.roomFor(0)).getMessage();
+                assertTrue(reason.contains("heap was full") && !reason.contains("disk"), reason);
+            }
+            Directories.use(dir, storage -> assertTrue(storage.log().lastIndex() >= ENTRIES));
+        }
+
+        @Override
+        public void preallocateIfRoom(Path file, long bytes) throws IOException {
+            if (trapsAllocation && !opener.equals(Thread.currentThread())) {
+                trapsAllocation = false;
+                inAllocation.spring();
+            }
+            super.preallocateIfRoom(file, bytes);
+        }
+
+        @Override
+        public void forcePart(FileChannel channel, MappedByteBuffer mapped, int from, int to) throws IOException {
+            if (trapsForce) {
+                trapsForce = false;
+                inForce.spring();
+            }
+            super.forcePart(channel, mapped, from, to);
+        }
+    }
+}
