@@ -4,6 +4,7 @@ import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import java.io.IOException;
+import java.nio.ByteBuffer;
 import java.nio.MappedByteBuffer;
 import java.nio.channels.FileChannel;
 import java.nio.file.Path;
@@ -58,7 +59,8 @@ class FullHeapLogTest {
                 Directories.append(log, 1, 100);
                 inForce.awaitHandling();
                 FullHeap.free();
-                final String reason = assertThrows(StorageException.class, () -> log.roomFor(0)).getMessage();
+                final String reason = assertThrows(StorageException.class,
+                    () -> Directories.awaitPersisted(log, ENTRIES + 1)).getMessage();
                 assertTrue(reason.contains("heap was full") && !reason.contains("disk"), reason);
             }
             Directories.use(dir, storage -> assertTrue(storage.log().lastIndex() >= ENTRIES));
@@ -75,11 +77,21 @@ class FullHeapLogTest {
 
         @Override
         public void forcePart(FileChannel channel, MappedByteBuffer mapped, int from, int to) throws IOException {
+            beforeForce();
+            super.forcePart(channel, mapped, from, to);
+        }
+
+        @Override
+        public int writeForced(FileChannel channel, ByteBuffer source, long position) throws IOException {
+            beforeForce();
+            return super.writeForced(channel, source, position);
+        }
+
+        private void beforeForce() {
             if (trapsForce) {
                 trapsForce = false;
                 inForce.spring();
             }
-            super.forcePart(channel, mapped, from, to);
         }
     }
 }
