@@ -457,20 +457,29 @@ public final class HostRunner {
      * {@code timeout} counts, and closing may take longer than that.
      */
     public void stop(Duration timeout) {
-        final Runnable stop = () -> stopAll(timeout);
         final boolean isFirst;
         synchronized (this) {
             isFirst = !closing;
             closing = true;
         }
-        if (NodeThread.isOf(pools)) {
-            if (isFirst) {
-                Thread.ofPlatform().name(name + "-close").start(ThreadGuard.ending(stop, this::warnOfFailedClose));
-            }
-        } else if (isFirst) {
-            Threads.uninterrupted(stop);
-        } else {
+        if (isFirst) {
+            beginStop(timeout);
+        } else if (!NodeThread.isOf(pools)) {
             closed.join();
+        }
+    }
+
+    private void beginStop(Duration timeout) {
+        try {
+            final Runnable stop = () -> stopAll(timeout);
+            if (NodeThread.isOf(pools)) {
+                Thread.ofPlatform().name(name + "-close").start(ThreadGuard.ending(stop, this::warnOfFailedClose));
+            } else {
+                Threads.uninterrupted(stop);
+            }
+        } catch (OutOfMemoryError e) {
+            closing = !running; // a later call must not wait for a stop that never began
+            throw e;
         }
     }
 

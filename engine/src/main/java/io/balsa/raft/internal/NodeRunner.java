@@ -13,7 +13,6 @@ import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import java.util.concurrent.atomic.AtomicLong;
-import java.util.function.Consumer;
 import java.util.function.LongSupplier;
 import java.util.function.LongUnaryOperator;
 import java.util.function.Supplier;
@@ -63,6 +62,7 @@ public abstract class NodeRunner<R extends @Nullable Object> {
 
     /** Bounds the runs of a shutdown's step, since a failed part may throw its old error at each call. */
     private static final int MAX_ATTEMPTS = 8;
+    private static final long SHUTDOWN_RETRY_NS = 200_000_000;
     private static final long STATUS_TIMEOUT_MS = 1_000;
     private static final long STATUS_POLL_NS = 20_000;
     /** The longest that a close waits for a member's listeners, and again for its leader listeners and its futures. */
@@ -82,7 +82,6 @@ public abstract class NodeRunner<R extends @Nullable Object> {
     private final Listeners listeners;
     private final LeaderListeners leaderListeners;
     private final CompletableFuture<Optional<String>> end = new CompletableFuture<>();
-    private final Consumer<@Nullable Throwable> shutDown = this::shutDown;
     private final LongSupplier clock;
     private final long startedNs;
     /** Counts the requests for a status. {@code statusAnswered} is the count that {@code status} answers. */
@@ -228,18 +227,15 @@ public abstract class NodeRunner<R extends @Nullable Object> {
     /** Shuts the member down, once the heap has room. {@code thrown} is the failure that stops it, or null. */
     final void end(@Nullable Throwable thrown) {
         running = false;
-        ThreadGuard.insist(shutDown, thrown);
-    }
-
-    /** Throws only before the first step, so a repetition runs no step twice. */
-    private void shutDown(@Nullable Throwable thrown) {
         HeapReserve.awaitRoomAfter(thrown);
-        final Runnable[] steps;
-        try {
-            steps = shutdownSteps(thrown);
-        } catch (Error e) {
-            HeapReserve.awaitRoomAfter(e);
-            throw e;
+        Runnable[] steps = null;
+        while (steps == null) {
+            try {
+                steps = shutdownSteps(thrown);
+            } catch (VirtualMachineError e) { // linking the steps needs heap, and space for classes
+                Threads.pause(SHUTDOWN_RETRY_NS);
+                HeapReserve.awaitRoomAfter(e);
+            }
         }
         for (final Runnable step : steps) {
             attempt(step);

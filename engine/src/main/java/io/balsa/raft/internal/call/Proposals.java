@@ -487,8 +487,9 @@ public class Proposals<R> {
     }
 
     /**
-     * Refuses new offers, and answers all accepted ones. It spins until concurrent offers have finished. Appended
-     * commands become indeterminate, and the rest are refused. Exceptions of completions are swallowed.
+     * Refuses new offers, and answers all accepted ones. It waits until concurrent offers have finished. Appended
+     * commands become indeterminate, and the rest are refused. Exceptions of completions are swallowed. A member that
+     * {@code hasFailed} may have lost track of a slot, so its wait is bounded.
      */
     public void stop(boolean hasFailed) {
         stopped = true;
