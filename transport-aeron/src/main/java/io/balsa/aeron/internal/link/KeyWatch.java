@@ -10,6 +10,8 @@ import java.util.function.Function;
 import io.balsa.aeron.ClientGrant;
 import io.balsa.aeron.internal.ClientSecret;
 import io.balsa.aeron.internal.TransportThreads;
+import io.balsa.raft.shared.ThreadGuard;
+import io.balsa.raft.spi.Causes;
 
 /** Rereads the file of a port's client keys, on a thread of its own: the link must not wait for a disk. */
 public final class KeyWatch {
@@ -55,7 +57,8 @@ public final class KeyWatch {
     /** Starts the thread that rereads the file. Without a file it does nothing. */
     public void start(TransportThreads threads) {
         if (file.isPresent()) {
-            threads.start("client-keys", this::run);
+            threads.start("client-keys",
+                ThreadGuard.resuming(this::run, e -> warnOfEnd("failed (" + Causes.of(e) + ")")));
         }
     }
 
@@ -72,9 +75,13 @@ public final class KeyWatch {
                 Thread.sleep(INTERVAL);
             }
         } catch (InterruptedException e) {
-            operator.accept("the thread that follows " + file.orElseThrow() + " was interrupted, so the client keys "
-                + "stay as they are; restart the port");
+            warnOfEnd("was interrupted");
         }
+    }
+
+    private void warnOfEnd(String event) {
+        operator.accept("the thread that follows " + file.orElseThrow() + " " + event + ", so the client keys stay as "
+            + "they are; restart the port");
     }
 
     /**
@@ -85,11 +92,11 @@ public final class KeyWatch {
     public void reread() {
         final Reading reading = read();
         if (reading.equals(last) && !reading.equals(handled)) {
-            handled = reading;
             switch (reading) {
                 case Found found -> current = found.grants;
                 case Failed failed -> operator.accept("the former client keys stay in force: " + failed.why);
             }
+            handled = reading; // last, so that a full heap loses no change
         }
         last = reading;
     }

@@ -34,12 +34,15 @@ import io.balsa.aeron.internal.driver.Origin;
 import io.balsa.aeron.internal.stream.FrameCounters;
 import io.balsa.aeron.internal.stream.Outbound;
 import io.balsa.raft.shared.Cleanup;
+import io.balsa.raft.shared.PortHealth;
+import io.balsa.raft.shared.ThreadGuard;
 import io.balsa.raft.spi.Causes;
 import io.balsa.raft.spi.GuardedLogger;
 import io.balsa.raft.spi.Threads;
 import io.balsa.raft.spi.TimerSlack;
 import io.balsa.raft.spi.TransportException;
 import org.jspecify.annotations.NullMarked;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Sends and receives the messages of a {@code RequestLink} on one thread, which owns the driver, the peers and the open
@@ -58,6 +61,8 @@ public final class LinkLoop {
     private static final long LAST_ANSWERS_NS = TimeUnit.MILLISECONDS.toNanos(200);
     /** The time without progress after which a long message, one of several parts, no longer counts as on its way. */
     private static final long TRANSFER_PAUSE_NS = TimeUnit.MILLISECONDS.toNanos(500);
+    /** How long closing waits for a failed link, whose thread cannot end while the heap is full. */
+    private static final long FAILED_CLOSE_NS = TimeUnit.SECONDS.toNanos(5);
 
     private final LinkDirectory directory;
     private final LinkRole role;
@@ -78,6 +83,7 @@ public final class LinkLoop {
     /** The questions that await an answer, by request id. */
     private final Map<Long, Question> questions = new TreeMap<>();
     private final ConcurrentLinkedQueue<Outgoing> outgoing = new ConcurrentLinkedQueue<>();
+    private final PortHealth health;
     private final Thread thread;
     /** The client keys that {@code followKeys} last put in force. */
     private Map<ClientSecret, ClientGrant> admitted = Map.of();
@@ -98,7 +104,11 @@ public final class LinkLoop {
     private volatile boolean ended;
     private volatile int peerCount;
     private volatile long queuedBytes;
-    private volatile Optional<String> failure = Optional.empty();
+    /** What has stopped the link. Its readers put it into words, since the heap may be full when it is set. */
+    private volatile @Nullable Throwable fault;
+    private boolean isFaultLogged;
+    /** The question that has left {@code outgoing}, and found no memory to enter {@code questions}. */
+    private @Nullable Question stranded;
 
     /**
      * Binds the socket at {@code own}, blocking until it is open, and creates the link's thread without starting it. It
@@ -124,7 +134,9 @@ public final class LinkLoop {
         keys = role.keys();
         role.gates().exposure(new InetSocketAddress(own.getAddress(), address.port()))
             .ifPresent(line -> GuardedLogger.of(LOGGER_NAME).log(System.Logger.Level.WARNING, line));
-        thread = Thread.ofPlatform().daemon().name("balsa-link-" + address.port()).unstarted(this::run);
+        health = role.handler() instanceof PortHealth.Owner owner ? owner.health() : new PortHealth();
+        thread = Thread.ofPlatform().daemon().name("balsa-link-" + address.port())
+            .unstarted(ThreadGuard.ending(this::run, this::onFailure));
     }
 
     /**
@@ -166,7 +178,7 @@ public final class LinkLoop {
     }
 
     public Optional<String> failure() {
-        return failure;
+        return fault == null ? Optional.empty() : Optional.of("link " + address + " has stopped: " + Causes.of(fault));
     }
 
     public CompletableFuture<byte[]> ask(Endpoint whom, byte[] question, Duration timeout) {
@@ -205,8 +217,9 @@ public final class LinkLoop {
     public void close() {
         running = false;
         aeron.wake();
-        if (Thread.currentThread() != thread) {
-            Threads.join(thread);
+        boolean waits = Thread.currentThread() != thread;
+        while (waits) {
+            waits = !Threads.join(thread, FAILED_CLOSE_NS) && fault == null;
         }
     }
 
@@ -218,31 +231,47 @@ public final class LinkLoop {
         }
     }
 
-    /**
-     * Runs the link until it is closed or fails; a failure is logged and kept in {@code failure}. It then closes the
-     * driver and the directory, and fails all open questions.
-     */
+    /** Runs the link until it is closed. Any error ends it, since the driver and the queues may be torn. */
     private void run() {
         TimerSlack.lower();
-        try {
-            keys.ifPresent(watch -> watch.start(TransportThreads.UNNAMED));
-            followKeys();
-            loop();
-            if (role.isPort()) {
-                sendLastAnswers();
-            }
-        } catch (RuntimeException | Error e) {
-            failure = Optional.of("link " + address + " has stopped: "
-                + Causes.of(e));
-            GuardedLogger.of(LOGGER_NAME).log(System.Logger.Level.ERROR, failure.get(),
-                e instanceof TransportException ? null : e);
-        } finally {
-            ended = true;
-            Cleanup.all(() -> keys.ifPresent(KeyWatch::stop), aeron, directory, this::failQuestions);
+        keys.ifPresent(watch -> watch.start(TransportThreads.UNNAMED));
+        followKeys();
+        loop();
+        if (role.isPort()) {
+            sendLastAnswers();
         }
+        ended = true;
+        release();
+    }
+
+    /** Publishes the failure before it allocates. A failure to release a closed link is only logged. */
+    private void onFailure(Throwable thrown) {
+        if (!ended) {
+            health.onFailure();
+            fault = thrown;
+            ended = true;
+        }
+        try {
+            if (!isFaultLogged) {
+                GuardedLogger.of(LOGGER_NAME).log(System.Logger.Level.ERROR,
+                    failure().orElse("link " + address + " failed to close: " + Causes.of(thrown)),
+                    thrown instanceof TransportException ? null : thrown);
+                isFaultLogged = true;
+            }
+        } catch (RuntimeException | LinkageError e) {
+            // A full heap can break the logging for good. The callers must still get their answers.
+        }
+        release();
+    }
+
+    private void release() {
+        Cleanup.all(() -> keys.ifPresent(KeyWatch::stop), aeron, directory, this::failQuestions);
     }
 
     private void failQuestions() {
+        if (stranded != null) {
+            stranded.answer.completeExceptionally(closed());
+        }
         outgoing.forEach(message -> {
             if (message instanceof Question question) {
                 question.answer.completeExceptionally(closed());
@@ -356,14 +385,10 @@ public final class LinkLoop {
         int work = 0;
         for (Outgoing message = outgoing.poll(); message != null; message = outgoing.poll()) {
             work++;
-            switch (message) {
-                case Question question -> {
-                    questions.put(++nextId, question);
-                    sweepAtDeadlineOf(question);
-                    peer(routeOf(question))
-                        .addQuestion(nextId, address.port(), question.bytes, question.answer, nowNs);
-                }
-                case Answer answer -> enqueue(answer, nowNs);
+            if (message instanceof Question question) {
+                enqueue(question, nowNs);
+            } else {
+                enqueue((Answer) message, nowNs);
             }
         }
         for (final Map.Entry<Route, LinkPeer> peer : peers.entrySet()) {
@@ -381,6 +406,17 @@ public final class LinkLoop {
             }
         }
         return work;
+    }
+
+    private void enqueue(Question question, long nowNs) {
+        try {
+            questions.put(++nextId, question);
+        } catch (OutOfMemoryError e) {
+            stranded = question;
+            throw e;
+        }
+        sweepAtDeadlineOf(question);
+        peer(routeOf(question)).addQuestion(nextId, address.port(), question.bytes, question.answer, nowNs);
     }
 
     /**
@@ -454,10 +490,10 @@ public final class LinkLoop {
             if (question.answer.isDone()) {
                 all.remove(); // the caller has cancelled it
             } else if (nowNs - question.deadlineNs >= 0) {
-                all.remove();
                 question.answer.completeExceptionally(new TimeoutException(
                     "no answer from " + question.whom + " within " + question.timeout.toMillis() + " ms"
                         + obstacle(question.whom).map("; "::concat).orElse("")));
+                all.remove(); // last, so that a failure finds the question
             } else {
                 sweepAtDeadlineOf(question);
             }
@@ -466,7 +502,7 @@ public final class LinkLoop {
 
     /** Returns the exception for questions to a stopped link, with the text of {@code failure} if there is one. */
     private TransportException closed() {
-        return new TransportException(failure.orElse("the link " + address + " is closed"));
+        return new TransportException(failure().orElse("the link " + address + " is closed"));
     }
 
     private static void requireLength(byte[] message) {
