@@ -27,7 +27,7 @@ final class Events {
     record Note(long atMs, Kind kind, String text) {
     }
 
-    private final Deque<Note> notes = new ArrayDeque<>();
+    private final Deque<Note> notes = new ArrayDeque<>(MAX_NOTES);
     private final Set<Integer> silent = new HashSet<>();
     private boolean storeIsFull;
 

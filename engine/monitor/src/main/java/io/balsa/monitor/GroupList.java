@@ -10,11 +10,19 @@ record GroupList(List<Monitor> monitors) {
         return "groups/" + group + "/";
     }
 
-    /** A host is live while any member is: a restart for one group would disturb all others. */
+    /**
+     * A host is live while any member is: a restart for one group would disturb all others. A failed port or monitor
+     * counts for the whole host, since no member's end reports it.
+     */
     Health health() {
         final List<Health> all = monitors.stream().map(Monitor::health).toList();
         if (all.size() <= 1) {
             return all.isEmpty() ? Health.STARTING : all.getFirst();
+        }
+        for (final Health health : all) {
+            if (health.equals(Health.PORT_FAILED) || health.equals(Health.MONITOR_FAILED)) {
+                return health;
+            }
         }
         final long unready = all.stream().filter(health -> !health.ready()).count();
         return unready == 0 ? Health.READY : new Health(all.stream().anyMatch(Health::live), false,

@@ -32,8 +32,8 @@ final class History {
     record Leader(long atMs, long term, int leader, long leaderlessMs) {
     }
 
-    private final Deque<Point> points = new ArrayDeque<>();
-    private final Deque<Leader> leaders = new ArrayDeque<>();
+    private final Deque<Point> points = new ArrayDeque<>(MAX_POINTS);
+    private final Deque<Leader> leaders = new ArrayDeque<>(MAX_LEADERS);
     private Instant divergedAt = Instant.MIN;
 
     synchronized void add(Sample sample) {
@@ -68,6 +68,7 @@ final class History {
         }
     }
 
+    /** Takes a deque with room for {@code most} items, since one that fails to grow in a full heap is corrupt. */
     static <T> void keep(Deque<T> last, int most, T item) {
         if (last.size() == most) {
             last.removeFirst();

@@ -20,11 +20,12 @@ import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
 import java.util.concurrent.TimeUnit;
-import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.Supplier;
 import javax.net.ssl.SSLEngine;
 
+import io.balsa.raft.shared.ThreadGuard;
+import io.balsa.raft.spi.Causes;
 import io.balsa.raft.spi.GuardedLogger;
 
 /**
@@ -48,7 +49,7 @@ final class HttpPort implements AutoCloseable {
     private final ExecutorService threads =
         Executors.newCachedThreadPool(Thread.ofPlatform().daemon().name("balsa-http-", 1).factory());
     private final SequencedMap<Socket, Future<?>> open = new LinkedHashMap<>();
-    private final AtomicBoolean warned = new AtomicBoolean();
+    private boolean warned;
 
     /** Takes the port. */
     HttpPort(InetSocketAddress address, Optional<Supplier<SSLEngine>> tls) throws IOException {
@@ -67,15 +68,25 @@ final class HttpPort implements AutoCloseable {
 
     /** Begins to accept, and returns the thread that does. It holds the port until it has ended. */
     Thread start(Routes routes) {
-        return Thread.ofPlatform().daemon().name("balsa-http").start(() -> {
-            while (!listening.isClosed()) {
-                try {
-                    admit(listening.accept(), routes);
-                } catch (IOException | OutOfMemoryError e) { // closed, or short of descriptors or threads for now
-                    LockSupport.parkNanos(listening.isClosed() ? 0 : TimeUnit.MILLISECONDS.toNanos(10));
-                }
+        return Thread.ofPlatform().daemon().name("balsa-http")
+            .start(ThreadGuard.resuming(() -> accept(routes), this::onFailure));
+    }
+
+    private void accept(Routes routes) {
+        while (!listening.isClosed()) {
+            try {
+                admit(listening.accept(), routes);
+            } catch (IOException | OutOfMemoryError e) { // closed, or short of descriptors or threads for now
+                LockSupport.parkNanos(listening.isClosed() ? 0 : TimeUnit.MILLISECONDS.toNanos(10));
             }
-        });
+        }
+    }
+
+    /** Closes the port, or a probe on an open connection would go on succeeding. */
+    private void onFailure(Throwable thrown) {
+        close();
+        GuardedLogger.of(Monitor.class).log(System.Logger.Level.ERROR, "HTTP port " + listening.getLocalPort()
+            + " has stopped (" + Causes.of(thrown) + "), so its probes fail; restart the process", thrown);
     }
 
     private synchronized void admit(Socket socket, Routes routes) {
@@ -84,7 +95,7 @@ final class HttpPort implements AutoCloseable {
         }
         try {
             if (!listening.isClosed()) {
-                open.put(socket, threads.submit(() -> serve(socket, routes)));
+                open.put(socket, threads.submit(ThreadGuard.ending(() -> serve(socket, routes), this::warnOnce)));
             }
         } finally {
             if (!open.containsKey(socket)) {
@@ -110,13 +121,16 @@ final class HttpPort implements AutoCloseable {
             socket.getInputStream().skipNBytes(MAX_UNREAD_BYTES);
         } catch (IOException e) {
             // the client has left, stayed silent, or lost its place
-        } catch (RuntimeException | Error e) { // the executor would keep it in a future that nobody reads
-            if (!warned.getAndSet(true)) {
-                GuardedLogger.of(Monitor.class).log(System.Logger.Level.WARNING,
-                    "an HTTP connection failed and was closed; this is logged once", e);
-            }
         } finally {
             forget(socket);
+        }
+    }
+
+    private synchronized void warnOnce(Throwable thrown) {
+        if (!warned) {
+            GuardedLogger.of(Monitor.class).log(System.Logger.Level.WARNING,
+                "an HTTP connection failed and was closed; this is logged once", thrown);
+            warned = true;
         }
     }
 

@@ -11,10 +11,13 @@ import java.util.SplittableRandom;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.CountDownLatch;
+import java.util.concurrent.ExecutionException;
 import java.util.concurrent.Executor;
+import java.util.concurrent.FutureTask;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.ThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.locks.Lock;
 import java.util.concurrent.locks.ReentrantLock;
 import java.util.function.Consumer;
@@ -24,6 +27,10 @@ import io.balsa.raft.PortMetrics;
 import io.balsa.raft.RaftListener;
 import io.balsa.raft.RaftMetrics;
 import io.balsa.raft.RaftNode;
+import io.balsa.raft.shared.PoolGuard;
+import io.balsa.raft.shared.PortHealth;
+import io.balsa.raft.shared.ThreadGuard;
+import io.balsa.raft.spi.Causes;
 import io.balsa.raft.spi.GuardedLogger;
 import org.jspecify.annotations.NullMarked;
 
@@ -45,8 +52,8 @@ public final class Monitor implements AutoCloseable {
      * Measures the directories of hosted members, since a disk that hangs would keep the carriers of virtual threads.
      * Each monitor queues one task at most, and the thread ends when idle.
      */
-    private static final Executor DISKS = new ThreadPoolExecutor(0, 1, 1, TimeUnit.SECONDS,
-        new LinkedBlockingQueue<>(), Thread.ofPlatform().daemon().name("balsa-monitor-disks").factory());
+    private static final Executor DISKS = PoolGuard.protect(new ThreadPoolExecutor(1, 1, 1, TimeUnit.SECONDS,
+        new LinkedBlockingQueue<>(), Thread.ofPlatform().daemon().name("balsa-monitor-disks").factory()));
 
     private final RaftNode<?> node;
     private final CompletableFuture<Optional<String>> ended;
@@ -64,12 +71,14 @@ public final class Monitor implements AutoCloseable {
     };
     private final HealthCheck check = new HealthCheck();
     private final List<Runnable> subscribers = new CopyOnWriteArrayList<>();
+    private final List<VirtualRounds> hostedRounds = new CopyOnWriteArrayList<>();
     private final CountDownLatch closed = new CountDownLatch(1);
     /**
      * Serializes sampling. Under {@code synchronized}, a virtual thread of JDK 21 would pin its carrier while a node
      * hangs.
      */
     private final Lock reading = new ReentrantLock();
+    private volatile boolean hasFailed;
     private volatile Sample sample;
     private volatile long sampledNs = System.nanoTime();
     private volatile Optional<DiskUsage> disk = Optional.empty();
@@ -195,42 +204,78 @@ public final class Monitor implements AutoCloseable {
     }
 
     private void repeat(String name, long periodMs, Runnable task) {
-        final Thread.Builder thread = group().isPresent() ? Thread.ofVirtual() : Thread.ofPlatform().daemon();
-        thread.name(node.name() + "-" + name).start(() -> {
-            boolean warned = false;
-            boolean last;
-            do {
-                last = ended.isDone();
-                try {
-                    task.run();
-                } catch (RuntimeException | Error e) { // of the service's sources or registry; health must stay current
-                    if (!warned) {
-                        warned = true;
-                        GuardedLogger.of(Monitor.class).log(System.Logger.Level.WARNING,
-                            node.name() + ": reading the metrics failed, so some are outdated; this is logged once", e);
-                    }
-                }
-            } while (!last && awaitNext(periodMs));
-        });
-    }
-
-    /**
-     * Waits for a multiple of the period by the wall clock, so that all members measure the same seconds. Each hosted
-     * group adds an offset of its own, so that the readings reach the host's loop one by one.
-     */
-    private boolean awaitNext(long periodMs) {
-        final long offsetMs = group().map(name -> new SplittableRandom(name.hashCode()).nextLong(SPREAD_MS)).orElse(0L);
-        try {
-            return !closed.await(periodMs - (System.currentTimeMillis() - offsetMs) % periodMs, TimeUnit.MILLISECONDS);
-        } catch (InterruptedException e) {
-            Thread.currentThread().interrupt();
-            return false;
+        final String threadName = node.name() + "-" + name;
+        final AtomicBoolean warned = new AtomicBoolean();
+        final Runnable round = () -> runOnce(task, warned);
+        if (group().isPresent()) {
+            final VirtualRounds rounds =
+                new VirtualRounds(threadName, round, () -> pauseMs(periodMs), this::isLastRound, this::onFailure);
+            hostedRounds.add(rounds);
+            rounds.run();
+        } else {
+            Thread.ofPlatform().daemon().name(threadName)
+                .start(ThreadGuard.resuming(() -> keepRunning(round, periodMs), this::onFailure));
         }
     }
 
+    private boolean isLastRound() {
+        return ended.isDone() || hasFailed;
+    }
+
+    private void keepRunning(Runnable round, long periodMs) {
+        try {
+            boolean last;
+            do {
+                last = isLastRound();
+                round.run();
+            } while (!last && !closed.await(pauseMs(periodMs), TimeUnit.MILLISECONDS));
+        } catch (InterruptedException e) {
+            throw new IllegalStateException("its thread was interrupted", e);
+        }
+    }
+
+    private void runOnce(Runnable task, AtomicBoolean warned) {
+        try {
+            task.run();
+        } catch (RuntimeException | Error e) { // of the service's sources or registry; health must stay current
+            if (!warned.get()) {
+                GuardedLogger.of(Monitor.class).log(System.Logger.Level.WARNING,
+                    node.name() + ": reading the metrics failed, so some are outdated; this is logged once", e);
+                warned.set(true);
+            }
+        }
+    }
+
+    private void onFailure(Throwable thrown) {
+        hasFailed = true;
+        GuardedLogger.of(Monitor.class).log(System.Logger.Level.ERROR, node.name() + ": the monitor has stopped ("
+            + Causes.of(thrown) + "), so /live fails; restart the process", thrown);
+    }
+
+    /**
+     * Returns the time until a multiple of the period by the wall clock, so that all members measure the same seconds.
+     * Each hosted group adds an offset of its own, so that the readings reach the host's loop one by one.
+     */
+    private long pauseMs(long periodMs) {
+        final long offsetMs = group().map(name -> new SplittableRandom(name.hashCode()).nextLong(SPREAD_MS)).orElse(0L);
+        return periodMs - (System.currentTimeMillis() - offsetMs) % periodMs;
+    }
+
     private void measure(Path dir) {
-        disk = group().isPresent() ? CompletableFuture.supplyAsync(() -> DiskUsage.of(dir), DISKS).join()
-            : DiskUsage.of(dir);
+        // Unlike a CompletableFuture, this task needs no memory to fail.
+        final FutureTask<Optional<DiskUsage>> usage = new FutureTask<>(() -> DiskUsage.of(dir));
+        if (group().isPresent()) {
+            DISKS.execute(usage);
+        } else {
+            usage.run();
+        }
+        try {
+            disk = usage.get();
+        } catch (ExecutionException e) {
+            throw new IllegalStateException(e.getCause());
+        } catch (InterruptedException e) {
+            Thread.currentThread().interrupt();
+        }
     }
 
     void refresh() {
@@ -243,8 +288,15 @@ public final class Monitor implements AutoCloseable {
     }
 
     private void read() {
-        final RaftMetrics now = node.metrics();
-        final Health ofNode = check.judge(now, System.nanoTime());
+        final RaftMetrics now;
+        final Health ofNode;
+        try {
+            now = node.metrics();
+            ofNode = check.judge(now, System.nanoTime());
+        } catch (LinkageError e) { // A class that met a full heap at its first use fails every later reading too.
+            onFailure(e);
+            return;
+        }
         final Sample next = new Sample(Instant.now(), now, sample.now(),
             ofNode.ready() ? unreadiness.get().map(Health::notReady).orElse(ofNode) : ofNode);
         sample = next;
@@ -261,10 +313,19 @@ public final class Monitor implements AutoCloseable {
     }
 
     Health health(long nowNs) {
-        if (nowNs - sampledNs > OUTDATED_NS && !ended.isDone() && !isClosed()) {
-            return Health.notReady("the monitor has no recent reading");
+        if (ended.isDone()) {
+            return Health.STOPPED;
         }
-        return ended.isDone() ? Health.STOPPED : isClosed() ? Health.notReady("stopping") : sample.health();
+        if (isClosed()) {
+            return Health.notReady("stopping");
+        }
+        if (hasFailed) {
+            return Health.MONITOR_FAILED;
+        }
+        if (PortHealth.hasFailedFor(node)) {
+            return Health.PORT_FAILED;
+        }
+        return nowNs - sampledNs > OUTDATED_NS ? Health.notReady("the monitor has no recent reading") : sample.health();
     }
 
     /**
@@ -326,6 +387,7 @@ public final class Monitor implements AutoCloseable {
     @Override
     public void close() {
         closed.countDown();
+        hostedRounds.forEach(VirtualRounds::stop);
         node.removeListener(listener);
     }
 }
