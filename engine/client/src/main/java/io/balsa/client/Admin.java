@@ -39,7 +39,12 @@ public final class Admin {
         calls = new AdminCalls(new AdminLine() {
             @Override
             public Response await(Function<Requester, CompletableFuture<Response>> request) {
-                return ClientRunner.await(runner.call(agent -> request.apply(agent.requester())));
+                try {
+                    return runner.call(agent -> request.apply(agent.requester()));
+                } catch (ClientException e) { // A stopped client may have sent the request, so a change is unknown.
+                    throw e.kind() == ClientException.Kind.CLOSED
+                        ? new AdminException(e.kind(), String.valueOf(e.getMessage()), false) : e;
+                }
             }
 
             @Override

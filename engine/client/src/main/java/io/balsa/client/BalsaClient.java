@@ -15,14 +15,12 @@ import java.util.OptionalInt;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
-import java.util.function.Function;
 
 import io.balsa.aeron.AeronConfig;
 import io.balsa.aeron.ClientKey;
 import io.balsa.aeron.Endpoint;
 import io.balsa.aeron.RequestLink;
-import io.balsa.client.internal.Cancellation;
-import io.balsa.client.internal.caller.ClientAgent;
+import io.balsa.client.internal.caller.AgentCall;
 import io.balsa.client.internal.caller.ClientLink;
 import io.balsa.client.internal.caller.ClientRunner;
 import io.balsa.client.internal.message.PortRequest;
@@ -47,9 +45,16 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>The client keeps the cluster id of the first member that knows a leader or shows state. It refuses a group with
  * another id, such as a restored one or a later generation.
+ *
+ * <p>An error such as a full heap can stop the client. It logs the reason, and its calls fail with it as
+ * {@code CLOSED}. Commands under way are {@code Unknown}, and later ones are rejected as {@code STOPPED}.
  */
 @NullMarked
 public final class BalsaClient implements AutoCloseable {
+    /** The outcomes at a stopped client are made beforehand, since the heap may be full then. */
+    private static final SubmitOutcome<?> MAYBE_SENT = new SubmitOutcome.Unknown<>(SubmitOutcome.Cause.STOPPED);
+    private static final SubmitOutcome<?> UNSENT = new SubmitOutcome.Rejected<>(SubmitOutcome.Reason.STOPPED);
+
     private final ClientLink link;
     /** Whether {@code Builder.open} returned this client, so that closing it closes all clients of the link. */
     private final boolean ownsLink;
@@ -202,7 +207,7 @@ public final class BalsaClient implements AutoCloseable {
         Objects.requireNonNull(commands, "commands");
         Objects.requireNonNull(replies, "replies");
         final long timeoutNs = TimeUnit.NANOSECONDS.convert(timeout);
-        final StreamAgent<R> stream = ClientRunner.await(runner.call(agent -> agent.openStream(replies, timeoutNs)));
+        final StreamAgent<R> stream = runner.call(agent -> agent.openStream(replies, timeoutNs));
         return stream.forCallers(commands::encode, runner::wake, runner.futures(), () -> true);
     }
 
@@ -257,13 +262,17 @@ public final class BalsaClient implements AutoCloseable {
     public <C, R extends @Nullable Object> CompletableFuture<SubmitOutcome<R>> submitAsync(CommandId id, C command,
                                                                                            MachineCodecs<C, R> codecs,
                                                                                            Duration timeout) {
-        final CompletableFuture<SubmitOutcome<R>> outcome = runner.call(submission(id, command, codecs, timeout));
-        return Cancellation.passBack(outcome, outcome.whenCompleteAsync((value, thrown) -> {}, runner.futures()));
+        return runner.callAsync(submission(id, command, codecs, timeout), outcome -> outcome);
     }
 
     /** Starts a request that opens, uses or closes a session, and returns the future of its outcome. */
-    private interface SessionCall<R extends @Nullable Object>
-        extends Function<ClientAgent, CompletableFuture<SubmitOutcome<R>>> {}
+    private interface SessionCall<R extends @Nullable Object> extends AgentCall<SubmitOutcome<R>> {
+        @Override
+        @SuppressWarnings("unchecked") // neither outcome has a reply
+        default SubmitOutcome<R> ifStopped(boolean hasBegun) {
+            return (SubmitOutcome<R>) (hasBegun ? MAYBE_SENT : UNSENT);
+        }
+    }
 
     /** Encodes and copies {@code command} on the calling thread, and returns the call that will submit it. */
     private static <C, R extends @Nullable Object> SessionCall<R> submission(CommandId id, C command,
@@ -284,7 +293,7 @@ public final class BalsaClient implements AutoCloseable {
             return new SubmitOutcome.Rejected<>(SubmitOutcome.Reason.INTERRUPTED);
         }
         try {
-            return ClientRunner.await(runner.call(call));
+            return runner.call(call);
         } catch (ClientException e) {
             if (e.kind() == ClientException.Kind.INTERRUPTED) {
                 return new SubmitOutcome.Unknown<>(SubmitOutcome.Cause.INTERRUPTED);
@@ -306,7 +315,7 @@ public final class BalsaClient implements AutoCloseable {
 
     /** Runs a query, and returns its answer with the applied index, after which a {@link #feed} can continue. */
     public <Q, A> LookOutcome.Seen<@Nullable A> look(Query<Q, A> query, Q question, Reading reading, Duration timeout) {
-        return decode(query, ClientRunner.await(startQuery(query, question, reading, timeout, false)));
+        return decode(query, runner.call(queryCall(query, question, reading, timeout, false)));
     }
 
     /**
@@ -316,7 +325,7 @@ public final class BalsaClient implements AutoCloseable {
      */
     public <Q, A> CompletableFuture<@Nullable A> queryAsync(Query<Q, A> query, Q question, Reading reading,
                                                             Duration timeout) {
-        return decoded(query, startQuery(query, question, reading, timeout, false));
+        return decoded(query, queryCall(query, question, reading, timeout, false));
     }
 
     /**
@@ -330,7 +339,7 @@ public final class BalsaClient implements AutoCloseable {
      *                         seconds after {@code timeout}
      */
     public <Q, A> @Nullable A poll(Query<Q, A> query, Q question, Reading reading, Duration timeout) {
-        return decode(query, ClientRunner.await(startQuery(query, question, reading, timeout, true))).value();
+        return decode(query, runner.call(queryCall(query, question, reading, timeout, true))).value();
     }
 
     /**
@@ -339,25 +348,24 @@ public final class BalsaClient implements AutoCloseable {
      */
     public <Q, A> CompletableFuture<@Nullable A> pollAsync(Query<Q, A> query, Q question, Reading reading,
                                                            Duration timeout) {
-        return decoded(query, startQuery(query, question, reading, timeout, true));
+        return decoded(query, queryCall(query, question, reading, timeout, true));
     }
 
     private <A> CompletableFuture<@Nullable A> decoded(Query<?, A> query,
-                                                       CompletableFuture<LookOutcome.Seen<byte @Nullable []>> seen) {
-        // Unlike thenApplyAsync, this passes a failure on by the pool as well.
-        return Cancellation.<@Nullable A>passBack(seen,
-            seen.<@Nullable A>handleAsync((value, thrown) -> decode(query, seen.join()).value(), runner.futures()));
+                                                       AgentCall<LookOutcome.Seen<byte @Nullable []>> call) {
+        return runner.<LookOutcome.Seen<byte @Nullable []>, @Nullable A>callAsync(call,
+            seen -> decode(query, seen).value());
     }
 
-    /** Encodes {@code question} on the calling thread, starts the query, and returns a future of the encoded answer. */
-    private <Q> CompletableFuture<LookOutcome.Seen<byte @Nullable []>> startQuery(Query<Q, ?> query, Q question,
-                                                                                  Reading reading, Duration timeout,
-                                                                                  boolean waits) {
+    /** Encodes {@code question} on the calling thread, and returns the call that will ask it. */
+    private static <Q> AgentCall<LookOutcome.Seen<byte @Nullable []>> queryCall(Query<Q, ?> query, Q question,
+                                                                                Reading reading, Duration timeout,
+                                                                                boolean waits) {
         Objects.requireNonNull(reading, "reading");
         final byte[] bytes = query.questions().encode(Objects.requireNonNull(question, "question")).clone();
         final long timeoutNs = TimeUnit.NANOSECONDS.convert(timeout);
-        return runner.call(agent -> waits ? agent.poll(query.name(), bytes, reading, timeoutNs)
-            : agent.query(query.name(), bytes, reading, timeoutNs));
+        return agent -> waits ? agent.poll(query.name(), bytes, reading, timeoutNs)
+            : agent.query(query.name(), bytes, reading, timeoutNs);
     }
 
     /** Decodes the answer in {@code seen}. A null answer stays null, and bypasses the codec. */
@@ -382,7 +390,7 @@ public final class BalsaClient implements AutoCloseable {
             throw new IllegalArgumentException("maxBytes: at least 1, such as 1 << 20, not " + maxBytes);
         }
         final long timeoutNs = TimeUnit.NANOSECONDS.convert(timeout);
-        return ClientRunner.await(runner.call(agent -> agent.feed(position, maxBytes, timeoutNs)));
+        return runner.call(agent -> agent.feed(position, maxBytes, timeoutNs));
     }
 
     /**
@@ -394,7 +402,7 @@ public final class BalsaClient implements AutoCloseable {
      */
     public OptionalInt versionAt(long index, Duration timeout) {
         final long timeoutNs = TimeUnit.NANOSECONDS.convert(timeout);
-        return ClientRunner.await(runner.call(agent -> agent.versionAt(index, timeoutNs)));
+        return runner.call(agent -> agent.versionAt(index, timeoutNs));
     }
 
     /** Returns the calls that administer the group: status, members, versions, hand-over, snapshots and backups. */

@@ -392,6 +392,7 @@ public final class ClientPort implements AutoCloseable {
                 throw new IllegalArgumentException("port " + link.address() + " would drop the check of commands of"
                     + " group " + next.group.name() + "; give serve the check again");
             }
+            dispatcher.health().onServing(next.node);
             dispatcher.add(next.group);
             Optional.ofNullable(served.put(next.group.name(), next)).ifPresent(last -> last.admin.closeBackups());
         }
@@ -425,7 +426,8 @@ public final class ClientPort implements AutoCloseable {
 
     /**
      * Returns the error that has stopped the port, in one line, or empty if none has. {@link #close} neither sets nor
-     * clears it.
+     * clears it. A failed port leaves its nodes running, and their monitors fail {@code /live} until it is closed. So
+     * poll this, and then exit, or close the port and start another.
      */
     public Optional<String> failure() {
         return link.failure();
@@ -441,6 +443,7 @@ public final class ClientPort implements AutoCloseable {
         pool.shutdown();
         synchronized (served) {
             closed = true;
+            dispatcher.health().onClosed();
             served.values().forEach(each -> each.group.endWaits()); // a link that has failed has ended none
             served.values().forEach(each -> each.admin.closeBackups());
         }

@@ -6,6 +6,8 @@ import java.util.concurrent.ThreadFactory;
 import java.util.concurrent.ThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
 
+import io.balsa.raft.shared.PoolGuard;
+
 /**
  * Gives a task to an idle thread, else to a new one, and queues it only if all threads are busy. The JDK's fixed pool
  * starts a thread for each task until it is full. With rare tasks it never fills, since its idle threads end.
@@ -32,7 +34,7 @@ public final class IdleFirstPool extends ThreadPoolExecutor {
     public IdleFirstPool(int maxThreads, int maxWaiting, Duration idle, ThreadFactory factory) {
         super(maxThreads, maxThreads, idle.toNanos(), TimeUnit.NANOSECONDS, new Tasks(maxWaiting), factory);
         tasks = (Tasks) getQueue();
-        allowCoreThreadTimeOut(true);
+        PoolGuard.protect(this);
     }
 
     @Override

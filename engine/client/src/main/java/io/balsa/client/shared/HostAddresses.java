@@ -76,8 +76,9 @@ public final class HostAddresses {
             hosts.pollFirstEntry();
         }
         if (!host.isUnderWay && nowNs - host.dueNs >= 0) {
+            final Runnable lookUp = () -> lookUp(port.host(), host); // first, since the heap may be full
             host.isUnderWay = true;
-            threads.execute(() -> lookUp(port.host(), host));
+            threads.execute(lookUp);
         }
         return host;
     }

@@ -5,6 +5,7 @@ import java.util.Optional;
 import java.util.OptionalInt;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ScheduledThreadPoolExecutor;
+import java.util.concurrent.ThreadFactory;
 import java.util.concurrent.ThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Supplier;
@@ -21,6 +22,8 @@ import io.balsa.raft.RaftNode;
 import io.balsa.raft.RaftStatus;
 import io.balsa.raft.ReadOutcome;
 import io.balsa.raft.Reading;
+import io.balsa.raft.shared.PoolGuard;
+import io.balsa.raft.shared.ThreadGuard;
 import io.balsa.raft.spi.RaftException;
 
 /** Administers a {@link RaftNode}. Its threads begin with a request, and end when they are idle. */
@@ -38,15 +41,15 @@ final class RunningMember implements AdministeredMember {
 
     RunningMember(RaftNode<?> node) {
         this.node = node;
-        threads = new IdleFirstPool(THREADS, MAX_WAITING, Duration.ofSeconds(2),
-            Thread.ofPlatform().daemon().name(node.name() + "-admin").factory());
+        final ThreadFactory factory = Thread.ofPlatform().daemon().name(node.name() + "-admin").factory();
+        threads = new IdleFirstPool(THREADS, MAX_WAITING, Duration.ofSeconds(2), factory);
         threads.setRejectedExecutionHandler((task, pool) -> {
             throw new RaftException(MAX_WAITING + " requests of administration wait at " + node.name()
                 + " already; ask again later");
         });
-        timer = new ScheduledThreadPoolExecutor(1, threads.getThreadFactory(), new ThreadPoolExecutor.DiscardPolicy());
+        timer = new ScheduledThreadPoolExecutor(1, factory, new ThreadPoolExecutor.DiscardPolicy());
         timer.setKeepAliveTime(2, TimeUnit.SECONDS);
-        timer.allowCoreThreadTimeOut(true);
+        PoolGuard.protect(timer);
         timer.setExecuteExistingDelayedTasksAfterShutdownPolicy(false);
     }
 
@@ -103,13 +106,19 @@ final class RunningMember implements AdministeredMember {
 
     @Override
     public <T> CompletableFuture<T> aside(Supplier<T> work) {
-        return CompletableFuture.supplyAsync(work, threads);
+        final CompletableFuture<T> result = new CompletableFuture<>();
+        threads.execute(ThreadGuard.ending(() -> {
+            if (!result.isCancelled()) {
+                result.complete(work.get());
+            }
+        }, result::completeExceptionally));
+        return result;
     }
 
     @Override
     @SuppressWarnings("FutureReturnValueIgnored") // nobody waits for the task
     public void after(Duration delay, Runnable task) {
-        timer.schedule(task, delay.toNanos(), TimeUnit.NANOSECONDS);
+        timer.schedule(ThreadGuard.resuming(task, PoolGuard::warn), delay.toNanos(), TimeUnit.NANOSECONDS);
     }
 
     @Override

@@ -25,6 +25,8 @@ final class AgentExecutor {
     private final AtomicInteger queued = new AtomicInteger();
     /** The calls of {@link #wake} that are still to be served; the one that raises it from 0 serves them. */
     private final AtomicInteger wakes = new AtomicInteger();
+    /** Is made beforehand: after a failed hand-over, no thread would run the agent again. */
+    private final Runnable serveAll = () -> serve(Long.MAX_VALUE);
     private long steps;
 
     /** {@code turn} runs the agent once. It must call {@link #runTasks}, and must not throw. */
@@ -62,7 +64,7 @@ final class AgentExecutor {
                 return;
             }
         }
-        relief.execute(() -> serve(Long.MAX_VALUE));
+        relief.execute(serveAll);
     }
 
     /** Runs the tasks of one turn. */

@@ -8,6 +8,7 @@ import java.util.function.LongConsumer;
 
 import io.balsa.aeron.Endpoint;
 import io.balsa.client.ClientException.Kind;
+import io.balsa.client.internal.FirstFault;
 import io.balsa.client.internal.message.PortAnswer;
 import io.balsa.client.internal.message.Result;
 import io.balsa.client.shared.Failover;
@@ -83,6 +84,8 @@ final class Call implements QueryWindow.Query, Copies.Listener {
     interface Owner extends BestAnswer.OtherCalls {
         boolean isClosed();
 
+        FirstFault fault();
+
         /** Forgets a call that had begun and is now done. */
         void remove(Call call);
 
@@ -118,7 +121,13 @@ final class Call implements QueryWindow.Query, Copies.Listener {
     /** Sends the request, or queues it for its window. */
     @SuppressWarnings("FutureReturnValueIgnored") // the action only tidies up
     void begin() {
-        response.whenComplete((ended, cancelled) -> release());
+        response.whenComplete((ended, cancelled) -> {
+            try {
+                release();
+            } catch (Error e) {
+                owner.fault().note(e);
+            }
+        });
         if (place == null) {
             start();
             return;

@@ -96,13 +96,12 @@ public final class ClientAgent {
         return seen;
     }
 
-    @SuppressWarnings("FutureReturnValueIgnored") // the action passes every result on
     private void askRound(CompletableFuture<LookOutcome.Seen<byte @Nullable []>> seen,
                           AtomicReference<CompletableFuture<Response>> latest, byte[] body, long waitNs) {
         final long startNs = timers.nowNs();
         final CompletableFuture<Response> asked = requester.ask(PortOperation.POLL, body, waitNs + PollRounds.GRACE_NS);
         latest.set(asked);
-        asked.thenAccept(response -> {
+        requester.whenAnswered(asked, response -> {
             final long leftNs = waitNs - (timers.nowNs() - startNs);
             final boolean isNothing = PollRounds.isNothing(response.result());
             if (isNothing && leftNs > 0 && !seen.isDone()) {
@@ -169,7 +168,6 @@ public final class ClientAgent {
         return feed;
     }
 
-    @SuppressWarnings("FutureReturnValueIgnored") // the action passes every result on
     private void askFeed(CompletableFuture<Feed<byte[]>> feed, AtomicReference<CompletableFuture<Response>> latest,
                          Feed.Position position, int maxBytes, long waitNs) {
         final long startNs = timers.nowNs();
@@ -177,7 +175,7 @@ public final class ClientAgent {
         final byte[] body = FeedMessages.request(new FeedMessages.Asked(position, askedBytes, waitNs));
         final CompletableFuture<Response> asked = requester.ask(PortOperation.FEED, body, waitNs + FEED_GRACE_NS);
         latest.set(asked);
-        asked.thenAccept(response -> {
+        requester.whenAnswered(asked, response -> {
             if (response.isDone()) {
                 feedPace.onBatch(askedBytes, response.result().body().length, timers.nowNs() - startNs);
             } else {
@@ -207,7 +205,7 @@ public final class ClientAgent {
             ? OptionalInt.empty() : OptionalInt.of(Codec.LONG.decodeStrictly(response.orElseThrow()).intValue())));
     }
 
-    /** Repeats the requests that are due, and sends the streams' commands. */
+    /** Repeats the requests that are due, and sends the streams' commands. If it throws, the agent is torn. */
     public void doWork() {
         timers.runDue();
         final long nowNs = timers.nowNs();
@@ -220,9 +218,11 @@ public final class ClientAgent {
                 streams.get(place).agent().close(new ClientException(Kind.CLOSED, closing.why));
             }
             if (streams.get(place).doWork(nowNs)) {
+                requester.fault().throwIfAny(); // The stream may have failed to answer its callers.
                 streams.remove(place);
             }
         }
+        requester.fault().throwIfAny();
         if (closing != null && awaited == 0 && streams.stream().allMatch(stream -> stream.agent().hasEnded())) {
             closing.answered.complete(true);
             if (streams.isEmpty()) {
@@ -246,6 +246,19 @@ public final class ClientAgent {
             dueNs = Math.min(dueNs, streams.get(place).agent().dueNs());
         }
         return dueNs;
+    }
+
+    /** Ends the streams of a torn agent, and as many requests as it can. It is safe to repeat after a full heap. */
+    void abandon(String why) {
+        final ClientException reason = new ClientException(Kind.CLOSED, why, requester.fault().get());
+        try {
+            requester.end(why); // first, so that the streams begin no request
+        } catch (RuntimeException | AssertionError | LinkageError torn) {
+            // The link drops the remaining questions when they expire.
+        }
+        for (final RemoteStream<?> stream : streams) {
+            stream.agent().stop(reason);
+        }
     }
 
     /** Ends all streams and requests, and those that follow, for this reason. */

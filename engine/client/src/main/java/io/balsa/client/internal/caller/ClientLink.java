@@ -3,12 +3,12 @@ package io.balsa.client.internal.caller;
 import java.net.InetAddress;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.Function;
+import java.util.stream.Stream;
 
 import io.balsa.aeron.Endpoint;
 import io.balsa.aeron.RequestLink;
@@ -16,6 +16,8 @@ import io.balsa.client.ClientException;
 import io.balsa.client.ClientException.Kind;
 import io.balsa.client.shared.HostAddresses;
 import io.balsa.raft.FuturePool;
+import io.balsa.raft.shared.Cleanup;
+import io.balsa.raft.shared.ThreadGuard;
 import io.balsa.raft.spi.Threads;
 
 /** Holds what the clients of several groups share: a link, ports, a thread for timers, and a pool for futures. */
@@ -34,7 +36,8 @@ public final class ClientLink {
     private final FuturePool workers;
     private final HostAddresses hosts;
     private final Thread timer;
-    private final List<ClientRunner> runners = new CopyOnWriteArrayList<>();
+    /** Is replaced at each change, so that the timer walks it without an iterator, even in a full heap. */
+    private volatile List<ClientRunner> runners = List.of();
     private boolean closing;
     private volatile boolean closed;
 
@@ -45,7 +48,8 @@ public final class ClientLink {
         pool = new FuturePool(name + "-client-future", Runtime.getRuntime().availableProcessors());
         workers = new FuturePool(name + "-client-work", Integer.MAX_VALUE);
         hosts = new HostAddresses(InetAddress::getAllByName, workers, System::nanoTime);
-        timer = Thread.ofPlatform().daemon().name(name + "-client-timer").start(this::keepTime);
+        timer = Thread.ofPlatform().daemon().name(name + "-client-timer")
+            .start(ThreadGuard.resuming(this::keepTime, this::onTimerFailure));
     }
 
     /** Makes the clients of all groups leave a port as soon as it seems to have closed. */
@@ -59,19 +63,28 @@ public final class ClientLink {
             throw new ClientException(Kind.CLOSED, CLOSED + "; open another for group " + group);
         }
         final ClientRunner runner = new ClientRunner(link, addresses, shared, group, pool, workers, hosts, timer);
-        runners.add(runner);
+        runners = Stream.concat(runners.stream(), Stream.of(runner)).toList();
         return runner;
     }
 
     private void keepTime() {
         while (!closed) {
             long leftNs = Long.MAX_VALUE;
-            for (final ClientRunner runner : runners) {
-                leftNs = Math.min(leftNs, runner.keepTime());
+            final List<ClientRunner> all = runners;
+            for (int place = 0; place < all.size(); place++) {
+                leftNs = Math.min(leftNs, all.get(place).keepTime());
             }
             LockSupport.parkNanos(this, leftNs);
             Thread.interrupted(); // with the interrupt flag set, no wait would last
         }
+    }
+
+    private void onTimerFailure(Throwable thrown) {
+        synchronized (this) {
+            closing = true;
+        }
+        Cleanup.all(runners.stream().<AutoCloseable>map(runner -> () -> runner.onTimerFailure(thrown))
+            .toArray(AutoCloseable[]::new));
     }
 
     /** Gives one client's streams and queries some seconds to end, then ends its requests. */
@@ -79,7 +92,9 @@ public final class ClientLink {
         if (runners.contains(runner)) {
             end(List.of(runner));
             awaitFutures(List.of(runner));
-            runners.remove(runner);
+            synchronized (this) {
+                runners = runners.stream().filter(other -> !other.equals(runner)).toList();
+            }
         }
     }
 

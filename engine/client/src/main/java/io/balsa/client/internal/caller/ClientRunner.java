@@ -6,9 +6,9 @@ import java.util.List;
 import java.util.Optional;
 import java.util.SplittableRandom;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.CompletionException;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.Executor;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.Consumer;
@@ -18,9 +18,13 @@ import io.balsa.aeron.Endpoint;
 import io.balsa.aeron.RequestLink;
 import io.balsa.client.ClientException;
 import io.balsa.client.ClientException.Kind;
+import io.balsa.client.internal.Cancellation;
+import io.balsa.client.internal.FirstFault;
 import io.balsa.client.shared.HostAddresses;
 import io.balsa.raft.FuturePool;
+import io.balsa.raft.shared.ThreadGuard;
 import io.balsa.raft.spi.Causes;
+import io.balsa.raft.spi.GuardedLogger;
 import io.balsa.raft.spi.RaftException;
 import io.balsa.raft.spi.Threads;
 import io.balsa.raft.spi.TransportException;
@@ -29,12 +33,19 @@ import org.jspecify.annotations.Nullable;
 /**
  * Runs a {@link ClientAgent} over a link, for callers on any thread. The agent has no thread to wake: a caller or the
  * link's thread runs it at once, or leaves its task to the thread that is running it; see {@link AgentExecutor}.
+ *
+ * <p>An error within a turn stops the client, and no later turn touches the agent. The steps of that stop which need
+ * memory are left to the timer's thread, since a caller must not wait for memory that it may hold itself.
  */
 public final class ClientRunner {
     /** Lets the longest message cross a path of 8 KiB a second. The requester gives up most attempts far sooner. */
     private static final Duration LATEST_ANSWER = Duration.ofMinutes(10);
     private static final long NEVER = Long.MAX_VALUE;
     private static final long POLL_INTERVAL_NS = 100_000;
+    private static final Consumer<ClientRunner> SETTLE = ClientRunner::settle;
+    private static final Consumer<ClientRunner> ABANDON = ClientRunner::abandonAgent;
+    /** Applications configure their logging by the name of the public class. */
+    private static final String LOGGER_NAME = "io.balsa.client.BalsaClient";
 
     private final RequestLink link;
     private final HostAddresses hosts;
@@ -45,6 +56,15 @@ public final class ClientRunner {
     private final long startedNs = System.nanoTime();
     private final AgentExecutor executor;
     private final AtomicLong timerDueNs = new AtomicLong(NEVER);
+    private final FirstFault fault;
+    private final PendingCalls pending;
+    private final Deliveries deliveries = new Deliveries(this::askToSettle);
+    /** Whether the turns have left the agent for good. */
+    private volatile boolean isStopped;
+    /** Is 1 once a thread abandons the stopped agent. An AtomicBoolean may allocate at its first use. */
+    private final AtomicInteger abandoning = new AtomicInteger();
+    /** Whether the timer's thread may have ceased to call {@link #keepTime}. */
+    private volatile boolean isClosed;
 
     /** Takes the thread that calls {@link #keepTime} whenever it is unparked. */
     ClientRunner(RequestLink link, List<Endpoint> addresses, SharedPorts shared, String group, FuturePool pool,
@@ -57,6 +77,8 @@ public final class ClientRunner {
         share = new FuturePool.Share(pool);
         futures = new GatheringExecutor(share);
         executor = new AgentExecutor(this::runAgent, relief);
+        fault = agent.requester().fault();
+        pending = new PendingCalls(agent, executor::execute, futures);
     }
 
     /** Returns what completes the callers' futures. Its threads end when idle, so it works after closing too. */
@@ -64,42 +86,30 @@ public final class ClientRunner {
         return futures;
     }
 
-    /**
-     * Begins a call of the agent.
-     *
-     * @return completes on the thread that runs the agent then, so what is chained to it must be short. Cancelling it
-     *         cancels the agent's future
-     */
-    @SuppressWarnings("FutureReturnValueIgnored") // the actions pass every result on
-    public <T extends @Nullable Object> CompletableFuture<T> call(Function<ClientAgent, CompletableFuture<T>> call) {
-        final CompletableFuture<T> told = new CompletableFuture<>();
+    /** Makes a call of the agent, and waits until it ends by its own timeout. Throws {@link ClientException}. */
+    public <T extends @Nullable Object> T call(AgentCall<T> call) {
+        final PendingCalls.Pending<T> told = pending.new Pending<>(call);
+        begin(told);
+        return told.orStopped(await(told));
+    }
+
+    /** Begins a call of the agent. The pool runs {@code reader} and completes the future, which can cancel the call. */
+    public <T, U extends @Nullable Object> CompletableFuture<U> callAsync(AgentCall<T> call, Function<T, U> reader) {
+        final PendingCalls.Pending<T> told = pending.new Pending<>(call);
+        final CompletableFuture<U> result = Cancellation.<U>passBack(told, new CompletableFuture<U>());
+        told.deliverBy(deliveries.<U>of(() -> reader.apply(told.orStopped(told.join())), result));
+        begin(told);
+        return result;
+    }
+
+    private void begin(Runnable call) {
         if (!isRunByCaller()) {
             executor.awaitRoom();
         }
-        execute(() -> {
-            try {
-                final CompletableFuture<T> outcome = call.apply(agent);
-                outcome.whenComplete((value, thrown) -> {
-                    if (thrown == null) {
-                        told.complete(value);
-                    } else {
-                        told.completeExceptionally(thrown instanceof CompletionException ? thrown.getCause() : thrown);
-                    }
-                });
-                told.whenComplete((value, thrown) -> {
-                    if (told.isCancelled()) {
-                        execute(() -> outcome.cancel(false));
-                    }
-                });
-            } catch (RuntimeException | Error e) {
-                told.completeExceptionally(e);
-            }
-        });
-        return told;
+        executor.execute(call);
     }
 
-    /** Waits for a future of {@link #call}, which ends by its own timeout. Throws {@link ClientException}. */
-    public static <T extends @Nullable Object> T await(CompletableFuture<T> outcome) {
+    static <T extends @Nullable Object> T await(CompletableFuture<T> outcome) {
         try {
             return outcome.get();
         } catch (InterruptedException e) {
@@ -118,28 +128,75 @@ public final class ClientRunner {
         executor.wake();
     }
 
-    private void execute(Runnable task) {
-        executor.execute(task);
+    /** Queues a task that a stopped client drops. */
+    private <T> void execute(Consumer<T> task, T value) {
+        executor.execute(() -> {
+            if (fault.get() == null) {
+                task.accept(value);
+            }
+        });
     }
 
     private void runAgent() {
+        long dueNs = NEVER;
         futures.gather();
         try {
             executor.runTasks();
-            agent.doWork();
-        } catch (RuntimeException | Error e) { // the agent's state is in doubt, and its callers must not wait
-            execute(() -> agent.end("the client has stopped: " + Causes.of(e) + "; open another"));
+            if (fault.get() == null) {
+                agent.doWork();
+                dueNs = agent.dueNs();
+            }
+        } catch (Throwable e) {
+            fault.note(e);
+        }
+        if (fault.get() != null) {
+            pending.abandonAll();
+            isStopped = true;
+            askToSettle();
         }
         futures.release();
-        final long dueNs = agent.dueNs();
         if (dueNs < timerDueNs.get()) {
             timerDueNs.set(dueNs);
             LockSupport.unpark(timer);
         }
     }
 
+    private void askToSettle() {
+        if (isClosed) {
+            ThreadGuard.insist(SETTLE, this);
+        } else {
+            LockSupport.unpark(timer);
+        }
+    }
+
+    /** Does the work that an error has left. It is safe to repeat after a full heap. */
+    private void settle() {
+        if (isStopped && abandoning.compareAndSet(0, 1)) {
+            ThreadGuard.insist(ABANDON, this);
+        }
+        deliveries.repeatOn(share);
+    }
+
+    private void abandonAgent() {
+        final String why = pending.stopReason();
+        agent.abandon(why);
+        try {
+            GuardedLogger.of(LOGGER_NAME).log(System.Logger.Level.ERROR, why, fault.get());
+        } catch (LinkageError e) {
+            // A full heap can break the logging for good. The calls still give the reason.
+        }
+    }
+
+    /** Stops the client, whose calls would never time out from now on. */
+    void onTimerFailure(Throwable thrown) {
+        isClosed = true;
+        fault.note(thrown);
+        wake();
+    }
+
     /** Runs the agent if it is due, and returns how long the timer's thread may wait. */
     long keepTime() {
+        settle();
         final long dueNs = timerDueNs.get();
         final long leftNs = dueNs - nowNs();
         if (leftNs <= 0 && timerDueNs.compareAndSet(dueNs, NEVER)) {
@@ -153,15 +210,20 @@ public final class ClientRunner {
     }
 
     CompletableFuture<ClientAgent.Closing> closeStreams(String why) {
-        return call(own -> CompletableFuture.completedFuture(own.closeStreams(why)));
+        final PendingCalls.Pending<ClientAgent.Closing> told =
+            pending.new Pending<>(own -> CompletableFuture.completedFuture(own.closeStreams(why)));
+        begin(told);
+        return told.thenApply(told::orStopped);
     }
 
     void onCrashHint(Endpoint port) {
-        execute(() -> agent.requester().onCrashHint(port));
+        execute(agent.requester()::onCrashHint, port);
     }
 
     void end(String why) {
-        execute(() -> agent.end(why));
+        isClosed = true;
+        execute(agent::end, why);
+        askToSettle();
     }
 
     boolean isRunByCaller() {
@@ -183,9 +245,9 @@ public final class ClientRunner {
             final CompletableFuture<byte[]> question = link.ask(port, request, LATEST_ANSWER);
             question.whenComplete((answer, thrown) -> {
                 if (thrown == null) {
-                    execute(() -> onAnswer.accept(answer));
+                    execute(onAnswer, answer);
                 } else if (thrown instanceof TransportException) {
-                    execute(() -> agent.end(thrown.getMessage() + "; open another client"));
+                    execute(agent::end, thrown.getMessage() + "; open another client");
                 }
             });
             return new Attempt() {

@@ -31,11 +31,15 @@ final class GatheringExecutor implements Executor {
         return Thread.currentThread() == gatherer;
     }
 
-    /** Takes a task that does not throw, as those of a {@code CompletableFuture}. Any thread. */
+    /** Takes a task that completes a future, and is safe to run twice. Any thread. */
     @Override
     public void execute(Runnable task) {
         if (Thread.currentThread() == gatherer) {
-            gathered.add(task);
+            try {
+                gathered.add(task);
+            } catch (OutOfMemoryError e) {
+                passAlone(task);
+            }
         } else {
             pool.execute(task);
         }
@@ -45,12 +49,38 @@ final class GatheringExecutor implements Executor {
     void release() {
         gatherer = null;
         if (!gathered.isEmpty()) {
-            final Runnable[] tasks = gathered.toArray(Runnable[]::new);
-            gathered.clear();
-            final AtomicInteger next = new AtomicInteger();
+            final Runnable[] tasks;
+            final AtomicInteger next;
+            try {
+                tasks = gathered.toArray(new Runnable[gathered.size()]);
+                next = new AtomicInteger();
+            } catch (OutOfMemoryError e) {
+                for (int place = 0; place < gathered.size(); place++) {
+                    passAlone(gathered.get(place));
+                }
+                return;
+            } finally {
+                gathered.clear();
+            }
             if (!offer(next, tasks)) {
                 runRest(next, tasks);
             }
+        }
+    }
+
+    private void passAlone(Runnable task) {
+        try {
+            pool.execute(task);
+        } catch (RejectedExecutionException | OutOfMemoryError noThread) {
+            run(task);
+        }
+    }
+
+    private static void run(Runnable task) {
+        try {
+            task.run();
+        } catch (OutOfMemoryError e) {
+            // The future is complete, and a stage that its caller has chained found no memory. Other callers go on.
         }
     }
 
@@ -66,14 +96,14 @@ final class GatheringExecutor implements Executor {
         try {
             pool.execute(() -> runFrom(next, tasks));
             return true;
-        } catch (RejectedExecutionException | OutOfMemoryError noThread) {
+        } catch (RejectedExecutionException | Error noThread) {
             return false;
         }
     }
 
     private static void runRest(AtomicInteger next, Runnable[] tasks) {
         for (int place = next.getAndIncrement(); place < tasks.length; place = next.getAndIncrement()) {
-            tasks[place].run();
+            run(tasks[place]);
         }
     }
 }

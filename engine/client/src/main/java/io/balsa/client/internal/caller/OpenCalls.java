@@ -7,6 +7,7 @@ import java.util.Set;
 
 import io.balsa.aeron.Endpoint;
 import io.balsa.client.ClientException.Kind;
+import io.balsa.client.internal.FirstFault;
 import io.balsa.client.internal.message.Result;
 import org.jspecify.annotations.Nullable;
 
@@ -19,6 +20,7 @@ final class OpenCalls implements Call.Owner {
 
     private final String group;
     private final Set<Call> calls = new LinkedHashSet<>();
+    private final FirstFault fault = new FirstFault();
     private long heldBytes;
     private @Nullable String closeReason;
     private Optional<Result> tombstone = Optional.empty();
@@ -92,6 +94,11 @@ final class OpenCalls implements Call.Owner {
     void close(String why) {
         closeReason = why;
         List.copyOf(calls).forEach(call -> call.abort(Result.elsewhere(why), Kind.CLOSED));
+    }
+
+    @Override
+    public FirstFault fault() {
+        return fault;
     }
 
     @Override

@@ -72,6 +72,9 @@ final class RemoteSessions {
         final CompletableFuture<Response> asked =
             underWay.hold(BYTES_BESIDE + body.length, () -> requester.submitOnce(body, timeoutNs));
         return Cancellation.passBack(asked, asked.handle((response, thrown) -> {
+            if (thrown instanceof Error) {
+                requester.fault().note(thrown);
+            }
             if (thrown != null) { // a copy may have left before
                 return new SubmitOutcome.Unknown<>(Cause.STOPPED);
             }

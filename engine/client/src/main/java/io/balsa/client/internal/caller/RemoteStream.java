@@ -202,7 +202,13 @@ final class RemoteStream<R extends @Nullable Object> implements StreamAgent.Dire
             final byte[] body = StreamMessages.batch(new StreamMessages.Batch(attempts.getFirst().id, commands));
             final CompletableFuture<Response> response = requester.ask(PortOperation.SUBMIT, body, Long.MAX_VALUE);
             underWay.add(new Sent<>(attempts, response));
-            response.thenAccept(answer -> onResponse(attempts, answer));
+            response.thenAccept(answer -> {
+                try {
+                    onResponse(attempts, answer);
+                } catch (Throwable e) {
+                    requester.fault().note(e);
+                }
+            });
         }
     }
 

@@ -9,6 +9,7 @@ import java.util.function.LongConsumer;
 import java.util.random.RandomGenerator;
 
 import io.balsa.aeron.Endpoint;
+import io.balsa.client.internal.FirstFault;
 import io.balsa.client.internal.message.KeepAlive;
 import io.balsa.client.internal.message.PortAnswer;
 import io.balsa.client.internal.message.PortOperation;
@@ -85,6 +86,23 @@ public final class Requester {
 
     private void leave(Endpoint port) {
         calls.onClosing(port, context.ports().onClosing(port, context.timers().nowNs()));
+    }
+
+    /** Returns where the client's parts note an error after which the client must stop. */
+    FirstFault fault() {
+        return calls.fault();
+    }
+
+    /** Runs {@code action} on the response, and notes a failure of it as the client's fault. */
+    @SuppressWarnings("FutureReturnValueIgnored") // the action throws nothing
+    void whenAnswered(CompletableFuture<Response> asked, Consumer<Response> action) {
+        asked.thenAccept(response -> {
+            try {
+                action.accept(response);
+            } catch (Throwable e) {
+                fault().note(e);
+            }
+        });
     }
 
     String group() {

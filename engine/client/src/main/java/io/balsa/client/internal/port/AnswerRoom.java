@@ -13,8 +13,10 @@ import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.function.Supplier;
 
 import io.balsa.client.internal.Cancellation;
+import io.balsa.client.internal.FirstFault;
 import io.balsa.client.internal.message.Result;
 import io.balsa.client.internal.message.StreamMessages;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Holds commands back at a port until there is room for their answers. A query can run again when its answer is
@@ -49,6 +51,8 @@ final class AnswerRoom {
     private final SequencedSet<Request> running = new LinkedHashSet<>();
     /** Holds the changes of the counts that futures have left for the port's thread. */
     private final Queue<Runnable> changes = new ConcurrentLinkedQueue<>();
+    /** A lost change would keep its room for ever, so it ends the port. */
+    private final FirstFault fault = new FirstFault();
     /** The bytes of all clients. Each counts with {@code CLIENT_BYTES} at most, so that none can stop the others. */
     private long portBytes;
     /** The expected bytes of those requests in {@code running} that began while their group was stalled. */
@@ -115,17 +119,20 @@ final class AnswerRoom {
         final Request request = new Request(line, commands);
         final CompletableFuture<Result> result = new CompletableFuture<>();
         line.requests++;
-        result.whenComplete((answer, thrown) -> changes.add(() -> {
-            endWait(request);
-            final long bytes = thrown != null || departure.isDone() ? 0 : answer.body().length;
-            count(request, bytes, bytes, 0);
-            if (thrown == null && answer.status() == Result.Status.DONE
-                && StreamMessages.countReplies(answer.body()) > 0) {
-                group.stallWatch().onReply();
-                group.replyEstimate().learnFrom(answer.body());
+        result.whenComplete((answer, thrown) -> {
+            try {
+                changes.add(() -> onEnded(request, answer, departure));
+            } catch (Error e) {
+                fault.note(e);
             }
-        }));
-        departure.thenRun(() -> changes.add(() -> remove(request)));
+        });
+        departure.thenRun(() -> {
+            try {
+                changes.add(() -> remove(request));
+            } catch (Error e) {
+                fault.note(e);
+            }
+        });
         if (line.waiting.isEmpty() && hasRoomFor(request)) {
             begin(request, work, result);
         } else {
@@ -135,8 +142,21 @@ final class AnswerRoom {
         return result;
     }
 
+    /** Takes null for a request that has failed. */
+    private void onEnded(Request request, @Nullable Result answer, CompletableFuture<?> departure) {
+        endWait(request);
+        final long bytes = answer == null || departure.isDone() ? 0 : answer.body().length;
+        count(request, bytes, bytes, 0);
+        if (answer != null && answer.status() == Result.Status.DONE && StreamMessages.countReplies(answer.body()) > 0) {
+            final ServedGroup group = request.line.group;
+            group.stallWatch().onReply();
+            group.replyEstimate().learnFrom(answer.body());
+        }
+    }
+
     /** Does what {@link #beginWaiting} does, even if no count has changed: a stalled group may have found a leader. */
     void recheckWaiting() {
+        fault.throwIfAny();
         beginWaiting();
         beginWhileRoomLasts();
     }
@@ -214,10 +234,14 @@ final class AnswerRoom {
             final CompletableFuture<Result> begun = work.get();
             Cancellation.passBack(begun, result);
             begun.whenComplete((answer, thrown) -> {
-                if (thrown == null) {
-                    result.complete(answer);
-                } else {
-                    result.completeExceptionally(thrown);
+                try {
+                    if (thrown == null) {
+                        result.complete(answer);
+                    } else {
+                        result.completeExceptionally(thrown);
+                    }
+                } catch (Error e) {
+                    fault.note(e);
                 }
             });
         } catch (RuntimeException | Error e) {

@@ -21,6 +21,8 @@ import org.jspecify.annotations.Nullable;
  */
 @SuppressWarnings("FutureReturnValueIgnored") // the actions pass every result on
 final class BatchAnswer<R extends @Nullable Object> {
+    /** Is made beforehand. It proves nothing about the commands, so the client repeats them. */
+    private static final Result NO_MEMORY = Result.elsewhere("its port had no memory for the answer");
     /** It looks at the outcomes after so many, so most need no action of their own. */
     private static final int STRIDE = 8;
     /** The bytes that one answer has for its replies, including their headers. */
@@ -64,7 +66,11 @@ final class BatchAnswer<R extends @Nullable Object> {
         try {
             takeOutcomes();
         } catch (RuntimeException | Error e) { // a future would swallow it, and the client wait
-            result.completeExceptionally(e);
+            try {
+                result.completeExceptionally(e);
+            } catch (OutOfMemoryError again) {
+                result.complete(NO_MEMORY);
+            }
         }
     }
 

@@ -253,7 +253,7 @@ public final class CommandHandler<R extends @Nullable Object> {
             : new BatchAnswer<>(member, id, encoded, List.of(completedFuture(outcome))).begin();
     }
 
-    private static Result inDoubt(Throwable thrown) {
+    static Result inDoubt(Throwable thrown) {
         return Result.elsewhere("it has failed (" + thrown + "), and may have taken the command");
     }
 

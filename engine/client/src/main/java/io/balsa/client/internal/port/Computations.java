@@ -11,6 +11,7 @@ import java.util.function.Supplier;
 
 import io.balsa.client.internal.IdleFirstPool;
 import io.balsa.client.internal.message.Result;
+import io.balsa.raft.shared.ThreadGuard;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -27,6 +28,8 @@ public final class Computations {
 
     private final Executor pool;
     private final SequencedMap<CompletableFuture<Result>, Supplier<Result>> queued = new LinkedHashMap<>();
+    /** A turn fails only for want of memory. The queue is whole then, and a query without a result times out. */
+    private final Runnable turn = ThreadGuard.ending(this::runNext, thrown -> askForTurn());
     private int turns;
     private int running;
 
@@ -62,10 +65,14 @@ public final class Computations {
     private void askForTurn() {
         while (reserveTurn()) {
             try {
-                pool.execute(this::runNext);
+                pool.execute(turn);
             } catch (RuntimeException | OutOfMemoryError e) { // the port is closed, or the process lacks threads
-                final Map.Entry<CompletableFuture<Result>, Supplier<Result>> next = beginTurn();
-                endTurn();
+                final Map.Entry<CompletableFuture<Result>, Supplier<Result>> next;
+                try {
+                    next = beginTurn();
+                } finally {
+                    endTurn();
+                }
                 if (next != null) {
                     next.getKey().complete(Result.elsewhere("its port has no thread for the query: " + e));
                 }
@@ -74,16 +81,23 @@ public final class Computations {
     }
 
     private void runNext() {
-        final Map.Entry<CompletableFuture<Result>, Supplier<Result>> next = beginTurn();
-        if (next != null) {
-            try {
-                next.getKey().complete(next.getValue().get());
-            } catch (Throwable e) {
-                next.getKey().completeExceptionally(e);
+        try {
+            final Map.Entry<CompletableFuture<Result>, Supplier<Result>> next = beginTurn();
+            if (next != null) {
+                compute(next.getValue(), next.getKey());
             }
+        } finally {
+            endTurn();
         }
-        endTurn();
         askForTurn();
+    }
+
+    private static void compute(Supplier<Result> query, CompletableFuture<Result> result) {
+        try {
+            result.complete(query.get());
+        } catch (Throwable e) {
+            result.completeExceptionally(e);
+        }
     }
 
     private synchronized boolean reserveTurn() {

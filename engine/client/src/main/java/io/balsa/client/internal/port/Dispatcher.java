@@ -24,6 +24,8 @@ import io.balsa.client.internal.message.PortRequest;
 import io.balsa.client.internal.message.Result;
 import io.balsa.client.internal.message.StreamMessages;
 import io.balsa.raft.PortMetrics;
+import io.balsa.raft.shared.PortHealth;
+import io.balsa.raft.shared.ThreadGuard;
 import io.balsa.raft.spi.GroupFate;
 import io.balsa.raft.spi.RaftException;
 import org.jspecify.annotations.Nullable;
@@ -33,7 +35,7 @@ import org.jspecify.annotations.Nullable;
  * and none make it throw. It has no thread, and bounds the memory of the requests under way. A copy of a request that
  * is under way begins nothing, and gets the answer in place of the original.
  */
-public final class Dispatcher implements ClientHandler {
+public final class Dispatcher implements ClientHandler, PortHealth.Owner {
     private static final String NAME_THE_GROUP =
         "; name the group with BalsaClient.Builder.cluster or --cluster-name, as its members do with BalsaNode.cluster"
             + " (on hosts: BalsaClient.group and BalsaHost.group)";
@@ -52,11 +54,17 @@ public final class Dispatcher implements ClientHandler {
     private final AnswerRoom answerRoom = new AnswerRoom();
     private final RequestCounts strays = new RequestCounts();
     private final CloseNotices notices = new CloseNotices();
+    private final PortHealth health = new PortHealth();
     private volatile boolean isClosing;
 
     /** Begins with these groups; their names differ. */
     public Dispatcher(Collection<ServedGroup> served) {
         served.forEach(this::add);
+    }
+
+    @Override
+    public PortHealth health() {
+        return health;
     }
 
     /** Serves a group, in place of one with its name. Any thread. */
@@ -211,7 +219,7 @@ public final class Dispatcher implements ClientHandler {
                        RequestHandler.Reply reply) {
         final PortList lastList = request.lastList();
         final WatchedRequests.Ending ending = (result, thrown, departure) -> reply.send(
-            group.answer(lastList, group.counts().counted(resultOf(result, thrown))).encode(), departure);
+            group.answer(lastList, group.counts().counted(resultOf(offer, result, thrown))).encode(), departure);
         if (request.isWatched() && group.watched().join(grant, request, ending)) {
             return;
         }
@@ -257,7 +265,10 @@ public final class Dispatcher implements ClientHandler {
         return handler.handle(grant, request);
     }
 
-    private Result resultOf(@Nullable Result result, @Nullable Throwable thrown) {
+    private Result resultOf(ServedGroup.Offer offer, @Nullable Result result, @Nullable Throwable thrown) {
+        if (thrown != null && offer.operation().equals(PortOperation.SUBMIT_ONCE) && ThreadGuard.isFullHeap(thrown)) {
+            return CommandHandler.inDoubt(thrown); // A refusal would tell the client that the command has no effect.
+        }
         return thrown == null ? fitting(Objects.requireNonNull(result)) : refusal(thrown);
     }
 

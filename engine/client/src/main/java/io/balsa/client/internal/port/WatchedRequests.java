@@ -112,7 +112,11 @@ final class WatchedRequests {
             if (thrown == null) {
                 request.work = ENDED;
             }
-            request.ending.accept(result, thrown, request.departure);
+            try {
+                request.ending.accept(result, thrown, request.departure);
+            } catch (OutOfMemoryError e) { // The client repeats a request only once the port has forgotten it.
+                request.drop();
+            }
         });
     }
 

@@ -88,6 +88,18 @@ class DispatcherTest {
     }
 
     @Test
+    void aFullHeapLeavesANamedCommandInDoubt() {
+        final Dispatcher port = new Dispatcher(List.of(
+            new ServedGroup(ScriptedMember.GROUP, 5, Duration.ofSeconds(1), member::leadership, true, () -> 0, () -> 0)
+                .on(PortOperation.SUBMIT_ONCE, request -> {
+                    throw new OutOfMemoryError("Java heap space");
+                })));
+        final CompletableFuture<byte[]> answer = new CompletableFuture<>();
+        port.onRequest(ClientGrant.WITHOUT_KEYS, request(PortOperation.SUBMIT_ONCE, new byte[0]), answer::complete);
+        assertFalse(PortAnswer.provesNoEffect(answer.resultNow()));
+    }
+
+    @Test
     void requestsUnderWayHoldBoundedMemory() {
         member.readsHang = true;
         final byte[] request = request(PortOperation.QUERY,
