@@ -11,6 +11,8 @@ import java.util.function.Supplier;
 import io.balsa.node.GroupMembers;
 import io.balsa.node.GroupMembers.Role;
 import io.balsa.raft.shared.ChangeRefusals;
+import io.balsa.raft.shared.ThreadGuard;
+import io.balsa.raft.spi.Causes;
 
 /**
  * Asks a group to take a new node, and reports how that ends. It asks only until a committed membership lists the
@@ -74,13 +76,13 @@ public final class Admission {
      *                else where the answer is missing
      */
     public void begin(Supplier<GroupMembers> request) {
-        final Thread asking = Thread.ofVirtual().name("admission").unstarted(() -> {
+        final Thread asking = Thread.ofVirtual().name("admission").unstarted(ThreadGuard.resuming(() -> {
             while (isOpen() && ask(request)) {
                 LockSupport.parkNanos(PAUSE.toNanos());
             }
-        });
+        }, this::onFailure));
         asking.start();
-        Thread.ofVirtual().name("admission-watch").start(() -> {
+        Thread.ofVirtual().name("admission-watch").start(ThreadGuard.resuming(() -> {
             while (isOpen() && poll()) {
                 if (marker.isSet()) {
                     asking.interrupt(); // a request repeats itself, and would undo a cancellation
@@ -88,7 +90,11 @@ public final class Admission {
                 LockSupport.parkNanos((marker.isSet() ? PAUSE : POLL_INTERVAL).toNanos());
             }
             asking.interrupt();
-        });
+        }, this::onFailure));
+    }
+
+    private void onFailure(Throwable thrown) {
+        end("has stopped asking to join (" + Causes.of(thrown) + "): restart it unless it is a member already");
     }
 
     /** Asks unless the group has listed the node. Returns whether another request is worth it. */
