@@ -1,7 +1,11 @@
 package till;
 
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.locks.LockSupport;
 
 import io.balsa.aeron.ClientKeys;
 import io.balsa.client.ClientPort;
@@ -45,7 +49,11 @@ final class TillServer {
                     port.close(); // first, so that its clients move on at once
                     node.close();
                 }));
-                node.raft().ended().join().ifPresent(failure -> System.exit(1));
+                final CompletableFuture<Optional<String>> ended = node.raft().ended();
+                while (!ended.isDone() && port.failure().isEmpty()) {
+                    LockSupport.parkNanos(Duration.ofSeconds(1).toNanos());
+                }
+                port.failure().or(ended::join).ifPresent(failure -> System.exit(1));
             }
         }
     }
