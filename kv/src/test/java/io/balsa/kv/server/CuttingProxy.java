@@ -36,6 +36,8 @@ public final class CuttingProxy implements AutoCloseable {
     public volatile long nanosPerByte;
     /** How long each piece of a reply is held back, as by a node with too little processor time. */
     public volatile long replyDelayNs;
+    /** Whether each new connection is closed at once, as by a proxy that cannot reach its node. */
+    public volatile boolean closesAtOnce;
     private final Set<Socket> forgotten = ConcurrentHashMap.newKeySet();
     private final Set<Socket> droppedFrom = ConcurrentHashMap.newKeySet();
 
@@ -67,6 +69,11 @@ public final class CuttingProxy implements AutoCloseable {
         while (!server.isClosed()) {
             try {
                 final Socket client = server.accept();
+                if (closesAtOnce) {
+                    accepted.release();
+                    client.close();
+                    continue;
+                }
                 final Socket node = new Socket(InetAddress.getLoopbackAddress(), target);
                 open.add(client);
                 open.add(node);

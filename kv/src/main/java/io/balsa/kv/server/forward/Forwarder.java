@@ -136,7 +136,7 @@ public final class Forwarder {
             }
             return Optional.of(remote);
         } catch (IOException e) {
-            if (upstreams.recentRefusal(address.get()).isPresent()) {
+            if (upstreams.seemsCrashed(address.get())) {
                 successors.connect(known);
             }
             return Optional.of(new ClosedRoute("the leader " + e.getMessage()));

@@ -9,7 +9,6 @@ import java.util.OptionalLong;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 
-import com.google.gson.JsonParseException;
 import io.balsa.admin.NodeStatus;
 import io.balsa.kv.resp.Connector;
 import io.balsa.kv.resp.HostPort;
@@ -67,6 +66,10 @@ public final class PeerPorts {
         }
     }
 
+    long term() {
+        return replica.leadership().term();
+    }
+
     /** Connects as {@link Connector#open(HostPort, long, long)} does, with one more round trip for the cluster id. */
     RespConnection open(HostPort address, long answerByNs, long loginByNs) throws IOException {
         return check(address, answerByNs, loginByNs).connection;
@@ -87,7 +90,7 @@ public final class PeerPorts {
                 throw new IOException("node " + status.get().id() + " answers there: check --advertise of node " + id);
             }
             return status;
-        } catch (JsonParseException e) {
+        } catch (RuntimeException e) { // not all that Gson throws is its own, and a peer's reply must not end this node
             return Optional.empty();
         }
     }

@@ -12,8 +12,8 @@ import io.balsa.raft.Leadership;
 import io.balsa.raft.RaftStatus;
 
 /**
- * Connects to the other members once the leader's port refuses connections. The handshake with the next leader then
- * overlaps its election. For any thread.
+ * Connects to the other members once the leader's port refuses or breaks connections. The handshake with the next
+ * leader then overlaps its election. For any thread.
  */
 final class Successors {
     /** Bounds the wait for an election, since a leader behind a rejecting firewall stays. */

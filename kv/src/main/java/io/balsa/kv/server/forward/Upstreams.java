@@ -1,12 +1,10 @@
 package io.balsa.kv.server.forward;
 
 import java.io.IOException;
-import java.net.ConnectException;
 import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.HashMap;
 import java.util.Map;
-import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
@@ -27,9 +25,6 @@ public final class Upstreams implements AutoCloseable {
     /** How often a wait checks whether the leader has changed, since a paused process breaks no connection. */
     static final long POLL_NS = TimeUnit.MILLISECONDS.toNanos(25);
 
-    /** Retries leave a closed port alone for this long, or every waiting client would take CPU from the election. */
-    static final long RECONNECT_NS = TimeUnit.MILLISECONDS.toNanos(100);
-
     private static final int MAX_IDLE = 64;
     /**
      * How long {@code borrowWhileLeading} may wait past its deadline. An attempt to connect normally ends at the
@@ -44,12 +39,8 @@ public final class Upstreams implements AutoCloseable {
     private final UnreachablePeers unreachable =
         new UnreachablePeers("requests that this node passes on to it fail", Duration.ofSeconds(3));
     private final RareWarning silences = new RareWarning();
-    private volatile Optional<Refusal> lastRefusal = Optional.empty();
+    private final ConnectPace pace = new ConnectPace();
     private boolean closed;
-
-    /** Says when a port refused a connection, by {@code clock}. */
-    private record Refusal(HostPort address, long atNs, IOException failure) {
-    }
 
     public Upstreams(PeerPorts ports) {
         this(ports, CallClock.SYSTEM);
@@ -63,19 +54,19 @@ public final class Upstreams implements AutoCloseable {
     /**
      * Returns an idle connection, or else a new one. The exception names peer, port and likely cause. On a new
      * connection the peer must first answer by {@code answerByNs}, and finish the login by {@code loginByNs}. An idle
-     * one is not checked, and may be dead.
+     * one is not checked, and may be dead. While {@link ConnectPace} holds attempts back, it throws the last failure.
      */
     public Upstream borrow(int peer, HostPort address, long answerByNs, long loginByNs) throws IOException {
         final Upstream kept = takeIdle(address);
-        return kept != null ? kept : open(peer, address, answerByNs, loginByNs);
+        return kept != null ? kept : open(peer, admit(address), answerByNs, loginByNs);
     }
 
     /**
      * Borrows a connection, and waits for a slow peer while it leads. It connects at most once, since another attempt
      * would only join the back of the peer's queue. It throws once the peer no longer leads, and at the latest about
      * {@code OVERTIME_NS} after the deadline. A connection that opens after the wait goes to the pool. If it returns a
-     * new connection, the handshake stands for the receipt of the first round. After a {@link #recentRefusal} it
-     * throws that, and does not connect.
+     * new connection, the handshake stands for the receipt of the first round. While {@link ConnectPace} holds attempts
+     * back, it throws the last failure.
      *
      * @param mayBeIdle false after a lost round: an idle connection would be given up again after a short silence
      */
@@ -86,14 +77,11 @@ public final class Upstreams implements AutoCloseable {
         if (kept != null) {
             return kept;
         }
-        final Optional<IOException> refusal = recentRefusal(address);
-        if (refusal.isPresent()) {
-            throw refusal.get();
-        }
+        final ConnectPace.Attempt attempt = admit(address);
         final CompletableFuture<Upstream> opened = new CompletableFuture<>();
         Thread.ofVirtual().name("resp-connect").start(() -> {
             try {
-                final Upstream upstream = open(peer, address, deadlineNs, deadlineNs);
+                final Upstream upstream = open(peer, attempt, deadlineNs, deadlineNs);
                 if (!opened.complete(upstream)) {
                     giveBack(address, upstream);
                 }
@@ -120,11 +108,12 @@ public final class Upstreams implements AutoCloseable {
         }
     }
 
-    /** Returns the failure of a connection that {@code address} has refused within {@code RECONNECT_NS}. */
-    Optional<IOException> recentRefusal(HostPort address) {
-        final Refusal last = lastRefusal.orElse(null);
-        return last != null && last.address.equals(address) && clock.nowNs() - last.atNs < RECONNECT_NS
-            ? Optional.of(last.failure) : Optional.empty();
+    private ConnectPace.Attempt admit(HostPort address) throws IOException {
+        return pace.begin(address, ports.term(), clock.nowNs());
+    }
+
+    boolean seemsCrashed(HostPort address) {
+        return pace.seemsCrashed(address);
     }
 
     /** Adds a new connection to the pool. A failure counts as no outage, since no request needs that peer yet. */
@@ -142,17 +131,17 @@ public final class Upstreams implements AutoCloseable {
      * Opens a connection, and records the success or failure in {@code unreachable}. If the two deadlines are equal,
      * the attempt counts as hurried: a timeout is then reported with the earlier cause of the outage, if there is one.
      */
-    private Upstream open(int peer, HostPort address, long answerByNs, long loginByNs) throws IOException {
+    private Upstream open(int peer, ConnectPace.Attempt attempt, long answerByNs, long loginByNs) throws IOException {
+        final HostPort address = attempt.address();
         try {
             final RespConnection connection = ports.open(address, answerByNs, loginByNs);
+            pace.reached(address);
             unreachable.reached(peer, address);
             return new Upstream(connection, clock);
         } catch (IOException e) {
             final IOException failure =
                 new IOException(unreachable.failed(peer, address, e, answerByNs == loginByNs, System.nanoTime()), e);
-            if (e instanceof ConnectException) {
-                lastRefusal = Optional.of(new Refusal(address, clock.nowNs(), failure));
-            }
+            pace.failed(attempt, failure, clock.nowNs());
             throw failure;
         }
     }

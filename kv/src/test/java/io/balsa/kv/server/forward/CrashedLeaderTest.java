@@ -2,7 +2,10 @@ package io.balsa.kv.server.forward;
 
 import static io.balsa.kv.store.Commands.command;
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertInstanceOf;
+import static org.junit.jupiter.api.Assertions.assertNotSame;
+import static org.junit.jupiter.api.Assertions.assertSame;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
@@ -26,6 +29,7 @@ import io.balsa.kv.server.RespSocket;
 import io.balsa.kv.server.pipeline.Pipeline;
 import io.balsa.kv.server.pipeline.Router;
 import io.balsa.kv.server.pipeline.SessionPool;
+import io.balsa.kv.server.route.ConnectionReads;
 import io.balsa.kv.server.route.Route;
 import io.balsa.kv.server.route.Slot;
 import io.balsa.kv.wire.OpCode;
@@ -64,14 +68,49 @@ class CrashedLeaderTest {
 
     @Test
     void retriesShareARefusalUntilItExpires() throws IOException {
-        final String why = assertThrows(IOException.class, () -> retry(0, closed)).getMessage();
-        clock.pause(Upstreams.RECONNECT_NS - 1);
-        assertEquals(why, assertThrows(IOException.class, () -> retry(0, closed)).getMessage());
-        retry(2, HostPort.parse(successor.address()));
-        clock.pause(1);
-        assertTrue(upstreams.recentRefusal(closed).isEmpty(), "a second attempt would have renewed the refusal");
         assertThrows(IOException.class, () -> retry(0, closed));
-        assertTrue(upstreams.recentRefusal(closed).isPresent(), "the port was tried again");
+        final IOException shared = assertThrows(IOException.class, () -> retry(0, closed));
+        clock.pause(ConnectPace.INTERVAL_NS - 1);
+        retry(2, HostPort.parse(successor.address()));
+        assertSame(shared, assertThrows(IOException.class, () -> retry(0, closed)));
+        clock.pause(1);
+        assertNotSame(shared, assertThrows(IOException.class, () -> retry(0, closed)), "the port was tried again");
+    }
+
+    @Test
+    void aPortThatClosesEachConnectionGetsOneInEachIntervalUntilANewTerm() throws IOException {
+        try (CuttingProxy proxy = new CuttingProxy(nodes.servers.get(0).port())) {
+            final HostPort address = HostPort.parse(proxy.address());
+            final long byNs = ManualClock.patientDeadlineNs();
+            proxy.closesAtOnce = true;
+            for (int interval = 1; interval <= 3; interval++) {
+                clock.pause(ConnectPace.INTERVAL_NS);
+                for (int client = 0; client < 20; client++) {
+                    assertThrows(IOException.class, () -> upstreams.borrow(0, address, byNs, byNs));
+                    assertThrows(IOException.class, () -> retry(0, address));
+                }
+                assertEquals(interval, proxy.accepted.availablePermits());
+            }
+            assertTrue(upstreams.seemsCrashed(address));
+            proxy.closesAtOnce = false;
+            nodes.cluster.term = 8;
+            nodes.cluster.lead(0);
+            retry(0, address);
+            assertFalse(upstreams.seemsCrashed(address));
+        }
+    }
+
+    @Test
+    void aSentWriteStaysUnknownWhileItsRetriesAreHeldBack() throws IOException {
+        nodes.cluster.lead(2);
+        successor.beforeCut = () -> successor.closesAtOnce = true;
+        successor.repliesToLose.set(1);
+        final Pipeline pipeline = new Pipeline(new Router(follower, nodes.cluster.machines.get(1), forwarder),
+            new ConnectionReads(), null, new SessionPool(1), ConnectPace.INTERVAL_NS / 2, clock);
+        final List<KvReply> replies = new ArrayList<>();
+        pipeline.run(List.of(Slot.of(new Call.Update(command(OpCode.APPEND, "k", "x")))),
+            (position, reply) -> replies.add(reply));
+        assertEquals(KvReply.Code.UNKNOWN, assertInstanceOf(KvReply.Failure.class, replies.getFirst()).code());
     }
 
     @Test
