@@ -125,6 +125,20 @@ class KvClientTest {
     }
 
     @Test
+    void aPortThatKeepsClosingConnectionsIsTriedTenTimesASecond() throws IOException {
+        try (CuttingProxy proxy = new CuttingProxy(nodes.servers.get(0).port());
+             KvClient client = clock.client(List.of(proxy.address()), TIMEOUT)) {
+            proxy.closesAtOnce = true;
+            assertThrows(KvException.Unavailable.class, () -> client.get(bytes("k")));
+            proxy.accepted.drainPermits();
+            assertThrows(KvException.Unavailable.class, () -> client.get(bytes("k")));
+            assertEquals(10 * TIMEOUT.toSeconds(), proxy.accepted.availablePermits());
+            proxy.closesAtOnce = false;
+            assertFalse(client.exists(bytes("k")));
+        }
+    }
+
+    @Test
     void theLeaderIsFoundFromAnyNodeAndAfterEachChange() {
         try (KvClient client = clientOf(nodes.address(2))) {
             for (int i = 0; i < 6; i++) {

@@ -1,6 +1,8 @@
 package io.balsa.kv.client;
 
 import java.io.IOException;
+import java.net.ConnectException;
+import java.net.NoRouteToHostException;
 import java.net.SocketTimeoutException;
 import java.net.UnknownHostException;
 import java.nio.charset.StandardCharsets;
@@ -35,6 +37,9 @@ import io.balsa.raft.spi.Causes;
 public final class ClientCalls implements AutoCloseable {
     private static final long FIRST_PAUSE_NS = TimeUnit.MILLISECONDS.toNanos(2);
     private static final long MAX_PAUSE_NS = TimeUnit.MILLISECONDS.toNanos(16);
+    /** How often ports may accept a connection and fail before the client slows down. An election is over sooner. */
+    private static final int QUICK_HANDSHAKES = 64;
+    private static final long HANDSHAKE_PAUSE_NS = TimeUnit.MILLISECONDS.toNanos(100);
     /** How long a silent node gets before another one is asked. */
     private static final Duration FIRST_TIMEOUT = Duration.ofMillis(400);
     /** How long to wait for a reply that the caller can do without. */
@@ -64,6 +69,10 @@ public final class ClientCalls implements AutoCloseable {
     /** Where nobody answered last: a node that hints at it may not know yet that this leader is gone. */
     private HostPort deadEnd;
     private RespConnection connection;
+    /** Stays set if an error, such as a full heap, may have left a request or a reply in {@code connection}. */
+    private boolean isMidExchange;
+    /** Counts the connections that were accepted and then failed, since a node has last served a request. */
+    private long brokenHandshakes;
     private long client = NO_SESSION;
     /** The abandoned session until it is closed. Meanwhile {@code client} is {@code NO_SESSION}. */
     private long abandoned = NO_SESSION;
@@ -141,14 +150,18 @@ public final class ClientCalls implements AutoCloseable {
             }
             final Attempts attempts = new Attempts(words(command), true, deadlineNs);
             final KvReply reply;
+            boolean isKnown = false; // an error, such as a full heap, leaves the outcome unknown too
             try {
                 reply = attempts.run();
+                isKnown = true;
             } catch (CallException e) {
-                if (e.fate() == Fate.UNKNOWN) {
+                isKnown = e.fate() != Fate.UNKNOWN;
+                throw e;
+            } finally {
+                if (!isKnown) {
                     abandoned = client;
                     client = NO_SESSION; // it cannot tell the next number
                 }
-                throw e;
             }
             if (!attempts.sessionIsGone) {
                 lastExecuted++;
@@ -205,7 +218,7 @@ public final class ClientCalls implements AutoCloseable {
         } catch (CallException e) {
             abandoned = NO_SESSION; // the caller has been told that its write may yet run
         }
-        if (connection != null && client != NO_SESSION) {
+        if (connection != null && !isMidExchange && client != NO_SESSION) {
             try {
                 connection.send(closing(client));
                 connection.flush();
@@ -273,6 +286,10 @@ public final class ClientCalls implements AutoCloseable {
 
         @Override
         KvReply ask(HostPort address) throws IOException {
+            if (isMidExchange) {
+                disconnect();
+            }
+            isMidExchange = true;
             if (connection == null) {
                 final long answerByNs = systemDeadlineNs(clock.nowNs() + attemptTimeoutNs);
                 final long loginByNs = clock.toSystemNs(deadlineNs);
@@ -284,7 +301,12 @@ public final class ClientCalls implements AutoCloseable {
             final KvReply reply = exchange.ask(connection, words, untilNs);
             lastAnswerNs = clock.nowNs() - startNs;
             received(reply, connection, untilNs);
-            refreshNodes(!(reply instanceof KvReply.Failure));
+            final boolean served = !(reply instanceof KvReply.Failure);
+            refreshNodes(served);
+            if (served) {
+                brokenHandshakes = 0;
+            }
+            isMidExchange = false;
             return reply;
         }
 
@@ -297,6 +319,11 @@ public final class ClientCalls implements AutoCloseable {
             }
             if (failure instanceof OtherClusterException) {
                 widenNs = clock.nowNs(); // after a restore, only a given address leads to the new cluster
+            }
+            final boolean wasAccepted = !(failure instanceof ConnectException || failure instanceof UnknownHostException
+                || failure instanceof NoRouteToHostException || failure instanceof SocketTimeoutException);
+            if (connection == null && wasAccepted && ++brokenHandshakes > QUICK_HANDSHAKES) {
+                pauseNs = HANDSHAKE_PAUSE_NS;
             }
             deadEnd = address;
             tryAnother();

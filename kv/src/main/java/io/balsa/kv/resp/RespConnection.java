@@ -23,6 +23,7 @@ import javax.net.ssl.SSLSocket;
 import io.balsa.kv.data.Decimal;
 import io.balsa.kv.data.KvReply;
 import io.balsa.kv.store.Caller;
+import io.balsa.raft.shared.ThreadGuard;
 import jdk.net.ExtendedSocketOptions;
 
 /**
@@ -240,7 +241,7 @@ public final class RespConnection implements AutoCloseable {
             final List<byte[]> output = List.copyOf(pieces);
             pieces.clear();
             // The other side may stop reading until we read its replies: who sends much must not wait to be done.
-            longWrites.execute(() -> sendOrClose(output));
+            longWrites.execute(ThreadGuard.ending(() -> sendOrClose(output), failure -> close()));
         }
     }
 
