@@ -10,6 +10,7 @@ import io.balsa.cli.AmountConverters;
 import io.balsa.cli.CompletionCommand;
 import io.balsa.cli.GroupOptions;
 import io.balsa.cli.KeygenCommand;
+import io.balsa.cli.LastResort;
 import io.balsa.cli.LeaderCommand;
 import io.balsa.cli.MemberCommand;
 import io.balsa.cli.ProcessDefaults;
@@ -19,6 +20,7 @@ import io.balsa.cli.VerbatimCommandLine;
 import io.balsa.cli.remote.GroupCommand;
 import io.balsa.client.AdminException;
 import io.balsa.kv.KvException;
+import io.balsa.kv.resp.ServerFailure;
 import io.balsa.node.ExitStatus;
 import io.balsa.raft.spi.LogCorruptException;
 import io.balsa.raft.spi.RaftException;
@@ -78,7 +80,7 @@ public final class Main implements Runnable {
     /** Runs one command and ends the process with its exit status. */
     public static void main(String[] args) {
         ProcessDefaults.apply("balsa");
-        Thread.setDefaultUncaughtExceptionHandler(new LastResort());
+        LastResort.install("balsa", ServerFailure.class::isInstance);
         final Stdout stdout = Stdout.install();
         System.exit(stdout.finish(run(args)));
     }

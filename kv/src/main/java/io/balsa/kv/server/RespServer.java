@@ -24,6 +24,7 @@ import java.util.function.LongSupplier;
 import io.balsa.kv.data.ErrorWords;
 import io.balsa.kv.resp.CallClock;
 import io.balsa.kv.resp.HostPort;
+import io.balsa.kv.resp.ServerFailure;
 import io.balsa.kv.resp.TlsContext;
 import io.balsa.kv.server.access.HttpAccess;
 import io.balsa.kv.server.access.NodeAccess;
@@ -36,6 +37,7 @@ import io.balsa.kv.server.connection.NodeServices;
 import io.balsa.kv.server.connection.OpenConnections;
 import io.balsa.kv.server.connection.ScanCursors;
 import io.balsa.kv.server.connection.Shared;
+import io.balsa.kv.server.connection.SizeRefusals;
 import io.balsa.kv.server.connection.StoreMetrics;
 import io.balsa.kv.server.forward.ClientPaths;
 import io.balsa.kv.server.forward.FollowerHeaps;
@@ -172,15 +174,18 @@ public final class RespServer implements AutoCloseable {
             settings.requestDeadline.toNanos(), new AtomicLong(), new WebPages(System::nanoTime,
                 message -> GuardedLogger.of(RespServer.class).log(System.Logger.Level.WARNING, message)),
             this::batchBytes, NodeAccess.of(protection, new ReplicatedUsers(machine, router), new SecureRandom()),
-            node, clock);
+            new SizeRefusals(), node, clock);
         machine.shareHeapWith(shared.budget()::used);
         router.answerScriptsBy(request -> NodeCommands.answerScript(shared, request));
         this.forwarder = router.forwarder();
         this.loops = Loop.openAll(replica, forwarder);
         // Not virtual: the connections may have work for every carrier.
-        this.acceptor = Thread.ofPlatform().daemon().name("resp-accept").unstarted(this::accept);
-        this.loginChecker = Thread.ofVirtual().name("resp-idle").unstarted(this::closeUnauthenticated);
-        this.followersPoller = Thread.ofVirtual().name("resp-followers").unstarted(this::pollFollowers);
+        this.acceptor = Thread.ofPlatform().daemon().name("resp-accept")
+            .unstarted(ServerFailure.ifThrownBy(this::accept));
+        this.loginChecker = Thread.ofVirtual().name("resp-idle")
+            .unstarted(ServerFailure.ifThrownBy(this::closeUnauthenticated));
+        this.followersPoller = Thread.ofVirtual().name("resp-followers")
+            .unstarted(ServerFailure.ifThrownBy(this::pollFollowers));
     }
 
     /** Creates a memory budget of {@code bytes}, whose timeout for waiting connections is the request deadline. */
@@ -260,7 +265,7 @@ public final class RespServer implements AutoCloseable {
             server.acceptor.start();
             server.loginChecker.start();
             server.followersPoller.start();
-            Thread.ofVirtual().name("resp-users").start(server::confirmUsers);
+            Thread.ofVirtual().name("resp-users").start(ServerFailure.ifThrownBy(server::confirmUsers));
         } catch (RuntimeException | Error e) {
             server.close();
             throw e;
@@ -323,12 +328,12 @@ public final class RespServer implements AutoCloseable {
     public void watchWayToLeader(Duration electionTimeout) {
         final LeaderPath path = shared.node().paths().leader();
         path.begin(electionTimeout);
-        Thread.ofVirtual().name("resp-leader").start(() -> {
+        Thread.ofVirtual().name("resp-leader").start(ServerFailure.ifThrownBy(() -> {
             while (!closed) {
                 path.poll(System.nanoTime());
                 LockSupport.parkNanos(path.awaitsFirstProbe() ? FIRST_PROBE_POLL_NS : FAST_POLL_NS);
             }
-        });
+        }));
     }
 
     /**
@@ -338,12 +343,12 @@ public final class RespServer implements AutoCloseable {
      * @param own this node's address, if a setting names it
      */
     public void watchAddresses(Optional<HostPort> own) {
-        Thread.ofVirtual().name("resp-addresses").start(() -> {
+        Thread.ofVirtual().name("resp-addresses").start(ServerFailure.ifThrownBy(() -> {
             while (!closed) {
                 peerPorts.survey(own);
                 LockSupport.parkNanos(SURVEY_NS);
             }
-        });
+        }));
     }
 
     /** Returns why clients should avoid this node although its replica is ready, or empty. Does not block. */

@@ -4,14 +4,15 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import java.io.File;
-import java.util.ArrayList;
-import java.util.List;
 import java.util.concurrent.locks.LockSupport;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
+import io.balsa.cli.LastResort;
+import io.balsa.harness.FullHeap;
 import io.balsa.harness.Jvm;
 import io.balsa.harness.Launch;
+import io.balsa.kv.resp.ServerFailure;
 import io.balsa.node.ExitStatus;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -24,6 +25,12 @@ final class LastResortTest {
             Jvm.withoutFlags(Greedy.class, "-Xmx16m").run().expect(ExitStatus.UNAVAILABLE).output());
     }
 
+    @Test
+    void aFailedRequestIsPrintedAndAFailedServerEndsTheProcess() throws Exception {
+        final String said = Jvm.withoutFlags(Faulty.class).run().expect(ExitStatus.FAILED).output();
+        assertTrue(said.contains("of a request") && said.contains("of the server"), said);
+    }
+
     /** A class that is missing stands for all that no command foresees. */
     @Test
     void anErrorOfTheMainThreadIsNoAnswer() throws Exception {
@@ -34,19 +41,33 @@ final class LastResortTest {
         assertTrue(said.contains("NoClassDefFoundError: io/balsa/mmap/"), said);
     }
 
+    static final class Faulty {
+        private Faulty() {
+        }
+
+        public static void main(String[] arguments) throws InterruptedException {
+            LastResort.install("balsa", ServerFailure.class::isInstance);
+            Thread.ofVirtual().start(() -> {
+                throw new IllegalStateException("of a request");
+            }).join();
+            Thread.ofVirtual().start(ServerFailure.ifThrownBy(() -> {
+                throw new IllegalStateException("of the server");
+            })).join();
+        }
+    }
+
     /** Fills the heap on one thread while another goes on, as a node's would. */
     static final class Greedy {
         private Greedy() {
         }
 
         public static void main(String[] arguments) {
-            Thread.setDefaultUncaughtExceptionHandler(new LastResort());
-            Thread.ofVirtual().start(() -> {
-                final List<byte[]> all = new ArrayList<>();
-                while (all.size() < 1_000) {
-                    all.add(new byte[1 << 20]);
-                }
-                throw new IllegalStateException(all.size() + " MiB fit");
+            LastResort.install("balsa", ServerFailure.class::isInstance);
+            final RuntimeException wrapped = new IllegalStateException(new OutOfMemoryError("Java heap space"));
+            LockSupport.parkNanos(1);
+            Thread.ofPlatform().start(() -> {
+                FullHeap.fill();
+                throw wrapped;
             });
             while (true) {
                 LockSupport.park();

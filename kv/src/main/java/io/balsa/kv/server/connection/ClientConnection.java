@@ -1,6 +1,7 @@
 package io.balsa.kv.server.connection;
 
 import java.io.IOException;
+import java.util.List;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import java.util.concurrent.atomic.AtomicBoolean;
@@ -402,6 +403,9 @@ public final class ClientConnection implements Client, SocketLoop.Handler {
                 final Response response = batch.last() instanceof Request.Plain(Call call)
                     ? Response.of(awaitKeys(call)) : blocking.answer(batch.last());
                 room.cover(response instanceof Response.One(KvReply reply) ? reply.keptBytes() : 0);
+                if (response instanceof Response.One(KvReply.Failure failure)) {
+                    batch.noteRefusalOfLast(failure);
+                }
                 writer.protocol(profile().protocol);
                 if (batch.isLastAnswered()) {
                     response.writeTo(writer);
@@ -466,7 +470,9 @@ public final class ClientConnection implements Client, SocketLoop.Handler {
             shared.webPages().closed(socket.client());
             return;
         }
-        writer.reply(KvReply.Failure.error(batch.broken().getMessage()));
+        final KvReply.Failure failure = KvReply.Failure.error(batch.broken().getMessage());
+        shared.sizeRefusals().note(failure, List.of(), socket, shared.clock().nowNs());
+        writer.reply(failure);
         writer.flush();
         pipeline.close(); // before the client can see the end, and come back for the session
         lingerBeforeClose();

@@ -392,6 +392,9 @@ final class RequestBatch {
         final Slot slot = slots.get(position);
         conversation.reads().answered(slot.call, reply);
         final KvReply shown = slot.shown == null ? reply : slot.shown.apply(reply);
+        if (reply instanceof KvReply.Failure || slot.shown != null) {
+            noteRefusals(position, shown instanceof KvReply.Bulk ? reply : shown); // a packed reply hides its errors
+        }
         if (!suppressedReplies.get(position)) {
             room.cover(slot.shown == null ? reply.keptBytes() : Math.max(reply.keptBytes(), shown.keptBytes()));
             writer.reply(ages.get(position) ? conversation.reads().lastAge() : shown);
@@ -404,6 +407,25 @@ final class RequestBatch {
         }
         room.written();
         return true;
+    }
+
+    /** Passes the errors in the reply to a held request to {@link SizeRefusals}, also those within that of EXEC. */
+    private void noteRefusals(int position, KvReply reply) {
+        if (reply instanceof KvReply.Failure failure) {
+            shared.sizeRefusals().note(failure, held.get(position).words(), socket, shared.clock().nowNs());
+        } else if (reply instanceof KvReply.Many(KvReply.Shape shape, List<KvReply> parts)
+            && shape == KvReply.Shape.ARRAY) {
+            for (int i = 0; i < parts.size(); i++) {
+                if (parts.get(i) instanceof KvReply.Failure failure) {
+                    noteRefusals(position, failure);
+                }
+            }
+        }
+    }
+
+    /** Passes an error that answers {@link #last} to {@link SizeRefusals}. */
+    void noteRefusalOfLast(KvReply.Failure failure) {
+        noteRefusals(held.size() - 1, failure);
     }
 
     /**

@@ -27,5 +27,5 @@ import io.balsa.kv.store.KvStateMachine;
 public record Shared(Replica replica, KvStateMachine machine, Router router, SessionPool sessions, ScanCursors cursors,
                      ClientBudget budget, ClientBudget pipelines, ClientSnapshots snapshots, long requestTimeoutNs,
                      AtomicLong connections, WebPages webPages, IntSupplier batchBytes, NodeAccess access,
-                     NodeServices node, CallClock clock) {
+                     SizeRefusals sizeRefusals, NodeServices node, CallClock clock) {
 }

@@ -1,6 +1,7 @@
 package io.balsa.kv.server.net;
 
 import java.io.IOException;
+import java.io.UncheckedIOException;
 import java.nio.channels.SelectionKey;
 import java.nio.channels.Selector;
 import java.util.Queue;
@@ -9,6 +10,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Consumer;
 
+import io.balsa.kv.resp.ServerFailure;
 import io.balsa.raft.spi.Causes;
 import io.balsa.raft.spi.GuardedLogger;
 import io.balsa.raft.spi.RaftException;
@@ -65,7 +67,7 @@ public final class SocketLoop implements AutoCloseable {
             throw new RaftException("cannot wait for clients (" + Causes.of(e)
                 + "); this process may need more file descriptors", e);
         }
-        thread = Thread.ofPlatform().daemon().name(name).unstarted(this::run);
+        thread = Thread.ofPlatform().daemon().name(name).unstarted(ServerFailure.ifThrownBy(this::run));
     }
 
     public void start() {
@@ -104,7 +106,7 @@ public final class SocketLoop implements AutoCloseable {
     }
 
     /**
-     * Serves until {@code close} or an I/O error of the selector, which is logged. Then it abandons all connections,
+     * Serves until {@code close} or an I/O error of the selector, which is thrown. Then it abandons all connections,
      * closes the selector, and runs the remaining tasks.
      */
     private void run() {
@@ -115,11 +117,12 @@ public final class SocketLoop implements AutoCloseable {
                 selector.keys().forEach(key -> handlerOf(key).abandon());
             }
         } catch (IOException e) {
-            LOG.log(System.Logger.Level.ERROR, "cannot wait for the sockets of clients any more; restart this node", e);
-        }
-        ended = true; // from now on, either the drain below or execute() runs each task
-        while (!tasks.isEmpty()) {
-            runTasks();
+            throw new UncheckedIOException("cannot wait for the sockets of clients any more", e);
+        } finally {
+            ended = true; // from now on, either the drain below or execute() runs each task
+            while (!tasks.isEmpty()) {
+                runTasks();
+            }
         }
     }
 
