@@ -7,6 +7,7 @@ import io.balsa.cli.AmountConverters;
 import io.balsa.cli.CompletionCommand;
 import io.balsa.cli.GroupOptions;
 import io.balsa.cli.KeygenCommand;
+import io.balsa.cli.LastResort;
 import io.balsa.cli.LeaderCommand;
 import io.balsa.cli.MemberCommand;
 import io.balsa.cli.ProcessDefaults;
@@ -45,6 +46,9 @@ public final class Main implements Runnable {
     public static void main(String[] args) {
         ProcessDefaults.apply("mr");
         Carriers.addSpares();
+        if (args.length > 0 && args[0].equals("coordinator")) { // elsewhere a task may fill the heap, and fail alone
+            LastResort.install("mr", failure -> false);
+        }
         int status = ExitStatus.FAILED;
         try {
             status = commandLine().execute(args);

@@ -1,7 +1,6 @@
 package io.balsa.mapreduce.coordinator;
 
 import java.time.Duration;
-import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -33,6 +32,7 @@ import io.balsa.mapreduce.wire.Request;
 import io.balsa.mapreduce.wire.TaskKind;
 import io.balsa.mapreduce.wire.WorkerStatus;
 import io.balsa.raft.shared.Cleanup;
+import io.balsa.raft.shared.ThreadGuard;
 import io.balsa.raft.spi.Causes;
 import io.balsa.raft.spi.GuardedLogger;
 import io.balsa.raft.spi.Levels;
@@ -64,6 +64,8 @@ public final class Coordinator implements Coordination, AutoCloseable {
     private static final long MAX_END_NS = TimeUnit.SECONDS.toNanos(30);
     /** In place of the time of the next one. */
     private static final long DONE = Long.MAX_VALUE;
+    private static final Optional<String> FULL_HEAP =
+        Optional.of("the coordinator has stopped: the heap is full; give the process more (-Xmx)");
 
     private final Replica replica;
     private final boolean endsWithJobs;
@@ -81,6 +83,9 @@ public final class Coordinator implements Coordination, AutoCloseable {
     private final Thread thread;
     private volatile boolean running = true;
     private volatile Optional<String> failure = Optional.empty();
+    private volatile Runnable onFailure = () -> {};
+    /** What {@code disk} has thrown while it published a job, or null. The thread stops for it. */
+    private volatile Throwable diskFailure;
     private volatile long askedNs;
     private volatile boolean over;
 
@@ -129,7 +134,7 @@ public final class Coordinator implements Coordination, AutoCloseable {
         leases = new Leases(lease);
         status = new StatusHandler(leases, waits);
         backups = new Backups(leases, retries);
-        thread = Thread.ofPlatform().daemon().name("mr-coordinator").unstarted(this::run);
+        thread = Thread.ofPlatform().daemon().name("mr-coordinator").unstarted(ThreadGuard.ending(this::run, this::stop));
     }
 
     /** A coordinator whose state lives in this process alone. It ends workers when its first jobs have ended. */
@@ -298,12 +303,17 @@ public final class Coordinator implements Coordination, AutoCloseable {
         return failure;
     }
 
+    /** Has {@code action} run if this coordinator stops by itself from now on. It may run again, and in a full heap. */
+    public void onFailure(Runnable action) {
+        onFailure = action;
+    }
+
     @Override
     public void close() {
         running = false;
         LockSupport.unpark(thread);
         Threads.join(thread);
-        Cleanup.all(replica, () -> answerAll(new Answer.NotLeader("")));
+        Cleanup.all(disk::shutdown, replica, () -> answerAll(new Answer.NotLeader("")));
     }
 
     private void answerAll(Answer answer) {
@@ -398,24 +408,36 @@ public final class Coordinator implements Coordination, AutoCloseable {
     }
 
     private void run() {
-        try {
-            while (running) {
-                beforeTick.run();
-                tick();
-                LockSupport.parkNanos(this, TICK_NS);
-                Thread.interrupted(); // a park returns at once while the interrupt flag is set
+        while (running) {
+            if (diskFailure != null) {
+                throw new IllegalStateException("a job was not published: " + Causes.of(diskFailure), diskFailure);
             }
-        } catch (RuntimeException | Error e) { // nobody foresaw it, and whoever asks must not wait for what has died
-            failure = Optional.of("the coordinator has stopped: " + Causes.of(e));
-            GuardedLogger.of(Coordinator.class).log(System.Logger.Level.ERROR, failure.get(), e);
-            answerAll(afterDeath(failure.get()));
-            disk.shutdown();
-            return; // what it would say of jobs now, to clean up after them, is not to be relied upon
+            beforeTick.run();
+            tick();
+            LockSupport.parkNanos(this, TICK_NS);
+            Thread.interrupted(); // a park returns at once while the interrupt flag is set
         }
         if (replica.leadership().leads()) {
             disk.execute(this::cleanAtLast); // by then what is being named has its names
         }
         disk.close(); // what was begun is brought to its end
+    }
+
+    /** Refuses all who wait. It removes no files, since the state of the jobs may be torn. Safe to repeat. */
+    private void stop(Throwable cause) {
+        if (!running && failure.isPresent()) {
+            return; // close() must not wait for a heap that stays full
+        }
+        Optional<String> why = FULL_HEAP;
+        try {
+            why = Optional.of("the coordinator has stopped: " + Causes.of(cause));
+        } finally {
+            failure = why;
+            onFailure.run();
+        }
+        GuardedLogger.of(Coordinator.class).log(System.Logger.Level.ERROR, why.get(), cause);
+        answerAll(afterDeath(why.get()));
+        disk.shutdown();
     }
 
     private void cleanAtLast() {
@@ -452,11 +474,10 @@ public final class Coordinator implements Coordination, AutoCloseable {
         } else {
             retries.clear();
         }
-        final List<ParkedClaim> waiting = new ArrayList<>();
-        for (ParkedClaim claim = parked.poll(); claim != null; claim = parked.poll()) {
-            waiting.add(claim);
+        for (int left = parked.size(); left > 0; left--) {
+            claim(parked.element());
+            parked.remove(); // only now, so that stop() finds the claim after a failure
         }
-        waiting.forEach(this::claim);
     }
 
     private void lookForTheEnd(Jobs jobs, long nowNs) {
@@ -478,10 +499,14 @@ public final class Coordinator implements Coordination, AutoCloseable {
         publishing.removeIf(id -> jobs.find(id).filter(JobState::isPublishing).isEmpty());
         for (final JobState job : jobs.byOrder().values()) {
             if (job.isPublishing() && publishing.add(job.id())) {
-                disk.execute(() -> replica.propose(new Request.Published(job.id(), Publisher.publish(job)),
-                    answer -> proposed(answer, () -> publishing.remove(job.id()))));
+                disk.execute(ThreadGuard.ending(() -> publish(job), thrown -> diskFailure = thrown));
             }
         }
+    }
+
+    private void publish(JobState job) {
+        replica.propose(new Request.Published(job.id(), Publisher.publish(job)),
+            answer -> proposed(answer, () -> publishing.remove(job.id())));
     }
 
     /** Drops the oldest job that is cleaned up, by when its client has heard of its end. */

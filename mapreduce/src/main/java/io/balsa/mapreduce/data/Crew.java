@@ -2,12 +2,12 @@ package io.balsa.mapreduce.data;
 
 import java.util.concurrent.Callable;
 import java.util.concurrent.atomic.AtomicInteger;
-import java.util.concurrent.atomic.AtomicReference;
 
 import io.balsa.mapreduce.JobFailedException;
 import io.balsa.mapreduce.data.scope.Reason;
 import io.balsa.mapreduce.task.TaskControl;
 import io.balsa.mapreduce.task.TaskException;
+import io.balsa.raft.shared.ThreadGuard;
 
 /** Does numbered pieces of work on a few virtual threads; the first failure ends it all. */
 final class Crew implements TaskControl {
@@ -18,7 +18,7 @@ final class Crew implements TaskControl {
     }
 
     private final AtomicInteger next = new AtomicInteger();
-    private final AtomicReference<Throwable> failure = new AtomicReference<>();
+    private volatile Throwable failure;
     private volatile boolean cancelled;
 
     private Crew() {
@@ -34,7 +34,8 @@ final class Crew implements TaskControl {
         final Crew crew = new Crew();
         final Thread[] workers = new Thread[Math.min(threads, count)];
         for (int i = 0; i < workers.length; i++) {
-            workers[i] = Thread.ofVirtual().name("balsa-mr-" + i).start(() -> crew.work(count, work));
+            workers[i] = Thread.ofVirtual().name("balsa-mr-" + i)
+                .start(ThreadGuard.ending(() -> crew.work(count, work), crew::fail));
         }
         InterruptedException interrupted = null;
         for (final Thread worker : workers) {
@@ -50,7 +51,7 @@ final class Crew implements TaskControl {
         if (interrupted != null) {
             throw interrupted;
         }
-        final Throwable failure = crew.failure.get();
+        final Throwable failure = crew.failure;
         if (failure != null) {
             throw new JobFailedException(failure instanceof TaskException ? failure.getMessage() : Reason.of(failure),
                 failure);
@@ -62,10 +63,17 @@ final class Crew implements TaskControl {
             for (int number = next.getAndIncrement(); number < count && !cancelled; number = next.getAndIncrement()) {
                 work.run(number, this);
             }
-        } catch (final TaskException | RuntimeException | Error e) {
-            failure.compareAndSet(null, e);
-            cancelled = true;
+        } catch (final TaskException e) {
+            fail(e);
         }
+    }
+
+    /** Keeps the first failure. An atomic reference may allocate at its first use, when the heap may be full. */
+    private synchronized void fail(Throwable cause) {
+        if (failure == null) {
+            failure = cause;
+        }
+        cancelled = true;
     }
 
     @Override

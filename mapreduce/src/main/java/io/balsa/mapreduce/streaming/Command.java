@@ -23,6 +23,7 @@ import io.balsa.mapreduce.task.AwakeClock;
 import io.balsa.mapreduce.task.TaskAborted;
 import io.balsa.mapreduce.task.TaskControl;
 import io.balsa.mapreduce.task.TaskFailed;
+import io.balsa.raft.shared.ThreadGuard;
 
 /**
  * Feeds a running command and takes its output, in bounded memory. For the task's thread, which gets an {@link Ending}
@@ -110,14 +111,23 @@ final class Command {
     }
 
     private Future<?> start(Pump pump) {
-        return PIPES.submit(() -> {
+        return PIPES.submit(ThreadGuard.ending(() -> {
             try {
                 pump.run();
-            } catch (final IOException | RuntimeException | Error e) {
-                events.put(new Broken(e));
+            } catch (final IOException e) {
+                reportBroken(e);
+            } catch (final InterruptedException e) {
+                // the task has released the command
             }
-            return null;
-        });
+        }, this::reportBroken));
+    }
+
+    private void reportBroken(Throwable cause) {
+        try {
+            events.put(new Broken(cause));
+        } catch (final InterruptedException e) {
+            // the task has released the command
+        }
     }
 
     private void writeInput() throws InterruptedException {

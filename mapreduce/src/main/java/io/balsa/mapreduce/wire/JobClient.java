@@ -155,7 +155,7 @@ public final class JobClient {
 
     private Answer ask(Request request) {
         try {
-            return coordination.ask(request).join();
+            return AnswerWait.join(coordination.ask(request), coordination.timeout());
         } catch (CompletionException e) {
             if (e.getCause() instanceof CoordinatorUnavailable unavailable) {
                 throw new CoordinatorUnavailable(unavailable.getMessage());

@@ -24,6 +24,7 @@ import io.balsa.aeron.RequestHandler;
 import io.balsa.aeron.RequestLink;
 import io.balsa.client.shared.Failover;
 import io.balsa.client.shared.HostAddresses;
+import io.balsa.raft.shared.ThreadGuard;
 import io.balsa.raft.spi.TransportException;
 
 /**
@@ -129,7 +130,8 @@ public final class RemoteCoordination implements Coordination, AutoCloseable {
         final Map<Endpoint, Optional<String>> reports = new LinkedHashMap<>();
         asked.forEach((address, report) -> {
             if (addresses.usual().contains(address)) {
-                reports.put(address, report.handle((line, failure) -> Optional.ofNullable(line)).join());
+                reports.put(address,
+                    AnswerWait.join(report.handle((line, failure) -> Optional.ofNullable(line)), timeout));
             } else if (reports.containsValue(Optional.empty()) && report.state() == Future.State.SUCCESS) {
                 reports.put(address, Optional.of(report.resultNow()));
             }
@@ -160,6 +162,8 @@ public final class RemoteCoordination implements Coordination, AutoCloseable {
         private final Function<byte[], T> decode;
         private final Function<T, Optional<String>> redirect;
         private final CompletableFuture<T> answer = new CompletableFuture<>();
+        /** Only a step sets the timer for the next. If a full heap cuts one short, at most an attempt is lost. */
+        private final Runnable step = ThreadGuard.resuming(this::goOn, answer::completeExceptionally);
         /** Guarded by this object. */
         private final Failover<Endpoint> failover;
         private final Set<Endpoint> refusers = new HashSet<>();
@@ -203,7 +207,7 @@ public final class RemoteCoordination implements Coordination, AutoCloseable {
 
         private void onTimer(long dueNs) {
             if (isDueAt(dueNs)) { // otherwise a refusal has set another timer
-                goOn();
+                step.run();
             }
         }
 
@@ -277,7 +281,7 @@ public final class RemoteCoordination implements Coordination, AutoCloseable {
 
         private void onRefused(Failover.Attempt<Endpoint> attempt, Optional<Endpoint> hint) {
             if (bringsForward(attempt, hint)) {
-                goOn();
+                step.run();
             }
         }
 

@@ -71,8 +71,10 @@ record RemoteGroup(RemoteCoordination coordination, Duration timeout) implements
 
     private Verdict askOnce(List<String> words, Duration left) {
         try {
-            return coordination.askLeader(GroupMessages.encode(words), Collections.min(List.of(left, LEADERLESS)),
-                Outcome::decode, RemoteGroup::redirect).join().verdict();
+            final Duration limit = Collections.min(List.of(left, LEADERLESS));
+            return AnswerWait.join(
+                coordination.askLeader(GroupMessages.encode(words), limit, Outcome::decode, RemoteGroup::redirect),
+                LEADERLESS).verdict();
         } catch (CompletionException e) {
             throw e.getCause() instanceof RuntimeException cause ? cause : e;
         }

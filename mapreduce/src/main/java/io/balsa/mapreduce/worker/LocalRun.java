@@ -2,6 +2,7 @@ package io.balsa.mapreduce.worker;
 
 import java.util.List;
 import java.util.Optional;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.Consumer;
 
@@ -58,17 +59,23 @@ public final class LocalRun {
             final JobClient client = new JobClient(coordinator);
             client.submitInterruptibly(id, spec);
             final Worker worker = Worker.ofThreads(ledger, ledger, CpuPermits.ofThisComputer(), threads, taskClock);
+            coordinator.onFailure(worker::close);
+            final AtomicBoolean willEnd = new AtomicBoolean(true);
             final Thread watcher = Thread.ofPlatform().daemon().name("mr-watch")
-                .start(() -> watch(client, id, status -> watch.accept(explained(status, worker))));
+                .start(() -> watch(client, id, willEnd, status -> watch.accept(explained(status, worker))));
+            boolean isSettled = false;
             try (worker) {
                 worker.run();
                 if (worker.shortage().isPresent()) {
                     coordinator.ask(new Request.Cancel(id)).join(); // refused for a job that needs no more tasks
                 }
-            } catch (InterruptedException | RuntimeException e) {
+                isSettled = true;
+            } catch (InterruptedException | RuntimeException | Error e) {
                 client.cancel(id); // its files go with the coordinator
+                isSettled = true;
                 throw e;
             } finally {
+                willEnd.set(isSettled); // a full heap may have prevented the cancellation
                 LockSupport.unpark(watcher);
                 Threads.join(watcher);
             }
@@ -82,11 +89,16 @@ public final class LocalRun {
         return status.ended() == Ended.CANCELLED ? worker.shortage().map(status::failed).orElse(status) : status;
     }
 
-    private static void watch(JobClient client, long id, Consumer<JobStatus> watch) {
+    private static void watch(JobClient client, long id, AtomicBoolean willEnd, Consumer<JobStatus> watch) {
         try {
-            client.await(id, watch);
+            client.await(id, status -> {
+                watch.accept(status);
+                if (!willEnd.get()) {
+                    Thread.currentThread().interrupt();
+                }
+            });
         } catch (InterruptedException e) {
-            // nobody interrupts this thread
+            // the caller of run() gets the reason
         }
     }
 }

@@ -7,19 +7,23 @@ import java.util.concurrent.Executor;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.Consumer;
 
+import io.balsa.raft.shared.ThreadGuard;
+
 /**
  * Makes the requests of virtual threads on one platform thread. A virtual thread that waited for a lock of the
  * coordinator could be first in line without a carrier, and the watch would wait behind it.
  */
 final class Relay implements Executor, AutoCloseable {
     private final Queue<Runnable> calls = new ConcurrentLinkedQueue<>();
-    private final Thread thread = Thread.ofPlatform().daemon().name("mr-worker-relay").unstarted(this::run);
-    private final Consumer<Throwable> onFailure;
+    private final Thread thread;
+    private final Runnable nextCall;
     private volatile boolean closed;
 
     /** @param onFailure told what a call has thrown, such as lack of memory: its caller may never get an answer */
     Relay(Consumer<Throwable> onFailure) {
-        this.onFailure = onFailure;
+        thread = Thread.ofPlatform().daemon().name("mr-worker-relay")
+            .unstarted(ThreadGuard.resuming(this::run, onFailure));
+        nextCall = ThreadGuard.ending(this::runNextCall, onFailure);
     }
 
     void start() {
@@ -49,14 +53,14 @@ final class Relay implements Executor, AutoCloseable {
 
     private void runCalls() {
         while (!calls.isEmpty()) {
-            try {
-                final Runnable call = calls.poll();
-                if (call != null) {
-                    call.run();
-                }
-            } catch (RuntimeException | Error e) {
-                onFailure.accept(e);
-            }
+            nextCall.run();
+        }
+    }
+
+    private void runNextCall() {
+        final Runnable call = calls.poll();
+        if (call != null) {
+            call.run();
         }
     }
 

@@ -255,7 +255,7 @@ final class Slot {
 
     private Answer ask(Request request) {
         try {
-            return worker.ask(request).join();
+            return worker.ask(request);
         } catch (CompletionException e) {
             if (e.getCause() instanceof CoordinatorUnavailable unavailable) {
                 throw new CoordinatorUnavailable(unavailable.getMessage());

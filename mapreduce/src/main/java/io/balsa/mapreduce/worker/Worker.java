@@ -23,12 +23,14 @@ import io.balsa.mapreduce.task.AwakeClock;
 import io.balsa.mapreduce.task.MemoryBudget;
 import io.balsa.mapreduce.task.TaskRunner;
 import io.balsa.mapreduce.wire.Answer;
+import io.balsa.mapreduce.wire.AnswerWait;
 import io.balsa.mapreduce.wire.AttemptId;
 import io.balsa.mapreduce.wire.Coordination;
 import io.balsa.mapreduce.wire.CoordinatorUnavailable;
 import io.balsa.mapreduce.wire.JobId;
 import io.balsa.mapreduce.wire.Request;
 import io.balsa.mapreduce.wire.Request.Claimant;
+import io.balsa.raft.shared.ThreadGuard;
 import io.balsa.raft.spi.GuardedLogger;
 import org.agrona.concurrent.NanoClock;
 
@@ -146,7 +148,8 @@ public final class Worker implements AutoCloseable {
         if (lacksCarriers()) { // tasks of an earlier job hold them
             return;
         }
-        final Thread watch = Thread.ofPlatform().daemon().name("mr-worker-watch").start(this::watch);
+        final Thread watch = Thread.ofPlatform().daemon().name("mr-worker-watch")
+            .start(ThreadGuard.ending(this::watch, this::fail));
         try (relay) {
             if (threads.isVirtual()) {
                 relay.start();
@@ -160,10 +163,11 @@ public final class Worker implements AutoCloseable {
                 endTasks();
             }
         }
-        if (failure instanceof RuntimeException e) {
+        final Throwable cause = failure instanceof CompletionException ? failure.getCause() : failure;
+        if (cause instanceof RuntimeException e) {
             throw e;
         } else if (failure != null) {
-            throw new IllegalStateException(failure);
+            throw new IllegalStateException(cause);
         }
     }
 
@@ -208,27 +212,27 @@ public final class Worker implements AutoCloseable {
 
     private void start(int number) {
         final Thread.Builder kind = threads.isVirtual() ? Thread.ofVirtual() : Thread.ofPlatform().daemon();
-        kind.name("mr-slot-" + number).start(() -> run(slot(number)));
+        kind.name("mr-slot-" + number).start(ThreadGuard.ending(() -> run(slot(number)), thrown -> {
+            fail(thrown);
+            slotsLeft.countDown();
+        }));
     }
 
     private void run(Slot slot) {
-        boolean own = true;
         try {
-            own = slot.run();
+            if (!slot.run()) {
+                return; // another thread has the slot
+            }
         } catch (InterruptedException e) {
             end(); // nobody interrupts a slot outside a task but a JVM that ends
-        } catch (RuntimeException | Error e) {
-            fail(e);
-        } finally {
-            if (own) {
-                slotsLeft.countDown();
-            }
-            if (slotsLeft.getCount() == 0) {
-                end();
-            }
+        }
+        slotsLeft.countDown();
+        if (slotsLeft.getCount() == 0) {
+            end();
         }
     }
 
+    /** Ends this worker with {@code cause}. It allocates nothing. */
     private void fail(Throwable cause) {
         if (!isEnding()) {
             failure = cause;
@@ -263,8 +267,6 @@ public final class Worker implements AutoCloseable {
     private void watch() {
         try {
             watchUntilEnd();
-        } catch (RuntimeException | Error e) { // without the watch no task would time out
-            fail(e instanceof CompletionException ? e.getCause() : e);
         } finally {
             vacancies.forEach(unfilled -> slotsLeft.countDown());
             giveUpRenewals();
@@ -336,11 +338,12 @@ public final class Worker implements AutoCloseable {
         }
     }
 
-    /** Asks the coordinator for a slot. */
-    CompletableFuture<Answer> ask(Request request) {
-        return threads.isVirtual()
+    /** Asks the coordinator for a slot, and waits for the answer. */
+    Answer ask(Request request) {
+        final CompletableFuture<Answer> answer = threads.isVirtual()
             ? CompletableFuture.completedFuture(request).thenComposeAsync(this::askAndNoteClaim, relay)
             : coordination.ask(request);
+        return AnswerWait.join(answer, coordination.timeout());
     }
 
     private CompletableFuture<Answer> askAndNoteClaim(Request request) {

@@ -6,6 +6,7 @@ import static org.junit.jupiter.api.Assertions.assertInstanceOf;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import java.lang.reflect.Proxy;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -499,6 +500,29 @@ final class WorkerTest {
                 assertEquals(List.of(Play.map(0, 1)), renewed.get());
             }
             run.get();
+        }
+    }
+
+    @Test
+    void anErrorWhileAJobIsPublishedEndsTheCoordinatorAndItsWorker() {
+        final Replica single = new SingleReplica();
+        final Replica failing = (Replica) Proxy.newProxyInstance(Replica.class.getClassLoader(),
+            new Class<?>[] {Replica.class}, (proxy, method, arguments) -> {
+                if (arguments != null && arguments[0] instanceof Request.Published) {
+                    throw new OutOfMemoryError("Java heap space");
+                }
+                return method.invoke(single, arguments);
+            });
+        try (Coordinator coordinator = new Coordinator(failing, true, Poll.NEVER, () -> {}, System::nanoTime)) {
+            coordinator.start();
+            submit(coordinator, 1, TIMEOUT.toMillis());
+            final String why = assertThrows(IllegalStateException.class, () -> work(coordinator, 1, new Scripted() {
+                @Override
+                void map(MapTask task, TaskControl control) {
+                    control.progress();
+                }
+            })).getMessage();
+            assertTrue(why.contains("a job was not published"), why);
         }
     }
 

@@ -9,6 +9,8 @@ import java.util.concurrent.atomic.AtomicInteger;
 
 /** Stands still until the test moves it, and runs the actions that are due on the test's thread. */
 final class ManualTimer implements AttemptTimer {
+    /** Runs before an alarm is set, and may throw. */
+    volatile Runnable beforeAlarm = () -> {};
     private final Queue<Alarm> alarms = new PriorityQueue<>(Comparator.comparingLong(Alarm::dueNs));
     private final AtomicInteger reads = new AtomicInteger();
     private volatile long nowNs;
@@ -25,6 +27,7 @@ final class ManualTimer implements AttemptTimer {
 
     @Override
     public synchronized void runAt(long dueNs, Runnable action) {
+        beforeAlarm.run();
         alarms.add(new Alarm(dueNs, action));
     }
 

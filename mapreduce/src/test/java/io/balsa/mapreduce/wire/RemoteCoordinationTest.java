@@ -3,6 +3,7 @@ package io.balsa.mapreduce.wire;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import java.net.InetAddress;
@@ -11,6 +12,7 @@ import java.time.Duration;
 import java.util.Arrays;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionException;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.BooleanSupplier;
@@ -44,6 +46,31 @@ final class RemoteCoordinationTest {
     private final List<Consumer<Answer>> held = new CopyOnWriteArrayList<>();
     private final AtomicInteger served = new AtomicInteger();
     private volatile long cluster = THEIRS;
+
+    @Test
+    void aRequestTimesOutAlthoughItsTimerHasMetAFullHeap() {
+        try (RequestLink silent = holding(); RemoteCoordination remote = connect(ATTEMPT.plus(ATTEMPT), silent)) {
+            final CompletableFuture<Answer> answer = remote.ask(QUESTION);
+            copy(0);
+            timer.beforeAlarm = () -> {
+                timer.beforeAlarm = () -> {};
+                throw new OutOfMemoryError("Java heap space");
+            };
+            timer.pass(ATTEMPT);
+            assertFalse(answer.isDone());
+            timer.pass(ATTEMPT);
+            assertEquals(CoordinatorUnavailable.class, answer.exceptionNow().getClass());
+        }
+    }
+
+    @Test
+    void theWaitForALostRequestEndsAndKeepsAnInterrupt() {
+        Thread.currentThread().interrupt();
+        final CompletionException thrown = assertThrows(CompletionException.class,
+            () -> AnswerWait.join(new CompletableFuture<Answer>(), 3, Duration.ZERO));
+        assertTrue(Thread.interrupted());
+        assertEquals(CoordinatorUnavailable.class, thrown.getCause().getClass());
+    }
 
     @Test
     void anAnswerThatTakesLongerThanAnAttemptIsHeard() {
