@@ -42,8 +42,8 @@ import io.balsa.raft.spi.RaftException;
  * Calls block, and suit virtual threads. Every call may throw {@link KvException.Unavailable} or
  * {@link KvException.Refused}. A write throws {@link KvException.Unknown} if it may have been executed. Once
  * a later call of this client has returned, that write has been executed or never will be. A {@link Reading#STALE} read
- * does not count, nor does an empty call that sends nothing. A write that throws an {@link OutOfMemoryError} is unknown in
- * the same way, and the client stays usable.
+ * does not count, nor does an empty call that sends nothing. A write that throws an {@link OutOfMemoryError} is
+ * unknown in the same way, and the client stays usable.
  *
  * <p>A key has at most 64 KiB, a value 1 MiB, and all arguments of one call about 2 MiB. The client keeps no reference
  * to the arrays that it is given.

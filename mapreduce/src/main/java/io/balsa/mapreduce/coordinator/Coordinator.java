@@ -134,7 +134,8 @@ public final class Coordinator implements Coordination, AutoCloseable {
         leases = new Leases(lease);
         status = new StatusHandler(leases, waits);
         backups = new Backups(leases, retries);
-        thread = Thread.ofPlatform().daemon().name("mr-coordinator").unstarted(ThreadGuard.ending(this::run, this::stop));
+        thread = Thread.ofPlatform().daemon().name("mr-coordinator")
+            .unstarted(ThreadGuard.ending(this::run, this::stop));
     }
 
     /** A coordinator whose state lives in this process alone. It ends workers when its first jobs have ended. */
