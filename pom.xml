@@ -60,6 +60,7 @@
     <surefire.version>3.6.1</surefire.version>
     <jazzer.version>0.30.0</jazzer.version>
     <archunit.version>1.5.0</archunit.version>
+    <asm.version>9.10.1</asm.version>
     <pitest.version>1.30.0</pitest.version>
     <pitest-junit5.version>1.2.3</pitest-junit5.version>
     <!-- Error Prone runs with -Plint, or when -Derrorprone.options gives it options. properties.bsh chooses its files. -->

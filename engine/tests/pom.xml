@@ -28,6 +28,8 @@
         <dependency><groupId>io.balsa</groupId><artifactId>harness</artifactId><scope>test</scope></dependency>
         <dependency><groupId>io.balsa</groupId><artifactId>engine</artifactId><type>test-jar</type><scope>test</scope></dependency>
         <dependency><groupId>org.slf4j</groupId><artifactId>slf4j-nop</artifactId><scope>test</scope></dependency>
+        <!-- the root pom does not manage this version, since that would change the ASM that ships with Chronicle -->
+        <dependency><groupId>org.ow2.asm</groupId><artifactId>asm</artifactId><version>${asm.version}</version><scope>test</scope></dependency>
       </dependencies>
     </profile>
   </profiles>

@@ -1,5 +1,6 @@
 package io.balsa.raft;
 
+import java.time.Duration;
 import java.util.concurrent.TimeUnit;
 
 import io.balsa.raft.internal.SingleRunner;
@@ -21,6 +22,10 @@ final class PauselessClock {
     <R> RaftNode<R> start(RaftConfig config, Storage storage, Transport transport, StateMachine<R> machine) {
         return SingleRunner.start(config, storage, transport, machine, ThreadOptions.defaults(),
             GuardedLogger.of(RaftNode.class), this::nowNs, RaftNode::new);
+    }
+
+    synchronized void skip(Duration length) {
+        nowNs += length.toNanos();
     }
 
     /** Stops the time for good. */

@@ -1,5 +1,6 @@
 package io.balsa.raft.testkit.mutants;
 
+import java.io.ByteArrayInputStream;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.UncheckedIOException;
@@ -29,6 +30,13 @@ final class ChangedClasses extends ClassLoader {
             final Class<?> loaded = findLoadedClass(name);
             return loaded != null ? loaded : define(name);
         }
+    }
+
+    /** Shows the changed class files to a test that loads the classes yet again. */
+    @Override
+    public InputStream getResourceAsStream(String name) {
+        final byte[] bytes = changed.get(name.replaceFirst("\\.class$", "").replace('/', '.'));
+        return bytes == null ? super.getResourceAsStream(name) : new ByteArrayInputStream(bytes);
     }
 
     private Class<?> define(String name) throws ClassNotFoundException {
