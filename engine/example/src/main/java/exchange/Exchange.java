@@ -1,11 +1,8 @@
 package exchange;
 
 import java.nio.file.Path;
-import java.time.Duration;
 import java.util.Map;
-import java.util.Optional;
-import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.locks.LockSupport;
+import java.util.concurrent.Future;
 
 import exchange.OrderBook.Order;
 import io.balsa.aeron.ClientKeys;
@@ -33,7 +30,7 @@ final class Exchange {
     }
 
     /** Arguments: id (0 to 2), directory, the first of nine ports, the key list, and {@code new} at the founding. */
-    public static void main(String[] args) {
+    public static void main(String[] args) throws InterruptedException {
         final int id = Integer.parseInt(args[0]);
         final int first = Integer.parseInt(args[2]); // three for clients, then two for each member's peers
         final Map<Integer, String> peers = Map.of(0, address(first + 3), 1, address(first + 5), 2, address(first + 7));
@@ -51,11 +48,9 @@ final class Exchange {
                 port.close(); // first, so that its clients move on at once
                 node.close();
             }));
-            final CompletableFuture<Optional<String>> ended = node.raft().ended();
-            while (!ended.isDone() && port.failure().isEmpty()) {
-                LockSupport.parkNanos(Duration.ofSeconds(1).toNanos());
-            }
-            port.failure().or(ended::join).ifPresent(failure -> System.exit(1));
+            final Future<?> ended = node.raft().ended();
+            while (!ended.isDone() && port.failure().isEmpty()) { Thread.sleep(1000); }
+            System.exit(1); // a shutdown that is under way keeps its own status
         }
     }
 

@@ -1,11 +1,8 @@
 package till;
 
 import java.nio.file.Path;
-import java.time.Duration;
 import java.util.Map;
-import java.util.Optional;
-import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.locks.LockSupport;
+import java.util.concurrent.Future;
 
 import io.balsa.aeron.ClientKeys;
 import io.balsa.client.ClientPort;
@@ -22,7 +19,7 @@ final class TillServer {
      * Arguments: id (0 to 2), directory, the first of nine ports, the key list, {@code first} or {@code second}, and
      * {@code new} at the founding.
      */
-    public static void main(String[] args) {
+    public static void main(String[] args) throws InterruptedException {
         switch (args[4]) {
             case "first" -> serve(args, new till.first.Till(), till.first.Till.State.class);
             case "second" -> serve(args, new till.second.Till(), till.second.Till.State.class);
@@ -34,7 +31,8 @@ final class TillServer {
         return new Query<>("state", Codec.STRING, RecordCodec.of(type).exact());
     }
 
-    private static <C, R, S> void serve(String[] args, TypedMachine<C, R, S> machine, Class<S> state) {
+    private static <C, R, S> void serve(String[] args, TypedMachine<C, R, S> machine, Class<S> state)
+        throws InterruptedException {
         final int id = Integer.parseInt(args[0]);
         final int base = Integer.parseInt(args[2]); // three for clients, then two for each member's peers
         final BalsaNode member = BalsaNode
@@ -49,11 +47,9 @@ final class TillServer {
                     port.close(); // first, so that its clients move on at once
                     node.close();
                 }));
-                final CompletableFuture<Optional<String>> ended = node.raft().ended();
-                while (!ended.isDone() && port.failure().isEmpty()) {
-                    LockSupport.parkNanos(Duration.ofSeconds(1).toNanos());
-                }
-                port.failure().or(ended::join).ifPresent(failure -> System.exit(1));
+                final Future<?> ended = node.raft().ended();
+                while (!ended.isDone() && port.failure().isEmpty()) { Thread.sleep(1000); }
+                System.exit(1); // a shutdown that is under way keeps its own status
             }
         }
     }

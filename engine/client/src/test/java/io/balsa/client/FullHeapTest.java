@@ -48,7 +48,8 @@ class FullHeapTest {
     private Path dir;
 
     private void run(Class<?> child) throws IOException, InterruptedException {
-        Jvm.withFlags(child, "-Xmx48m", "-XX:+UseSerialGC", "-Dbalsa.warmUp=false").with(dir, FreePorts.neighbours(3)).run()
+        Jvm.withFlags(child, "-Xmx48m", "-XX:+UseSerialGC", "-Dbalsa.warmUp=false").with(dir, FreePorts.neighbours(3))
+            .run()
             .expect(0);
     }
 
