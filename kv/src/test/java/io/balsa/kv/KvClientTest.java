@@ -129,7 +129,9 @@ class KvClientTest {
         try (CuttingProxy proxy = new CuttingProxy(nodes.servers.get(0).port());
              KvClient client = clock.client(List.of(proxy.address()), TIMEOUT)) {
             proxy.closesAtOnce = true;
-            assertThrows(KvException.Unavailable.class, () -> client.get(bytes("k")));
+            while (proxy.accepted.availablePermits() <= 320) {
+                assertThrows(KvException.Unavailable.class, () -> client.get(bytes("k")));
+            }
             proxy.accepted.drainPermits();
             assertThrows(KvException.Unavailable.class, () -> client.get(bytes("k")));
             assertEquals(10 * TIMEOUT.toSeconds(), proxy.accepted.availablePermits());

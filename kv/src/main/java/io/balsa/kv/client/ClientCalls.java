@@ -37,8 +37,8 @@ import io.balsa.raft.spi.Causes;
 public final class ClientCalls implements AutoCloseable {
     private static final long FIRST_PAUSE_NS = TimeUnit.MILLISECONDS.toNanos(2);
     private static final long MAX_PAUSE_NS = TimeUnit.MILLISECONDS.toNanos(16);
-    /** How often ports may accept a connection and fail before the client slows down. An election is over sooner. */
-    private static final int QUICK_HANDSHAKES = 64;
+    /** The client slows down after this many broken handshakes. They take 5 s or more, and outlast an election. */
+    private static final int QUICK_HANDSHAKES = 320;
     private static final long HANDSHAKE_PAUSE_NS = TimeUnit.MILLISECONDS.toNanos(100);
     /** How long a silent node gets before another one is asked. */
     private static final Duration FIRST_TIMEOUT = Duration.ofMillis(400);
