@@ -34,6 +34,8 @@ import io.balsa.raft.RaftConfig;
 import io.balsa.raft.RaftNode;
 import io.balsa.raft.RaftStatus;
 import io.balsa.raft.shared.Cleanup;
+import io.balsa.raft.shared.ThreadGuard;
+import io.balsa.raft.spi.Causes;
 import io.balsa.raft.spi.Durability;
 import io.balsa.raft.spi.Levels;
 import io.balsa.raft.spi.RaftException;
@@ -303,6 +305,7 @@ public final class KvNode implements AutoCloseable {
     private final String raftAddress;
     private final StartNotices notices;
     private final Duration handOverTimeout;
+    private volatile Optional<String> serverFailure = Optional.empty();
 
     private KvNode(RaftNode<KvReply> raft, RespServer server, NodeHttp http, HostPort respAddress, String raftAddress,
                    StartNotices notices, Duration handOverTimeout) {
@@ -361,9 +364,11 @@ public final class KvNode implements AutoCloseable {
                     final RespServer server = RespServer.start(clients, replica, machine,
                         NodeParts.settings(options, places), protection.withUsersIndex(usersIndex), advertised);
                     watch(options, raft, server, http);
-                    return new KvNode(raft, server, http, advertised, raftAddress, notices,
+                    final KvNode started = new KvNode(raft, server, http, advertised, raftAddress, notices,
                         // not multipliedBy, which initialises BigDecimal: that is slow on JDK 25
                         Duration.ofNanos(options.electionTimeout().toNanos() * HAND_OVER_TIMEOUTS));
+                    server.onFailure(started::endFor);
+                    return started;
                 } catch (RuntimeException | Error e) {
                     raft.close(); // and with it storage and transport
                     throw e;
@@ -415,12 +420,27 @@ public final class KvNode implements AutoCloseable {
 
     /** The node as it sees itself; {@link RaftStatus#failure()} says whether it has stopped, and why. */
     public RaftStatus status() {
-        return raft.status();
+        final RaftStatus own = raft.status();
+        if (serverFailure.isEmpty() || own.failure().isPresent()) {
+            return own;
+        }
+        return new RaftStatus(own.nodeId(), own.role(), own.term(), own.leaderId(), own.lastIndex(), own.durableIndex(),
+            own.commitIndex(), own.appliedIndex(), own.voter(), own.clusterId(), own.durability(), own.quorumTrouble(),
+            own.elections(), own.peers(), own.framesDropped(), own.sendsRefused(), own.snapshots(), own.stateCheck(),
+            own.slowApplies(), own.stages(), serverFailure, own.members(), own.removed());
     }
 
     /** Completes when the node has ended, with the reason where it stopped by itself; see {@link RaftNode#ended()}. */
     public CompletableFuture<Optional<String>> ended() {
-        return raft.ended();
+        return raft.ended().thenApply(why -> why.isPresent() ? why : serverFailure);
+    }
+
+    /** Ends a node whose server has failed. As a leader it would keep the clients of all nodes waiting. */
+    private void endFor(Throwable cause) {
+        serverFailure = Optional.of(ThreadGuard.isFullHeap(cause)
+            ? "the heap was full while clients were served; give the process more (-Xmx), and start the node again"
+            : "clients cannot be served any more (" + Causes.of(cause) + "); start the node again");
+        close();
     }
 
     /**

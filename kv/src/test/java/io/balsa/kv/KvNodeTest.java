@@ -14,6 +14,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.stream.Stream;
 
@@ -56,6 +57,20 @@ class KvNodeTest {
         assertFalse(ended.isDone());
         node.close();
         assertEquals(Optional.empty(), ended.join());
+    }
+
+    @Test
+    void aNodeThatLosesItsAcceptorEndsWithTheReasonAndFreesItsDirectory() throws Exception {
+        final Set<Thread> others = Thread.getAllStackTraces().keySet();
+        try (KvNode node = KvNode.start(options(dir).withBootstrap(true))) {
+            Thread.getAllStackTraces().keySet().stream()
+                .filter(thread -> thread.getName().equals("resp-accept") && !others.contains(thread))
+                .findAny().orElseThrow().interrupt();
+            final String why = node.ended().get().orElseThrow();
+            assertTrue(why.startsWith("clients cannot be served any more"), why);
+            assertEquals(Optional.of(why), node.status().failure());
+            KvNode.start(options(dir)).close();
+        }
     }
 
     @Test

@@ -5,32 +5,28 @@ import java.io.FileOutputStream;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.util.Locale;
-import java.util.function.Predicate;
 
 import io.balsa.node.ExitStatus;
 import io.balsa.raft.shared.ThreadGuard;
 
 /**
- * Ends the process at once when a thread has died for want of memory, or of a failure that the program calls fatal.
- * What is left could neither serve nor stop in good order, and nothing acknowledged needs that. Other failures are
- * printed, so that one bad request cannot end a member.
+ * Ends the process at once when a thread has died for want of memory. What is left could neither serve nor stop in good
+ * order, and nothing acknowledged needs that. Other failures are printed, so that one bad request cannot end a member.
  */
 public final class LastResort implements Thread.UncaughtExceptionHandler {
     // Made while there is memory.
     private final FileOutputStream stderr = new FileOutputStream(FileDescriptor.err);
     private final Runtime runtime = Runtime.getRuntime();
     private final byte[] line;
-    private final Predicate<Throwable> isFatal;
 
-    private LastResort(String program, Predicate<Throwable> isFatal) {
+    private LastResort(String program) {
         this.line = (program + ": the heap is full, so this process ends; give it more (-Xmx in "
             + program.toUpperCase(Locale.ROOT) + "_OPTS)\n").getBytes(StandardCharsets.UTF_8);
-        this.isFatal = isFatal;
     }
 
     /** Makes this the handler of all threads. */
-    public static void install(String program, Predicate<Throwable> isFatal) {
-        final LastResort handler = new LastResort(program, isFatal);
+    public static void install(String program) {
+        final LastResort handler = new LastResort(program);
         // The JVM allocates when it first uses a class, so those for judging, writing and halting are used now.
         final boolean unused = lacksMemory(new IllegalStateException());
         handler.write(new byte[0]);
@@ -46,9 +42,6 @@ public final class LastResort implements Thread.UncaughtExceptionHandler {
         try {
             System.err.print("Exception in thread \"" + thread.getName() + "\" ");
             failure.printStackTrace();
-            if (isFatal.test(failure)) {
-                runtime.halt(ExitStatus.FAILED);
-            }
         } catch (OutOfMemoryError e) {
             haltForMemory();
         }

@@ -20,7 +20,6 @@ import io.balsa.cli.VerbatimCommandLine;
 import io.balsa.cli.remote.GroupCommand;
 import io.balsa.client.AdminException;
 import io.balsa.kv.KvException;
-import io.balsa.kv.resp.ServerFailure;
 import io.balsa.node.ExitStatus;
 import io.balsa.raft.spi.LogCorruptException;
 import io.balsa.raft.spi.RaftException;
@@ -80,7 +79,7 @@ public final class Main implements Runnable {
     /** Runs one command and ends the process with its exit status. */
     public static void main(String[] args) {
         ProcessDefaults.apply("balsa");
-        LastResort.install("balsa", ServerFailure.class::isInstance);
+        LastResort.install("balsa");
         final Stdout stdout = Stdout.install();
         System.exit(stdout.finish(run(args)));
     }

@@ -1,6 +1,7 @@
 package io.balsa.kv.server;
 
 import java.io.IOException;
+import java.io.UncheckedIOException;
 import java.net.InetSocketAddress;
 import java.net.ServerSocket;
 import java.net.Socket;
@@ -24,7 +25,6 @@ import java.util.function.LongSupplier;
 import io.balsa.kv.data.ErrorWords;
 import io.balsa.kv.resp.CallClock;
 import io.balsa.kv.resp.HostPort;
-import io.balsa.kv.resp.ServerFailure;
 import io.balsa.kv.resp.TlsContext;
 import io.balsa.kv.server.access.HttpAccess;
 import io.balsa.kv.server.access.NodeAccess;
@@ -63,6 +63,7 @@ import io.balsa.monitor.Access;
 import io.balsa.monitor.MetricSink;
 import io.balsa.monitor.StoreUsage;
 import io.balsa.raft.shared.FileFailures;
+import io.balsa.raft.shared.ThreadGuard;
 import io.balsa.raft.spi.Causes;
 import io.balsa.raft.spi.GuardedLogger;
 import io.balsa.raft.spi.RaftException;
@@ -108,20 +109,20 @@ public final class RespServer implements AutoCloseable {
     /** Pairs a socket loop with the reads that its connections share. */
     private record Loop(SocketLoop sockets, SharedReads reads) {
         /** Creates a loop that after each turn issues the shared reads, and sends what waits to be forwarded. */
-        Loop(String name, SharedReads reads, Forwarder forwarder) {
+        Loop(String name, SharedReads reads, Forwarder forwarder, Consumer<Throwable> onFailure) {
             this(new SocketLoop(name, () -> {
                 reads.ask();
                 forwarder.dispatch();
-            }), reads);
+            }, onFailure), reads);
         }
 
         /** Opens as many loops as suit the processors. A failure closes those that are open by then. */
-        static List<Loop> openAll(Replica replica, Forwarder forwarder) {
+        static List<Loop> openAll(Replica replica, Forwarder forwarder, Consumer<Throwable> onFailure) {
             final int count = Math.clamp(Runtime.getRuntime().availableProcessors() / CORES_PER_LOOP, 1, MAX_LOOPS);
             final List<Loop> loops = new ArrayList<>(count);
             try {
                 for (int i = 0; i < count; i++) {
-                    loops.add(new Loop("resp-" + i, new SharedReads(replica), forwarder));
+                    loops.add(new Loop("resp-" + i, new SharedReads(replica), forwarder, onFailure));
                 }
                 return List.copyOf(loops);
             } catch (RuntimeException | Error e) {
@@ -144,6 +145,9 @@ public final class RespServer implements AutoCloseable {
     private final Thread loginChecker;
     private final Thread followersPoller;
     private volatile boolean closed;
+    /** What has ended a thread that all clients depend on, or null. */
+    private volatile Throwable failure;
+    private volatile Consumer<Throwable> onFailure = cause -> {};
 
     /**
      * Builds the server, and hooks its channels and its memory budget into {@code machine}. It accepts no client yet.
@@ -178,14 +182,42 @@ public final class RespServer implements AutoCloseable {
         machine.shareHeapWith(shared.budget()::used);
         router.answerScriptsBy(request -> NodeCommands.answerScript(shared, request));
         this.forwarder = router.forwarder();
-        this.loops = Loop.openAll(replica, forwarder);
+        this.loops = Loop.openAll(replica, forwarder, this::fail);
         // Not virtual: the connections may have work for every carrier.
-        this.acceptor = Thread.ofPlatform().daemon().name("resp-accept")
-            .unstarted(ServerFailure.ifThrownBy(this::accept));
-        this.loginChecker = Thread.ofVirtual().name("resp-idle")
-            .unstarted(ServerFailure.ifThrownBy(this::closeUnauthenticated));
-        this.followersPoller = Thread.ofVirtual().name("resp-followers")
-            .unstarted(ServerFailure.ifThrownBy(this::pollFollowers));
+        this.acceptor = Thread.ofPlatform().daemon().name("resp-accept").unstarted(guarded(this::accept));
+        this.loginChecker = Thread.ofVirtual().name("resp-idle").unstarted(guarded(this::closeUnauthenticated));
+        this.followersPoller = Thread.ofVirtual().name("resp-followers").unstarted(guarded(this::pollFollowers));
+    }
+
+    private Runnable guarded(Runnable work) {
+        return ThreadGuard.ending(work, this::fail);
+    }
+
+    /** Reports the death of the current thread. Its handler comes first, since it may halt a process without memory. */
+    private void fail(Throwable cause) {
+        if (!closed && failure == null) {
+            failure = cause;
+        }
+        try {
+            Thread.currentThread().getUncaughtExceptionHandler().uncaughtException(Thread.currentThread(), cause);
+        } finally {
+            passFailureOn();
+        }
+    }
+
+    /**
+     * Has {@code action} run once a thread has died that all clients depend on. It may run again, on several threads at
+     * once, and in a full heap.
+     */
+    public void onFailure(Consumer<Throwable> action) {
+        onFailure = action;
+        passFailureOn();
+    }
+
+    private void passFailureOn() {
+        if (failure != null) {
+            onFailure.accept(failure);
+        }
     }
 
     /** Creates a memory budget of {@code bytes}, whose timeout for waiting connections is the request deadline. */
@@ -265,7 +297,7 @@ public final class RespServer implements AutoCloseable {
             server.acceptor.start();
             server.loginChecker.start();
             server.followersPoller.start();
-            Thread.ofVirtual().name("resp-users").start(ServerFailure.ifThrownBy(server::confirmUsers));
+            Thread.ofVirtual().name("resp-users").start(server.guarded(server::confirmUsers));
         } catch (RuntimeException | Error e) {
             server.close();
             throw e;
@@ -328,7 +360,7 @@ public final class RespServer implements AutoCloseable {
     public void watchWayToLeader(Duration electionTimeout) {
         final LeaderPath path = shared.node().paths().leader();
         path.begin(electionTimeout);
-        Thread.ofVirtual().name("resp-leader").start(ServerFailure.ifThrownBy(() -> {
+        Thread.ofVirtual().name("resp-leader").start(guarded(() -> {
             while (!closed) {
                 path.poll(System.nanoTime());
                 LockSupport.parkNanos(path.awaitsFirstProbe() ? FIRST_PROBE_POLL_NS : FAST_POLL_NS);
@@ -343,7 +375,7 @@ public final class RespServer implements AutoCloseable {
      * @param own this node's address, if a setting names it
      */
     public void watchAddresses(Optional<HostPort> own) {
-        Thread.ofVirtual().name("resp-addresses").start(ServerFailure.ifThrownBy(() -> {
+        Thread.ofVirtual().name("resp-addresses").start(guarded(() -> {
             while (!closed) {
                 peerPorts.survey(own);
                 LockSupport.parkNanos(SURVEY_NS);
@@ -395,7 +427,7 @@ public final class RespServer implements AutoCloseable {
 
     /**
      * Accepts clients until the server closes, and gives them to the loops in turn. At the connection limit a client
-     * replaces another or is refused. After an I/O failure it pauses and goes on.
+     * replaces another or is refused. After an I/O failure it pauses and goes on, if the port is still open.
      */
     private void accept() {
         final RareWarning failures = new RareWarning();
@@ -410,6 +442,9 @@ public final class RespServer implements AutoCloseable {
                     serve(socket.getChannel(), origin, loops.get(Math.floorMod(next++, loops.size())));
                 }
             } catch (IOException e) {
+                if (serverSocket.isClosed() && !closed) {
+                    throw new UncheckedIOException("the port was closed, as by an interrupt of its thread", e);
+                }
                 if (!closed && FileFailures.quotedShortage(e).isPresent()) {
                     failures.log(System.nanoTime(), "no client is accepted, since the process is out of file "
                         + "descriptors; raise its limit (ulimit -n)");

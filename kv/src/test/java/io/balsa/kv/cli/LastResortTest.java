@@ -12,7 +12,6 @@ import io.balsa.cli.LastResort;
 import io.balsa.harness.FullHeap;
 import io.balsa.harness.Jvm;
 import io.balsa.harness.Launch;
-import io.balsa.kv.resp.ServerFailure;
 import io.balsa.node.ExitStatus;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -26,9 +25,9 @@ final class LastResortTest {
     }
 
     @Test
-    void aFailedRequestIsPrintedAndAFailedServerEndsTheProcess() throws Exception {
-        final String said = Jvm.withoutFlags(Faulty.class).run().expect(ExitStatus.FAILED).output();
-        assertTrue(said.contains("of a request") && said.contains("of the server"), said);
+    void aFailedRequestIsPrintedAndTheProcessGoesOn() throws Exception {
+        final String said = Jvm.withoutFlags(Faulty.class).run().expect(ExitStatus.OK).output();
+        assertTrue(said.contains("of a request"), said);
     }
 
     /** A class that is missing stands for all that no command foresees. */
@@ -46,13 +45,10 @@ final class LastResortTest {
         }
 
         public static void main(String[] arguments) throws InterruptedException {
-            LastResort.install("balsa", ServerFailure.class::isInstance);
+            LastResort.install("balsa");
             Thread.ofVirtual().start(() -> {
                 throw new IllegalStateException("of a request");
             }).join();
-            Thread.ofVirtual().start(ServerFailure.ifThrownBy(() -> {
-                throw new IllegalStateException("of the server");
-            })).join();
         }
     }
 
@@ -62,7 +58,7 @@ final class LastResortTest {
         }
 
         public static void main(String[] arguments) {
-            LastResort.install("balsa", ServerFailure.class::isInstance);
+            LastResort.install("balsa");
             final RuntimeException wrapped = new IllegalStateException(new OutOfMemoryError("Java heap space"));
             LockSupport.parkNanos(1);
             Thread.ofPlatform().start(() -> {

@@ -73,7 +73,7 @@ class BusyCarriersTest {
     @Test
     void repliesWithoutEndLeaveTurnsForOtherVirtualThreads() throws Exception {
         final CountDownLatch writing = new CountDownLatch(4 * CARRIERS);
-        try (SocketLoop loop = new SocketLoop("writers", () -> {});
+        try (SocketLoop loop = new SocketLoop("writers", () -> {}, Throwable::printStackTrace);
              ServerSocketChannel port = ServerSocketChannel.open().bind(new InetSocketAddress("127.0.0.1", 0))) {
             loop.start();
             for (int i = 0; i < 4 * CARRIERS; i++) {

@@ -47,7 +47,7 @@ public final class Main implements Runnable {
         ProcessDefaults.apply("mr");
         Carriers.addSpares();
         if (args.length > 0 && args[0].equals("coordinator")) { // elsewhere a task may fill the heap, and fail alone
-            LastResort.install("mr", failure -> false);
+            LastResort.install("mr");
         }
         int status = ExitStatus.FAILED;
         try {

@@ -10,7 +10,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Consumer;
 
-import io.balsa.kv.resp.ServerFailure;
+import io.balsa.raft.shared.ThreadGuard;
 import io.balsa.raft.spi.Causes;
 import io.balsa.raft.spi.GuardedLogger;
 import io.balsa.raft.spi.RaftException;
@@ -58,8 +58,12 @@ public final class SocketLoop implements AutoCloseable {
     private volatile boolean closed;
     private volatile boolean ended;
 
-    /** Creates a loop whose thread runs {@code afterTurn} whenever it has served the ready sockets and tasks. */
-    public SocketLoop(String name, Runnable afterTurn) {
+    /**
+     * Creates a loop whose thread runs {@code afterTurn} whenever it has served the ready sockets and tasks.
+     *
+     * @param onFailure gets what has ended the loop, as the report of a {@link ThreadGuard}
+     */
+    public SocketLoop(String name, Runnable afterTurn, Consumer<Throwable> onFailure) {
         this.afterTurn = afterTurn;
         try {
             selector = Selector.open();
@@ -67,7 +71,7 @@ public final class SocketLoop implements AutoCloseable {
             throw new RaftException("cannot wait for clients (" + Causes.of(e)
                 + "); this process may need more file descriptors", e);
         }
-        thread = Thread.ofPlatform().daemon().name(name).unstarted(ServerFailure.ifThrownBy(this::run));
+        thread = Thread.ofPlatform().daemon().name(name).unstarted(ThreadGuard.ending(this::run, onFailure));
     }
 
     public void start() {
@@ -106,7 +110,7 @@ public final class SocketLoop implements AutoCloseable {
     }
 
     /**
-     * Serves until {@code close} or an I/O error of the selector, which is thrown. Then it abandons all connections,
+     * Serves until {@code close}, a full heap or an I/O error of the selector. Then it abandons all connections,
      * closes the selector, and runs the remaining tasks.
      */
     private void run() {
@@ -126,13 +130,16 @@ public final class SocketLoop implements AutoCloseable {
         }
     }
 
-    /** Runs turns until {@code close}. It passes an unchecked failure to the thread's handler, and goes on. */
+    /** Runs turns until {@code close}. It passes unchecked failures to the thread's handler, and throws a full heap. */
     private void serveUntilClosed() throws IOException {
         while (!closed) {
             try {
                 turn();
-            } catch (RuntimeException | Error e) { // the handler decides, as after an OutOfMemoryError
+            } catch (RuntimeException | Error e) {
                 thread.getUncaughtExceptionHandler().uncaughtException(thread, e);
+                if (ThreadGuard.isFullHeap(e)) {
+                    throw e; // a task may be lost, and what the connections share may be torn
+                }
             }
         }
     }

@@ -15,8 +15,10 @@ import io.balsa.raft.RaftNode;
 import io.balsa.raft.RaftStatus;
 import io.balsa.raft.ReadCompletion;
 import io.balsa.raft.Reading;
+import io.balsa.raft.shared.ThreadGuard;
 import io.balsa.raft.spi.Levels;
 import io.balsa.raft.spi.Membership;
+import org.agrona.LangUtil;
 
 /**
  * Watches who leads, as long as this node has subscribers. It publishes the events of Sentinel at this node, and ends
@@ -50,10 +52,17 @@ public final class LeaderWatch implements ReadCompletion {
         final Optional<HostPort> leader = leader();
         synchronized (this) {
             if (!running) {
+                Thread.ofVirtual().name("resp-leader-watch")
+                    .start(ThreadGuard.resuming(() -> watch(leader), this::fail));
                 running = true;
-                Thread.ofVirtual().name("resp-leader-watch").start(() -> watch(leader));
             }
         }
+    }
+
+    /** Lets the next subscriber start another thread, and leaves the report to the thread's handler. */
+    private synchronized void fail(Throwable cause) {
+        running = false;
+        LangUtil.rethrowUnchecked(cause);
     }
 
     private synchronized boolean goesOn() {

@@ -4,6 +4,9 @@ import java.util.concurrent.ThreadLocalRandom;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.LongSupplier;
 
+import io.balsa.raft.shared.ThreadGuard;
+import org.agrona.LangUtil;
+
 /** Runs the {@link ScriptRunner} on a virtual thread, which lives while scripts come. */
 public final class ScriptThread implements ScriptRunner.Driver {
     private static final long SLICE_NS = 1_000_000;
@@ -12,7 +15,8 @@ public final class ScriptThread implements ScriptRunner.Driver {
 
     @Override
     public void start(LongSupplier step) {
-        final Thread started = Thread.ofVirtual().name("resp-scripts").unstarted(() -> run(step));
+        final Thread started = Thread.ofVirtual().name("resp-scripts")
+            .unstarted(ThreadGuard.resuming(() -> run(step), LangUtil::rethrowUnchecked));
         thread = started;
         started.start();
     }

@@ -1,11 +1,13 @@
 package io.balsa.kv.server.net;
 
 import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertSame;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import java.io.IOException;
 import java.nio.channels.SocketChannel;
+import java.util.concurrent.CompletableFuture;
 
 import io.balsa.harness.Poll;
 import org.agrona.LangUtil;
@@ -34,9 +36,22 @@ final class SocketLoopTest {
         }
     }
 
+    private final CompletableFuture<Throwable> failure = new CompletableFuture<>();
+
+    @Test
+    void aFullHeapEndsTheLoopAndIsReported() throws Exception {
+        final Error full = new OutOfMemoryError("Java heap space");
+        try (SocketLoop loop = new SocketLoop("crowded", () -> {}, failure::complete)) {
+            loop.execute(() -> LangUtil.rethrowUnchecked(full));
+            loop.start();
+            assertSame(full, failure.get());
+            assertFalse(loop.selector().isOpen());
+        }
+    }
+
     @Test
     void aLoopThatNeverStartedFreesItsSelector() {
-        final SocketLoop loop = new SocketLoop("unstarted", () -> {});
+        final SocketLoop loop = new SocketLoop("unstarted", () -> {}, failure::complete);
         loop.close();
         assertFalse(loop.selector().isOpen());
     }
@@ -45,7 +60,7 @@ final class SocketLoopTest {
     void anIoErrorEndsTheOpenConnectionsAndRefusesLaterOnes() throws Exception {
         final ClientBudget budget = new ClientBudget(1 << 20, 0, () -> 0);
         final Runnable failTurn = () -> LangUtil.rethrowUnchecked(new IOException("the selector failed"));
-        try (SocketLoop loop = new SocketLoop("failing", failTurn);
+        try (SocketLoop loop = new SocketLoop("failing", failTurn, failure::complete);
              ClientSocket early = new ClientSocket(SocketChannel.open(), loop, budget, 0);
              ClientSocket late = new ClientSocket(SocketChannel.open(), loop, budget, 0)) {
             final Connection connection = new Connection();
