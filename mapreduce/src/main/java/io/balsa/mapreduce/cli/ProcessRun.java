@@ -72,7 +72,7 @@ final class ProcessRun implements AutoCloseable {
         final ClusterKey key = ClusterKey.generate(); // other users of this host reach loopback too
         try (Coordinator coordinator = Coordinator.inProcess();
              RequestLink link = coordinator.serve(LOOPBACK, RequestLink.ANY_PORT, key)) {
-            final JobClient client = new JobClient(coordinator);
+            final JobClient client = coordinator.client();
             client.submitInterruptibly(id, spec);
             try (ProcessRun run = new ProcessRun(client, id, link.address().toString(), heap, key)) {
                 // One more than there are tasks can take over a task that is late or has failed.

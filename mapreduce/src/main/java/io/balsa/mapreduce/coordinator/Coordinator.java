@@ -27,6 +27,7 @@ import io.balsa.mapreduce.task.CounterLimit;
 import io.balsa.mapreduce.wire.Answer;
 import io.balsa.mapreduce.wire.AttemptId;
 import io.balsa.mapreduce.wire.Coordination;
+import io.balsa.mapreduce.wire.JobClient;
 import io.balsa.mapreduce.wire.JobStatus;
 import io.balsa.mapreduce.wire.Request;
 import io.balsa.mapreduce.wire.TaskKind;
@@ -156,6 +157,17 @@ public final class Coordinator implements Coordination, AutoCloseable {
         final CompletableFuture<Answer> answer = new CompletableFuture<>();
         handle(request, CounterLimit.NONE, answer::complete);
         return answer;
+    }
+
+    /** Returns a client in this process. It throws {@link IllegalStateException} once this coordinator has failed. */
+    public JobClient client() {
+        return new JobClient(request -> {
+            final CompletableFuture<Answer> answer = ask(request);
+            if (failure.isPresent()) { // the refusal would blame the job
+                throw new IllegalStateException(failure.get());
+            }
+            return answer;
+        });
     }
 
     /**

@@ -11,6 +11,8 @@ import java.util.concurrent.locks.ReentrantLock;
 import io.balsa.mapreduce.InvalidJobException;
 import io.balsa.mapreduce.JobCode;
 import io.balsa.mapreduce.JobSpec;
+import io.balsa.raft.shared.ThreadGuard;
+import org.agrona.LangUtil;
 
 /**
  * Keeps a job's classes loaded between its tasks in this process. A worker gets no word of a job's end, but the job's
@@ -42,7 +44,7 @@ final class KeptCode {
             final KeptCode kept = known == null ? new KeptCode(key) : known;
             if (known == null) {
                 Thread.ofPlatform().daemon().name("mr-jars").inheritInheritableThreadLocals(false)
-                    .start(kept::closeWhenUnused);
+                    .start(ThreadGuard.resuming(kept::closeWhenUnused, LangUtil::rethrowUnchecked));
             }
             kept.tasks++;
             return kept;
@@ -74,7 +76,7 @@ final class KeptCode {
         try {
             do {
                 Thread.sleep(LOOK);
-            } while (!forgetIfUnused());
+            } while (equals(KEPT.get(key)) && !forgetIfUnused()); // a resumed run must not remove a successor
         } catch (final InterruptedException e) {
             return; // the process is ending
         }

@@ -25,22 +25,30 @@ public final class AnswerWait {
     }
 
     static <T> T join(CompletableFuture<T> answer, long steps, Duration step) {
+        await(answer, steps, step);
+        if (!answer.isDone()) {
+            answer.completeExceptionally(new CoordinatorUnavailable(
+                "a request to the coordinators was lost in this process; check whether its heap was full"));
+        }
+        return answer.join();
+    }
+
+    /** Waits until {@code answer} is done or the steps have passed, and keeps an interrupt for later. */
+    static void await(CompletableFuture<?> answer, long steps, Duration step) {
         boolean interrupted = false;
         try {
             for (long left = steps; left > 0;) {
                 try {
-                    return answer.get(step.toNanos(), TimeUnit.NANOSECONDS);
+                    answer.get(step.toNanos(), TimeUnit.NANOSECONDS);
+                    return;
                 } catch (ExecutionException e) {
-                    return answer.join();
+                    return;
                 } catch (TimeoutException e) {
                     left--;
                 } catch (InterruptedException e) {
                     interrupted = true;
                 }
             }
-            answer.completeExceptionally(new CoordinatorUnavailable(
-                "a request to the coordinators was lost in this process; check whether its heap was full"));
-            return answer.join();
         } finally {
             if (interrupted) {
                 Thread.currentThread().interrupt();

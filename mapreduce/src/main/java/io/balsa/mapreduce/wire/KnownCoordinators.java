@@ -6,7 +6,6 @@ import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.stream.Stream;
@@ -86,8 +85,8 @@ final class KnownCoordinators {
 
     /** Waits for the first look-up of each name. One that takes longer than the limit stands for itself. */
     Resolved awaitAddresses(List<Endpoint> names, Duration limit) {
-        CompletableFuture.allOf(names.stream().map(hosts::resolve).toArray(CompletableFuture<?>[]::new))
-            .completeOnTimeout(null, limit.toNanos(), TimeUnit.NANOSECONDS).join();
+        final CompletableFuture<?>[] lookUps = names.stream().map(hosts::resolve).toArray(CompletableFuture<?>[]::new);
+        AnswerWait.await(CompletableFuture.allOf(lookUps), 1, limit);
         return resolve(names);
     }
 

@@ -10,6 +10,7 @@ import io.balsa.mapreduce.InvalidJobException;
 import io.balsa.mapreduce.JobSpec;
 import io.balsa.mapreduce.TaskThreads;
 import io.balsa.mapreduce.coordinator.Coordinator;
+import io.balsa.mapreduce.data.Warnings;
 import io.balsa.mapreduce.task.AwakeClock;
 import io.balsa.mapreduce.task.OutputFile;
 import io.balsa.mapreduce.task.SkippedRecord;
@@ -19,7 +20,9 @@ import io.balsa.mapreduce.wire.JobClient;
 import io.balsa.mapreduce.wire.JobId;
 import io.balsa.mapreduce.wire.JobStatus;
 import io.balsa.mapreduce.wire.Request;
+import io.balsa.raft.shared.ThreadGuard;
 import io.balsa.raft.spi.Threads;
+import org.agrona.LangUtil;
 import org.agrona.concurrent.NanoClock;
 
 /** One job in this process: the coordinator's rules without a log, and workers that are threads. */
@@ -56,13 +59,15 @@ public final class LocalRun {
         final long id = JobId.draw();
         try (Coordinator coordinator = Coordinator.inProcess()) {
             final Ledger ledger = new Ledger(tasks, coordinator, spec.reduces() == 0);
-            final JobClient client = new JobClient(coordinator);
+            final JobClient client = coordinator.client();
             client.submitInterruptibly(id, spec);
             final Worker worker = Worker.ofThreads(ledger, ledger, CpuPermits.ofThisComputer(), threads, taskClock);
             coordinator.onFailure(worker::close);
             final AtomicBoolean willEnd = new AtomicBoolean(true);
-            final Thread watcher = Thread.ofPlatform().daemon().name("mr-watch")
-                .start(() -> watch(client, id, willEnd, status -> watch.accept(explained(status, worker))));
+            final AtomicBoolean lackedHeap = new AtomicBoolean();
+            final Thread watcher = Thread.ofPlatform().daemon().name("mr-watch").start(ThreadGuard.ending(
+                () -> watch(client, id, willEnd, status -> watch.accept(explained(status, worker))),
+                thrown -> onWatchFailure(thrown, lackedHeap)));
             boolean isSettled = false;
             try (worker) {
                 worker.run();
@@ -79,8 +84,21 @@ public final class LocalRun {
                 LockSupport.unpark(watcher);
                 Threads.join(watcher);
             }
+            if (lackedHeap.get()) {
+                Warnings.log(List.of("the reports of a job's progress ended early, since the heap was full; give the "
+                    + "process more (-Xmx)"));
+            }
             return new End(explained(client.look(id), worker), ledger.outputs(), ledger.skipped(),
                 ledger.lastFailure());
+        }
+    }
+
+    /** Notes a full heap for a later warning, since the thread's handler could not print it. */
+    private static void onWatchFailure(Throwable thrown, AtomicBoolean lackedHeap) {
+        if (ThreadGuard.isFullHeap(thrown)) {
+            lackedHeap.set(true);
+        } else {
+            LangUtil.rethrowUnchecked(thrown);
         }
     }
 

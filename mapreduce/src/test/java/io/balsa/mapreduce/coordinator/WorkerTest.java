@@ -44,6 +44,7 @@ import io.balsa.mapreduce.wire.AttemptId;
 import io.balsa.mapreduce.wire.Coordination;
 import io.balsa.mapreduce.wire.EncodedSpec;
 import io.balsa.mapreduce.wire.Ended;
+import io.balsa.mapreduce.wire.JobClient;
 import io.balsa.mapreduce.wire.JobStatus;
 import io.balsa.mapreduce.wire.Request;
 import io.balsa.mapreduce.worker.CpuPermits;
@@ -523,6 +524,8 @@ final class WorkerTest {
                 }
             })).getMessage();
             assertTrue(why.contains("a job was not published"), why);
+            final JobClient client = coordinator.client();
+            assertThrows(IllegalStateException.class, () -> client.look(JOB));
         }
     }
 

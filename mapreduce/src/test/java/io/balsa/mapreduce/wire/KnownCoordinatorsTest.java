@@ -1,11 +1,13 @@
 package io.balsa.mapreduce.wire;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertThrows;
 
 import java.net.InetAddress;
 import java.net.UnknownHostException;
 import java.time.Duration;
 import java.util.List;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.stream.Stream;
 
 import io.balsa.aeron.Endpoint;
@@ -20,6 +22,27 @@ final class KnownCoordinatorsTest {
         final KnownCoordinators known = new KnownCoordinators(at("all", "unknown", "127.0.0.2"), hosts);
         assertEquals(at("127.0.0.1", "127.0.0.2", "unknown"), known.candidates(0));
         assertEquals(known.candidates(0), known.awaitAddresses(known.given(), Duration.ZERO).usual());
+    }
+
+    @Test
+    void aNameWhoseLookUpIsLostStandsForItself() {
+        final KnownCoordinators known =
+            new KnownCoordinators(at("all"), new HostAddresses(KnownCoordinatorsTest::lookUp, lost -> {}, () -> 0));
+        assertEquals(at("all"), known.awaitAddresses(known.given(), Duration.ZERO).usual());
+    }
+
+    @Test
+    void aLookUpThatGotNoThreadIsRepeated() {
+        final AtomicBoolean isFull = new AtomicBoolean(true);
+        final HostAddresses crowded = new HostAddresses(KnownCoordinatorsTest::lookUp, task -> {
+            if (isFull.getAndSet(false)) {
+                throw new OutOfMemoryError("Java heap space");
+            }
+            task.run();
+        }, () -> 0);
+        final Endpoint name = at("all").getFirst();
+        assertThrows(OutOfMemoryError.class, () -> crowded.of(name));
+        assertEquals(at("127.0.0.1", "127.0.0.2"), crowded.of(name));
     }
 
     @Test

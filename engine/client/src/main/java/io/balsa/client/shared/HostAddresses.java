@@ -76,9 +76,13 @@ public final class HostAddresses {
             hosts.pollFirstEntry();
         }
         if (!host.isUnderWay && nowNs - host.dueNs >= 0) {
-            final Runnable lookUp = () -> lookUp(port.host(), host); // first, since the heap may be full
             host.isUnderWay = true;
-            threads.execute(lookUp);
+            try {
+                threads.execute(() -> lookUp(port.host(), host));
+            } catch (OutOfMemoryError e) {
+                host.isUnderWay = false; // or the name would never be looked up again
+                throw e;
+            }
         }
         return host;
     }
