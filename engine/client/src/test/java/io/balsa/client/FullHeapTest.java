@@ -8,6 +8,9 @@ import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import java.io.IOException;
+import java.net.DatagramSocket;
+import java.net.InetAddress;
+import java.net.SocketException;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
@@ -49,8 +52,7 @@ class FullHeapTest {
 
     private void run(Class<?> child) throws IOException, InterruptedException {
         Jvm.withFlags(child, "-Xmx48m", "-XX:+UseSerialGC", "-Dbalsa.warmUp=false").with(dir, FreePorts.neighbours(3))
-            .run()
-            .expect(0);
+            .run().expect(0);
     }
 
     @Test
@@ -126,11 +128,11 @@ class FullHeapTest {
             return Optional.of("reading " + number);
         }
 
-        private static boolean hasFailed(ClientPort port) {
-            try {
-                return port.failure().isPresent();
-            } catch (OutOfMemoryError e) { // Only the words of a reason need memory.
-                return true;
+        private static boolean isFree(int port) {
+            try (DatagramSocket socket = new DatagramSocket(port, InetAddress.getLoopbackAddress())) {
+                return socket.isBound();
+            } catch (SocketException e) {
+                return false;
             }
         }
 
@@ -143,7 +145,8 @@ class FullHeapTest {
                     assertEquals(200, FailedPartsTest.probe(http, "live"));
                     Poll.await("a reading waits", gate::hasQueuedThreads);
                     final long deadlineNs = System.nanoTime() + PATIENCE.toNanos();
-                    while ((!hasFailed(port) || gate.hasQueuedThreads()) && System.nanoTime() - deadlineNs < 0) {
+                    while ((port.failure().isEmpty() || gate.hasQueuedThreads())
+                        && System.nanoTime() - deadlineNs < 0) {
                         FullHeap.fill();
                         gate.release();
                         LockSupport.parkNanos(POLL_NS);
@@ -153,6 +156,7 @@ class FullHeapTest {
                     assertTrue(port.failure().orElseThrow().contains(REASON), port.failure()::toString);
                     assertEquals(503, FailedPartsTest.probe(http, "live"));
                 }
+                Poll.await("another port can take the address", () -> isFree(Integer.parseInt(args[1]) + 2));
                 Poll.await("the monitor reads again, unless the member has ended",
                     () -> readings > 1 || node.raft().ended().isDone());
             }

@@ -26,7 +26,7 @@ public final class HeapReserve {
     private HeapReserve() {
     }
 
-    /** Sets the reserve aside, unless it is there. Each start of a member calls it. */
+    /** Sets the reserve aside, unless it is there. Each start of a member or a link calls it. */
     public static void renew() {
         if (reserve == null) {
             reserve = new byte[RESERVE_BYTES];

@@ -34,6 +34,7 @@ import io.balsa.aeron.internal.driver.Origin;
 import io.balsa.aeron.internal.stream.FrameCounters;
 import io.balsa.aeron.internal.stream.Outbound;
 import io.balsa.raft.shared.Cleanup;
+import io.balsa.raft.shared.HeapReserve;
 import io.balsa.raft.shared.PortHealth;
 import io.balsa.raft.shared.ThreadGuard;
 import io.balsa.raft.spi.Causes;
@@ -84,6 +85,8 @@ public final class LinkLoop {
     private final Map<Long, Question> questions = new TreeMap<>();
     private final ConcurrentLinkedQueue<Outgoing> outgoing = new ConcurrentLinkedQueue<>();
     private final PortHealth health;
+    /** Stands in for the reason while the heap is full, so that the thread that polls {@link #failure} survives. */
+    private final Optional<String> failureInFullHeap;
     private final Thread thread;
     /** The client keys that {@code followKeys} last put in force. */
     private Map<ClientSecret, ClientGrant> admitted = Map.of();
@@ -135,6 +138,7 @@ public final class LinkLoop {
         role.gates().exposure(new InetSocketAddress(own.getAddress(), address.port()))
             .ifPresent(line -> GuardedLogger.of(LOGGER_NAME).log(System.Logger.Level.WARNING, line));
         health = role.handler() instanceof PortHealth.Owner owner ? owner.health() : new PortHealth();
+        failureInFullHeap = Optional.of(stoppedFor("the heap is full"));
         thread = Thread.ofPlatform().daemon().name("balsa-link-" + address.port())
             .unstarted(ThreadGuard.ending(this::run, this::onFailure));
     }
@@ -145,6 +149,7 @@ public final class LinkLoop {
      */
     public static LinkLoop start(LinkDirectory directory, LinkRole role, BufferPlan plan, InetSocketAddress own,
                                  AddressLookup.NameService names, EmbeddedAeron.Tuning tuning) {
+        HeapReserve.renew();
         final EmbeddedAeron aeron = directory.launch(plan, role, tuning);
         try {
             final LinkLoop loop = new LinkLoop(directory, role, plan, aeron, own, names, tuning);
@@ -178,7 +183,19 @@ public final class LinkLoop {
     }
 
     public Optional<String> failure() {
-        return fault == null ? Optional.empty() : Optional.of("link " + address + " has stopped: " + Causes.of(fault));
+        try {
+            return reason();
+        } catch (OutOfMemoryError e) {
+            return fault == null ? Optional.empty() : failureInFullHeap;
+        }
+    }
+
+    private Optional<String> reason() {
+        return fault == null ? Optional.empty() : Optional.of(stoppedFor(Causes.of(fault)));
+    }
+
+    private String stoppedFor(String cause) {
+        return "link " + address + " has stopped: " + cause;
     }
 
     public CompletableFuture<byte[]> ask(Endpoint whom, byte[] question, Duration timeout) {
@@ -251,10 +268,11 @@ public final class LinkLoop {
             fault = thrown;
             ended = true;
         }
+        HeapReserve.awaitRoomAfter(thrown); // A driver whose close fails midway keeps its address for good.
         try {
             if (!isFaultLogged) {
                 GuardedLogger.of(LOGGER_NAME).log(System.Logger.Level.ERROR,
-                    failure().orElse("link " + address + " failed to close: " + Causes.of(thrown)),
+                    reason().orElse("link " + address + " failed to close: " + Causes.of(thrown)),
                     thrown instanceof TransportException ? null : thrown);
                 isFaultLogged = true;
             }
@@ -502,7 +520,7 @@ public final class LinkLoop {
 
     /** Returns the exception for questions to a stopped link, with the text of {@code failure} if there is one. */
     private TransportException closed() {
-        return new TransportException(failure().orElse("the link " + address + " is closed"));
+        return new TransportException(reason().orElse("the link " + address + " is closed"));
     }
 
     private static void requireLength(byte[] message) {
