@@ -40,7 +40,12 @@ public final class Quota {
             return CompletableFuture.failedFuture(e);
         }
         held.addAndGet(amount);
-        begun.whenComplete((value, thrown) -> held.addAndGet(-amount));
+        try {
+            begun.whenComplete((value, thrown) -> held.addAndGet(-amount));
+        } catch (OutOfMemoryError e) { // A port survives this, and would lack the amount for good.
+            held.addAndGet(-amount);
+            throw e;
+        }
         return begun;
     }
 }

@@ -257,7 +257,11 @@ public final class ClientAgent {
             // The link drops the remaining questions when they expire.
         }
         for (final RemoteStream<?> stream : streams) {
-            stream.agent().stop(reason);
+            try {
+                stream.agent().stop(reason);
+            } catch (RuntimeException | AssertionError | LinkageError torn) {
+                // A stream answers its callers even if it cannot give its session back. The others must end too.
+            }
         }
     }
 

@@ -171,10 +171,13 @@ public final class ClientRunner {
 
     /** Does the work that an error has left. It is safe to repeat after a full heap. */
     private void settle() {
-        if (isStopped && abandoning.compareAndSet(0, 1)) {
+        final boolean abandons = isStopped && abandoning.compareAndSet(0, 1);
+        if (abandons) {
             ThreadGuard.insist(ABANDON, this);
         }
-        deliveries.repeatOn(share);
+        if (deliveries.repeatOn(share) || abandons) {
+            LockSupport.unpark(timer); // A wait for memory may have used up the wake-up of another group's client.
+        }
     }
 
     private void abandonAgent() {

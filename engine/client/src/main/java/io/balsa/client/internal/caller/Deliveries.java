@@ -26,11 +26,17 @@ final class Deliveries {
         return new Delivery<>(result, future);
     }
 
-    /** Passes the deliveries that were set aside to {@code pool}. It is safe to repeat after a full heap. */
-    void repeatOn(Executor pool) {
+    /**
+     * Passes the deliveries that were set aside to {@code pool}, and returns whether there were any. It is safe to
+     * repeat after a full heap.
+     */
+    boolean repeatOn(Executor pool) {
+        boolean hasPassed = false;
         for (Runnable task = take(); task != null; task = take()) {
             pool.execute(task);
+            hasPassed = true;
         }
+        return hasPassed;
     }
 
     private synchronized @Nullable Runnable take() {

@@ -1,6 +1,7 @@
 package io.balsa.client.internal.port;
 
 import java.util.Collection;
+import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
@@ -43,6 +44,9 @@ public final class Dispatcher implements ClientHandler, PortHealth.Owner {
     private static final int BYTES_BESIDE = 512;
     /** No refusal, since a client that was only silent goes on. */
     private static final Result CALLER_LEFT = Result.elsewhere("the caller's time ran out, or its client was silent");
+    /** The operations whose callers take a refusal as proof that the group has not changed. */
+    private static final List<PortOperation> WITH_EFFECT =
+        List.of(PortOperation.SUBMIT_ONCE, PortOperation.CLOSE_SESSION, PortOperation.CLOSE_STREAM);
 
     private final Map<String, ServedGroup> groups = new ConcurrentHashMap<>();
     /** All groups have the same operations. */
@@ -266,8 +270,8 @@ public final class Dispatcher implements ClientHandler, PortHealth.Owner {
     }
 
     private Result resultOf(ServedGroup.Offer offer, @Nullable Result result, @Nullable Throwable thrown) {
-        if (thrown != null && offer.operation().equals(PortOperation.SUBMIT_ONCE) && ThreadGuard.isFullHeap(thrown)) {
-            return CommandHandler.inDoubt(thrown); // A refusal would tell the client that the command has no effect.
+        if (thrown != null && ThreadGuard.isFullHeap(thrown) && WITH_EFFECT.contains(offer.operation())) {
+            return CommandHandler.inDoubt(thrown);
         }
         return thrown == null ? fitting(Objects.requireNonNull(result)) : refusal(thrown);
     }

@@ -88,14 +88,20 @@ class DispatcherTest {
     }
 
     @Test
-    void aFullHeapLeavesANamedCommandInDoubt() {
+    void aFullHeapLeavesAChangeOfTheGroupInDoubt() {
+        assertInDoubtAfterAFullHeap(PortOperation.SUBMIT_ONCE);
+        assertInDoubtAfterAFullHeap(PortOperation.CLOSE_SESSION);
+        assertInDoubtAfterAFullHeap(PortOperation.CLOSE_STREAM);
+    }
+
+    private void assertInDoubtAfterAFullHeap(PortOperation operation) {
         final Dispatcher port = new Dispatcher(List.of(
             new ServedGroup(ScriptedMember.GROUP, 5, Duration.ofSeconds(1), member::leadership, true, () -> 0, () -> 0)
-                .on(PortOperation.SUBMIT_ONCE, request -> {
+                .on(operation, request -> {
                     throw new OutOfMemoryError("Java heap space");
                 })));
         final CompletableFuture<byte[]> answer = new CompletableFuture<>();
-        port.onRequest(ClientGrant.WITHOUT_KEYS, request(PortOperation.SUBMIT_ONCE, new byte[0]), answer::complete);
+        port.onRequest(ClientGrant.WITHOUT_KEYS, request(operation, new byte[0]), answer::complete);
         assertFalse(PortAnswer.provesNoEffect(answer.resultNow()));
     }
 
