@@ -49,7 +49,7 @@ final class TillServer {
                 }));
                 final Future<?> ended = node.raft().ended();
                 while (!ended.isDone() && port.failure().isEmpty()) { Thread.sleep(1000); }
-                System.exit(1); // a shutdown that is under way keeps its own status
+                port.failure().or(node.raft().ended()::join).ifPresent(failure -> System.exit(1));
             }
         }
     }
