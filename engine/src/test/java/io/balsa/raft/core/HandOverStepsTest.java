@@ -382,7 +382,7 @@ class HandOverStepsTest {
 
     /** Commits a log that ends at {@code lastIndex}, of which each state machine has applied two entries. */
     private void commitBacklog(int lastIndex) {
-        log.append(2, (int) (lastIndex - log.lastIndex()));
+        log.append(2, lastIndex - log.lastIndex());
         state.commitTo(lastIndex);
         shell.appliedIndex = 2;
         for (int server = 2; server <= 4; server++) {

@@ -122,6 +122,7 @@ class InjectedPausesTest {
     }
 
     @Test
+    @SuppressWarnings("ThreadPriorityCheck") // the yield only shares a carrier
     void closingAnswersEveryCaller() {
         play(NodeRunner.class, 30, () -> {
             nodes.clear();

@@ -26,7 +26,7 @@ class LivingClusterTest {
         .withNewcomers(3)
         .withReplay(seed -> "mvn -q -pl engine/tests -am verify -Dtest=LivingClusterTest -Dseed=" + seed);
 
-    private enum Count {
+    enum Count {
         COMMITTED, CHANGES, INSTALLED
     }
 

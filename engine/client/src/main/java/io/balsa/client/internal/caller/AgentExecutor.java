@@ -26,6 +26,7 @@ final class AgentExecutor {
     /** The calls of {@link #wake} that are still to be served; the one that raises it from 0 serves them. */
     private final AtomicInteger wakes = new AtomicInteger();
     /** Is made beforehand: after a failed hand-over, no thread would run the agent again. */
+    @SuppressWarnings("UnnecessaryLambda")
     private final Runnable serveAll = () -> serve(Long.MAX_VALUE);
     private long steps;
 
