@@ -11,6 +11,7 @@ import java.nio.file.Path;
 
 import io.balsa.harness.FullHeap;
 import io.balsa.harness.Jvm;
+import io.balsa.mmap.internal.directory.LogLength;
 import io.balsa.mmap.internal.disk.ForwardingDisk;
 import io.balsa.mmap.internal.disk.RealDisk;
 import io.balsa.raft.spi.RaftLog;
@@ -42,12 +43,12 @@ class FullHeapLogTest {
             super(RealDisk.REAL);
         }
 
-        public static void main(String[] args) {
+        public static void main(String[] args) throws IOException {
             new TrappedDisk().run(Directories.formatted(Path.of(args[0], "single")), false);
             new TrappedDisk().run(Directories.formatted(Path.of(args[0], "pooled")), true);
         }
 
-        private void run(Path dir, boolean isPooled) {
+        private void run(Path dir, boolean isPooled) throws IOException {
             try (MmapStorage storage = Seams.openOnStoppedClock(dir, Directories.SMALL, this, isPooled)) {
                 final RaftLog log = storage.log();
                 inAllocation.awaitHandling();
@@ -63,6 +64,7 @@ class FullHeapLogTest {
                     () -> Directories.awaitPersisted(log, ENTRIES + 1)).getMessage();
                 assertTrue(reason.contains("heap was full") && !reason.contains("disk"), reason);
             }
+            assertTrue(LogLength.noted(dir, 1, RealDisk.REAL).forceFailed());
             Directories.use(dir, storage -> assertTrue(storage.log().lastIndex() >= ENTRIES));
         }
 

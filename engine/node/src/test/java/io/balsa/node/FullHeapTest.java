@@ -2,6 +2,7 @@ package io.balsa.node;
 
 import static io.balsa.harness.Poll.NEVER;
 import static io.balsa.harness.Poll.PATIENCE;
+import static org.junit.jupiter.api.Assertions.assertDoesNotThrow;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
@@ -17,7 +18,11 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Future;
+import java.util.concurrent.atomic.AtomicInteger;
 
+import io.balsa.aeron.AeronConfig;
+import io.balsa.aeron.AeronTransport;
+import io.balsa.aeron.Endpoint;
 import io.balsa.harness.FullHeap;
 import io.balsa.harness.Jvm;
 import io.balsa.harness.Poll;
@@ -30,6 +35,7 @@ import io.balsa.raft.spi.StateMachine;
 import io.balsa.raft.spi.Threads;
 import org.agrona.DirectBuffer;
 import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -42,6 +48,33 @@ class FullHeapTest {
     void aMemberServesOrEndsAndKeepsWhatItAcknowledged(boolean isHosted, @TempDir Path dir) throws Exception {
         Jvm.withFlags(Service.class, "-Xmx32m", "-XX:MaxDirectMemorySize=256m", "-XX:+UseG1GC", Jvm.QUICK_START)
             .with(dir, Loopback.members(1).get(0), isHosted).run().expect(0);
+    }
+
+    @Test
+    void theFirstReasonOutlastsAShutdownStepThatKeepsFailing(@TempDir Path dir) {
+        final AtomicInteger failuresLeft = new AtomicInteger(26);
+        final VirtualMachineError first = new InternalError("the first reason") {
+            @Override
+            public synchronized Throwable getCause() {
+                final boolean isWorded = StackWalker.getInstance()
+                    .walk(frames -> frames.anyMatch(frame -> frame.getClassName().endsWith(".Stop")));
+                if (isWorded && failuresLeft.getAndDecrement() > 0) {
+                    throw new OutOfMemoryError("Java heap space");
+                }
+                return null;
+            }
+        };
+        final StateMachine<Long> failing = (index, term, command, offset, length) -> {
+            throw first;
+        };
+        try (RaftNode<Long> node = BalsaNode.of(0, Loopback.members(1), dir).bootstrap(true)
+            .start(ExactlyOnce.of(failing, Codec.LONG))) {
+            assertFalse(node.submit(new byte[1], PATIENCE) instanceof SubmitOutcome.Applied);
+            Poll.await("the member ends", node.ended()::isDone);
+            final String reason = node.ended().join().orElseThrow();
+            assertTrue(reason.contains("the first reason"), reason);
+            assertTrue(failuresLeft.get() < 0);
+        }
     }
 
     private enum Place {
@@ -71,6 +104,23 @@ class FullHeapTest {
                     new Service().run(BalsaNode.of(0, members, dir), place);
                 }
             }
+            if (!Boolean.parseBoolean(args[2])) {
+                aCloseIsRepeated(AeronConfig.of(1, 0, Map.of(0, Endpoint.parse(args[1])), dir));
+            }
+        }
+
+        private static void aCloseIsRepeated(AeronConfig config) {
+            AeronTransport.open(config).close(); // links the calls
+            final AeronTransport transport = AeronTransport.open(config);
+            FullHeap.fill();
+            try {
+                transport.close();
+            } catch (OutOfMemoryError expected) {
+                // The port is still bound.
+            }
+            FullHeap.free();
+            transport.close();
+            assertDoesNotThrow(() -> AeronTransport.open(config).close());
         }
 
         private void run(BalsaNode member, Place place) {

@@ -8,7 +8,6 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.locks.LockSupport;
-import java.util.function.Consumer;
 import java.util.function.Predicate;
 import java.util.function.UnaryOperator;
 
@@ -81,8 +80,7 @@ public final class HostRunner {
     private final AtomicLong visitOnLoop = new AtomicLong(NO_VISIT);
     private final CompletableFuture<Void> closed = new CompletableFuture<>();
     private final Runnable drive = ThreadGuard.ending(this::drive, this::failLoop);
-    private final Runnable poll = ThreadGuard.resuming(this::poll, this::fail);
-    private final Consumer<Duration> stopMembers = this::stopMembers;
+    private final Runnable poll = ThreadGuard.resuming(this::poll, this::failPoll);
     private final Runnable closeTransport = ThreadGuard.resuming(this::closeTransport, this::warnOfFailedClose);
     /** The members whose visits have left the loop. The watcher removes them when those have ended. */
     private final Map<PooledNodeRunner<?>, Boolean> besideLoop = new ConcurrentHashMap<>();
@@ -94,6 +92,8 @@ public final class HostRunner {
     /** Set when {@code stop} is first called; {@code running} stays true until the members were stopped. */
     private volatile boolean closing;
     private volatile boolean running = true;
+    /** Is true if a stop has run out of memory. Its caller does not wait for room, which may never come. */
+    private volatile boolean isStopLeftToWatcher;
     private volatile boolean loopHasEnded;
     /** Is true if the loop was passed on, and there was no memory to queue it. The watcher then tries again. */
     private volatile boolean isLoopVacant;
@@ -302,7 +302,11 @@ public final class HostRunner {
             throw e;
         }
         wakeWatcher();
-        pools.loops.execute(visit);
+        if (loopHasEnded) {
+            pools.loops.execute(visit);
+        } else if (!pools.loops.offer(visit)) { // nothing could pass the loop on from a visit that ran here
+            member.visits().end(nowNs(), 0);
+        }
     }
 
     /**
@@ -359,6 +363,9 @@ public final class HostRunner {
             Thread.interrupted(); // A set interrupt flag would end each park at once.
             awaitPoll(loggingNs);
             endMembersAfterFailure();
+            if (isStopLeftToWatcher) {
+                continueStop();
+            }
             if (isLoopVacant) {
                 queueLoop();
             }
@@ -370,6 +377,7 @@ public final class HostRunner {
             visitsAllBesideLoop = polls < besideUntil;
             passLoopOn(lastVisit);
             pools.loops.callThread(); // again, if a thread could not start before
+            pools.repeatFailedStarts();
             lastVisit = visitOnLoop.get();
             watchVisits();
             if (nowNs() >= loggingNs) {
@@ -383,11 +391,27 @@ public final class HostRunner {
         }
     }
 
+    /** Ignores a lack of any kind of memory, which the loop reports if it runs into it too. */
+    private void failPoll(Throwable thrown) {
+        if (!(thrown instanceof OutOfMemoryError)) {
+            fail(thrown);
+        }
+    }
+
+    private void continueStop() {
+        loop.members().forEach(NodeRunner::beginClose);
+        if (loop.members().isEmpty()) {
+            running = false;
+            idle.wake();
+        }
+    }
+
     private void warnOfFailedClose(Throwable thrown) {
         log.warn("could not close all its parts, whose ports may stay taken: " + Stop.oneLine(thrown), thrown);
     }
 
     private void closeTransport() {
+        HeapReserve.awaitRoom();
         try {
             transport.close();
         } finally {
@@ -478,7 +502,7 @@ public final class HostRunner {
                 Threads.uninterrupted(stop);
             }
         } catch (OutOfMemoryError e) {
-            closing = !running; // a later call must not wait for a stop that never began
+            closing = !running || isStopLeftToWatcher; // a later call must not wait for a stop that never began
             throw e;
         }
     }
@@ -486,9 +510,14 @@ public final class HostRunner {
     private void stopAll(Duration timeout) {
         try {
             loop.refuseLeaderships();
-            ThreadGuard.insist(stopMembers, timeout); // a member that outlasts the loop would never end
+            HostStop.stop(loop.members(), timeout);
+        } catch (OutOfMemoryError e) {
+            isStopLeftToWatcher = true; // a member that outlasts the loop would never end
+            throw e;
         } finally {
-            running = false;
+            if (!isStopLeftToWatcher) {
+                running = false;
+            }
             idle.wake();
             Threads.join(watcher, NodeRunner.CLOSE_TIMEOUT_NS);
             try {
@@ -497,9 +526,5 @@ public final class HostRunner {
                 closed.complete(null);
             }
         }
-    }
-
-    private void stopMembers(Duration timeout) {
-        HostStop.stop(loop.members(), timeout);
     }
 }

@@ -58,7 +58,10 @@ final class HostStop {
                 Threads.pause(POLL_NS);
             }
         } catch (OutOfMemoryError e) {
-            HeapReserve.awaitRoomAfter(e); // The members then end without their hand-overs.
+            for (int i = 0; i < members.size(); i++) { // an iterator would need heap
+                members.get(i).beginClose(); // without its hand-over
+            }
+            HeapReserve.seekRoom();
         }
         NodeRunner.closeAll(members, NodeRunner.CLOSE_TIMEOUT_NS);
     }

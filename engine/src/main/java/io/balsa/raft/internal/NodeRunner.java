@@ -13,6 +13,7 @@ import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.Consumer;
 import java.util.function.LongSupplier;
 import java.util.function.LongUnaryOperator;
 import java.util.function.Supplier;
@@ -77,6 +78,7 @@ public abstract class NodeRunner<R extends @Nullable Object> {
     /** Becomes true when the shutdown has closed transport and storage, or the threads could not start. */
     volatile boolean ended;
 
+    private final Runnable resign;
     private final NodeLog log;
     private final DiskStall diskStall;
     private final Listeners listeners;
@@ -106,6 +108,7 @@ public abstract class NodeRunner<R extends @Nullable Object> {
         parts = new Wiring<>(config, storage, votes, transport, stateMachine, this::runOffLoop, new SplittableRandom(),
             nowNs(), this::nowNs, resources);
         cycle = new DutyCycle(parts);
+        resign = cycle::resign;
         parts.calls.callers.isolate();
         parts.reads.compareWith(System::currentTimeMillis);
         status = cycle.status();
@@ -227,7 +230,13 @@ public abstract class NodeRunner<R extends @Nullable Object> {
     /** Shuts the member down, once the heap has room. {@code thrown} is the failure that stops it, or null. */
     final void end(@Nullable Throwable thrown) {
         running = false;
-        HeapReserve.awaitRoomAfter(thrown);
+        if (thrown != null) {
+            cycle.keepFailure(thrown);
+            if (ThreadGuard.isFullHeap(thrown) && !HeapReserve.seekRoom()) {
+                attempt(resign); // the wait for room may never end
+            }
+        }
+        HeapReserve.awaitRoom();
         Runnable[] steps = null;
         while (steps == null) {
             try {
@@ -248,13 +257,14 @@ public abstract class NodeRunner<R extends @Nullable Object> {
      * hung completion keep the files open.
      */
     private Runnable[] shutdownSteps(@Nullable Throwable thrown) {
-        final Runnable answerAll = cycle::answerAll;
+        final Runnable answerAll = insisting(cycle::answerAll);
         final SideTask answers = new SideTask(() -> attempt(answerAll));
         return new Runnable[] {
             () -> logEnd(thrown),
-            cycle::resign,
+            resign,
             parts.events::resign,
             () -> startBeside(answers),
+            HeapReserve::awaitRoom,
             parts.transport::close,
             this::beforeStorageCloses,
             cycle::keepCommitted,
@@ -269,8 +279,14 @@ public abstract class NodeRunner<R extends @Nullable Object> {
             () -> metrics = NodeReports.metrics(parts, status),
             () -> ended = true,
             this::afterEnd,
-            () -> end.complete(cycle.failure()),
+            insisting(() -> end.complete(cycle.failure())),
             GuardedLogger::flush};
+    }
+
+    /** Exempts a step that callers wait for from {@code MAX_ATTEMPTS}, as long as it fails for a full heap. */
+    private static Runnable insisting(Runnable step) {
+        final Consumer<Runnable> run = Runnable::run;
+        return () -> HeapReserve.insist(run, step);
     }
 
     private void logEnd(@Nullable Throwable thrown) {
@@ -301,16 +317,16 @@ public abstract class NodeRunner<R extends @Nullable Object> {
                 }
                 return;
             } catch (Throwable e) {
+                cycle.keepFailure(e);
                 HeapReserve.awaitRoomAfter(e);
                 thrown = thrown == null ? e : thrown;
             }
         }
     }
 
-    /** Logs {@code thrown} as a reason why the member stops. The status keeps the first such reason. */
+    /** Logs {@code thrown} as a reason why the member stops. */
     private void recordFailure(Throwable thrown) {
         final Stop stop = Stop.because(thrown);
-        cycle.keepReason(stop.reason());
         if (stop.reason().equals(loggedReason)) { // a broken port throws again when it is closed
             return;
         }

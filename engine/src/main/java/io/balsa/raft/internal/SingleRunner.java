@@ -191,6 +191,7 @@ public final class SingleRunner<R extends @Nullable Object> extends NodeRunner<R
             LockSupport.parkNanos(this, takeOverNs / 2);
             warnings.logPending();
             pollDisk(loop);
+            futures.repeatFailedStart();
             final long inCall = parts.loopOwner.call();
             warnings.pollCompletions(inCall == LoopOwner.FREE && loop.isInUserCode(), loop);
             final long seen = inCall == LoopOwner.FREE ? -cycle.forces().underWay() : inCall;
@@ -265,6 +266,7 @@ public final class SingleRunner<R extends @Nullable Object> extends NodeRunner<R
         if (parts.state.applier.heldUpAt() != 0) {
             warnings.logPending();
             pollDisk(loop);
+            futures.repeatFailedStart();
         }
     }
 

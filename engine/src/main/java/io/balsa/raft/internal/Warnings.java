@@ -13,6 +13,7 @@ import io.balsa.raft.internal.status.ResignationNotice;
 import io.balsa.raft.internal.thread.NodeLog;
 import io.balsa.raft.internal.thread.NodeThread;
 import io.balsa.raft.internal.thread.Stop;
+import io.balsa.raft.shared.HeapReserve;
 
 /**
  * Logs what an operator should know while the node goes on: slow calls of the state machine, snapshots that failed, a
@@ -61,6 +62,7 @@ final class Warnings {
     void logPending() {
         try {
             poll();
+            HeapReserve.renewIfAmple();
         } catch (OutOfMemoryError e) {
             // The loop reports the lack of memory if it runs into it too.
         }

@@ -1,5 +1,7 @@
 package io.balsa.raft.shared;
 
+import java.util.function.Consumer;
+
 import io.balsa.raft.spi.Threads;
 import org.jspecify.annotations.NullMarked;
 import org.jspecify.annotations.Nullable;
@@ -33,21 +35,60 @@ public final class HeapReserve {
         }
     }
 
-    /** Waits until the heap has room, if {@code failure} shows that it was full. */
-    public static void awaitRoomAfter(@Nullable Throwable failure) {
-        if (failure != null && ThreadGuard.isFullHeap(failure)) {
-            awaitRoom();
+    /** Replaces a spent reserve once a quarter of the heap is free, for the members that have served on. */
+    public static void renewIfAmple() {
+        final Runtime jvm = Runtime.getRuntime();
+        if (reserve == null && jvm.totalMemory() - jvm.freeMemory() < jvm.maxMemory() / 4 * 3) {
+            renew();
         }
     }
 
-    /** One thread probes at a time, since the members of a host would fill the heap again together. */
-    private static synchronized void awaitRoom() {
-        for (long probes = 1; !fits(reserve == null ? SCANT_BYTES : AMPLE_BYTES); probes++) {
-            Threads.pause(PAUSE_NS);
-            if (probes >= PATIENT_PROBES) {
-                reserve = null;
+    /** Waits until the heap has room, if {@code failure} shows that it was full. */
+    public static void awaitRoomAfter(@Nullable Throwable failure) {
+        if (failure != null && ThreadGuard.isFullHeap(failure)) {
+            while (!seekRoom()) {
+                Threads.pause(PAUSE_NS);
             }
         }
+    }
+
+    /** Waits until the heap has room. It costs little if the heap is not full. */
+    public static void awaitRoom() {
+        while (!fits(SCANT_BYTES) && !seekRoom()) {
+            Threads.pause(PAUSE_NS);
+        }
+    }
+
+    /** Acts as {@link ThreadGuard#insist}, for a step that a shutdown needs and that may therefore use the reserve. */
+    public static <T> void insist(Consumer<T> step, T value) {
+        awaitRoom();
+        while (true) {
+            try {
+                step.accept(value);
+                return;
+            } catch (Throwable e) {
+                if (!ThreadGuard.isFullHeap(e)) {
+                    throw e;
+                }
+                Threads.pause(PAUSE_NS);
+                awaitRoomAfter(e);
+            }
+        }
+    }
+
+    /**
+     * Waits a few seconds for room, then frees the reserve, and returns whether there is room. One thread probes at a
+     * time, since the members of a host would fill the heap again together.
+     */
+    public static synchronized boolean seekRoom() {
+        for (int probes = 0; probes < PATIENT_PROBES && reserve != null; probes++) {
+            if (fits(AMPLE_BYTES)) {
+                return true;
+            }
+            Threads.pause(PAUSE_NS);
+        }
+        reserve = null;
+        return fits(SCANT_BYTES);
     }
 
     private static boolean fits(int bytes) {

@@ -107,7 +107,7 @@ public final class Callers {
     /** Answers as stopped all callers that still have a slot, and frees the slots. */
     void abandonAll() {
         for (int slot = 0; slot < slots.made(); slot++) {
-            tellStopped(slots.free(slot));
+            tellStopped(slots.reclaim(slot));
         }
     }
 

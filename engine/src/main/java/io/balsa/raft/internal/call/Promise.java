@@ -7,8 +7,8 @@ import io.balsa.raft.Completion;
 import io.balsa.raft.Outcome;
 import io.balsa.raft.ReadCompletion;
 import io.balsa.raft.ReadOutcome;
-import io.balsa.raft.shared.HeapReserve;
 import io.balsa.raft.shared.ThreadGuard;
+import io.balsa.raft.spi.Threads;
 
 /**
  * Adapts a completion to a future. The future completes on {@code threads}, so its dependent stages may block, and it
@@ -16,6 +16,8 @@ import io.balsa.raft.shared.ThreadGuard;
  * {@code threads}, it completes on the calling thread.
  */
 public abstract class Promise<T> implements OwnCompletion {
+    private static final long RETRY_NS = 200_000_000;
+
     private final CompletableFuture<T> future = new CompletableFuture<>();
     private final Executor threads;
 
@@ -55,7 +57,7 @@ public abstract class Promise<T> implements OwnCompletion {
                 if (!ThreadGuard.isFullHeap(e)) {
                     throw e;
                 }
-                HeapReserve.awaitRoomAfter(e);
+                Threads.pause(RETRY_NS);
             }
         }
     }

@@ -186,8 +186,7 @@ public class Proposals<R> {
             return OVERLOADED;
         }
         if (stopped) { // checked again now that stop() can see the slot: it either waits for us or is seen here
-            slots.free(slot);
-            return STOPPED;
+            return withdraw(slot, STOPPED);
         }
         ProposalRing.Link link = rings.newest();
         int record = link.claim(type, COMMAND_OFFSET + length);
@@ -195,15 +194,14 @@ public class Proposals<R> {
             try {
                 link = rings.after(link);
             } catch (Throwable e) { // a shutdown would wait for the slot
-                slots.free(slot);
+                slots.reclaim(slot);
                 throw e;
             }
             if (link == null && type == COMMAND && rings.isOverBudget()) {
                 return publishLong(slot, version, buffer, offset, length);
             }
             if (link == null) {
-                slots.free(slot);
-                return OVERLOADED;
+                return withdraw(slot, OVERLOADED);
             }
             record = link.claim(type, COMMAND_OFFSET + length);
         }
@@ -219,7 +217,7 @@ public class Proposals<R> {
             }
         } catch (Throwable e) { // another thread has changed the caller's buffer; a claim left open blocks the ring
             ring.abort(record);
-            slots.free(slot);
+            slots.reclaim(slot);
             throw e;
         }
         ring.commit(record);
@@ -228,6 +226,7 @@ public class Proposals<R> {
 
     /** Returns {@code ACCEPTED}, or frees the slot and returns {@code OVERLOADED}. */
     private int publishLong(int slot, int version, DirectBuffer buffer, int offset, int length) {
+        int code = ACCEPTED;
         int record = -1;
         try {
             if (longCommands.add(slot, buffer, offset, length)) {
@@ -246,10 +245,15 @@ public class Proposals<R> {
         } finally {
             if (record < 0) {
                 longCommands.remove(slot);
-                slots.free(slot);
+                code = withdraw(slot, OVERLOADED);
             }
         }
-        return record < 0 ? OVERLOADED : ACCEPTED;
+        return code;
+    }
+
+    /** Frees the slot and returns {@code refusal}, or {@code ACCEPTED} if a shutdown has answered the caller. */
+    private int withdraw(int slot, int refusal) {
+        return slots.reclaim(slot) == null ? ACCEPTED : refusal;
     }
 
     // ---- the loop thread -------------------------------------------------------------------------------------------

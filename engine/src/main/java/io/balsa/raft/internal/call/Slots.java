@@ -92,6 +92,16 @@ public final class Slots {
         return whom;
     }
 
+    /** Acts as {@link #free} where a refused offer and a shutdown may race. Only one of them gets the waiter. */
+    @Nullable
+    Object reclaim(int slot) {
+        final Object whom = waiter.getAndSet(slot, null);
+        if (whom != null) {
+            putBack(slot);
+        }
+        return whom;
+    }
+
     private void putBack(int slot) {
         // The queue refuses, though it has room, while a caller taking from the very cell has not finished. With twice
         // the cells that caller must be a whole round behind; a slot that was not put back would be lost.

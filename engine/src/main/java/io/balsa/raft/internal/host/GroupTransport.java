@@ -44,6 +44,8 @@ public final class GroupTransport implements Transport, MemoryShares.Source {
     /** Records whether the frame that the member handles now is a handshake. */
     private boolean isInHandshake;
     private boolean closed;
+    /** Is set once a close has run to its end. One that a full heap has cut short is repeated. */
+    private boolean isReleased;
     /**
      * Records whether a frame of an election has come since the last {@link #takeElectionNews}. Belongs to the loop.
      */
@@ -310,12 +312,13 @@ public final class GroupTransport implements Transport, MemoryShares.Source {
      */
     @Override
     public void close() {
-        if (!closed) {
-            closed = true;
+        closed = true;
+        if (!isReleased) {
             routes.values().forEach(route -> shared.hosts.release(route.host));
             routes.clear();
             shares.close();
             onClose.run();
+            isReleased = true;
         }
     }
 }

@@ -43,6 +43,14 @@ public final class HostPools {
         alarm = new Alarm(daemonFactory(name + "-alarm-"));
     }
 
+    /** Calls {@link FutureThreads#repeatFailedStart} on all pools but {@code loops}. */
+    public void repeatFailedStarts() {
+        forces.repeatFailedStart();
+        chores.repeatFailedStart();
+        snapshots.repeatFailedStart();
+        futures.repeatFailedStart();
+    }
+
     /** Keeps one idle thread in the pools that every command may need, while {@code hasMembers} holds. */
     public void stayReadyWhile(BooleanSupplier hasMembers) {
         forces.keepOneWhile(hasMembers);

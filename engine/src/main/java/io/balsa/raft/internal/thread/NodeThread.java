@@ -4,7 +4,6 @@ import java.util.List;
 import java.util.concurrent.ThreadFactory;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicLong;
-import java.util.concurrent.locks.LockSupport;
 import java.util.stream.Stream;
 
 import io.balsa.raft.spi.Threads;
@@ -221,7 +220,7 @@ public final class NodeThread {
     public static void unpark(Thread thread) {
         final Wakeups gathering = deferredWakeups();
         if (gathering == null) {
-            LockSupport.unpark(thread);
+            Wakeups.wake(thread);
         } else {
             gathering.add(thread);
         }

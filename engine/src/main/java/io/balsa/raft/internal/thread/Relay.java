@@ -1,7 +1,5 @@
 package io.balsa.raft.internal.thread;
 
-import java.util.concurrent.locks.LockSupport;
-
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -32,7 +30,7 @@ public final class Relay {
      */
     public void wakeAll() {
         for (int place = 0; place < count; place++) {
-            LockSupport.unpark(callers[place]);
+            Wakeups.wake(callers[place]);
             callers[place] = null;
         }
         isDone = true;

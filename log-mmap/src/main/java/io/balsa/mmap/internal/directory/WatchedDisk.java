@@ -5,10 +5,12 @@ import java.nio.ByteBuffer;
 import java.nio.MappedByteBuffer;
 import java.nio.channels.FileChannel;
 import java.nio.file.Path;
+import java.util.function.Consumer;
 
 import io.balsa.mmap.internal.disk.Disk;
 import io.balsa.mmap.internal.disk.ForwardingDisk;
 import io.balsa.raft.shared.FileFailures;
+import io.balsa.raft.shared.HeapReserve;
 import io.balsa.raft.spi.Threads;
 
 /**
@@ -18,11 +20,19 @@ import io.balsa.raft.spi.Threads;
 public final class WatchedDisk extends ForwardingDisk {
     private final Path dir;
     private final Disk disk;
+    // Setting the flag needs heap. A lack of it must neither lose the flag nor replace the disk's error.
+    private final Consumer<Throwable> flag = failure -> flagFailedForce();
+    private final Consumer<Throwable> flagIfBegun = failure -> {
+        if (!FileFailures.lacksDescriptors(failure)) { // else the force has not begun
+            flagFailedForce();
+        }
+    };
 
     public WatchedDisk(Path dir, Disk disk) {
         super(disk);
         this.dir = dir;
         this.disk = disk;
+        HeapReserve.renew();
     }
 
     @Override
@@ -30,7 +40,7 @@ public final class WatchedDisk extends ForwardingDisk {
         try {
             super.force(channel, metaData);
         } catch (IOException | RuntimeException | Error e) {
-            flagFailedForce();
+            HeapReserve.insist(flag, e);
             throw e;
         }
     }
@@ -40,7 +50,7 @@ public final class WatchedDisk extends ForwardingDisk {
         try {
             super.forcePart(channel, mapped, from, to);
         } catch (IOException | RuntimeException | Error e) {
-            flagFailedForce();
+            HeapReserve.insist(flag, e);
             throw e;
         }
     }
@@ -51,7 +61,7 @@ public final class WatchedDisk extends ForwardingDisk {
         try {
             return super.writeForced(channel, source, position);
         } catch (IOException | RuntimeException | Error e) {
-            flagFailedForce();
+            HeapReserve.insist(flag, e);
             throw e;
         }
     }
@@ -61,9 +71,7 @@ public final class WatchedDisk extends ForwardingDisk {
         try {
             super.forceDirectory(directory);
         } catch (IOException | RuntimeException | Error e) {
-            if (!FileFailures.lacksDescriptors(e)) { // else the force has not begun
-                flagFailedForce();
-            }
+            HeapReserve.insist(flagIfBegun, e);
             throw e;
         }
     }

@@ -8,6 +8,8 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Queue;
 import java.util.concurrent.Executors;
+import java.util.concurrent.atomic.AtomicInteger;
+import java.util.concurrent.locks.LockSupport;
 import java.util.stream.IntStream;
 
 import io.balsa.harness.FullHeap;
@@ -33,6 +35,32 @@ final class FullHeapPartsTest {
             aGuardReportsOnceMemoryIsBack();
             aLaneGoesOn();
             eachRequestIsMovedOrRefused();
+            aVirtualCallerCostsNoOtherItsAnswer();
+        }
+
+        private static void aVirtualCallerCostsNoOtherItsAnswer() throws InterruptedException {
+            final Thread caller = Thread.startVirtualThread(LockSupport::park);
+            Poll.await("the caller waits", () -> caller.getState() == Thread.State.WAITING);
+            final AtomicInteger poolCalls = new AtomicInteger();
+            final Runnable callPool = poolCalls::incrementAndGet;
+            final Wakeups wakeups = new Wakeups();
+            wakeups.add(Thread.currentThread());
+            wakeups.add(callPool);
+            wakeups.flush(); // links the calls
+            wakeups.add(caller);
+            wakeups.add(callPool);
+            final FullHeap.Trap trap = new FullHeap.Trap();
+            final Thread loop = Thread.ofPlatform().start(() -> {
+                try {
+                    trap.spring();
+                } catch (OutOfMemoryError expected) {
+                    wakeups.flush();
+                }
+            });
+            trap.awaitHandling();
+            FullHeap.free();
+            loop.join();
+            assertEquals(2, poolCalls.get());
         }
 
         private static void aGuardReportsOnceMemoryIsBack() throws InterruptedException {
