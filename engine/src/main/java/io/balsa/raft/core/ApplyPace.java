@@ -4,7 +4,7 @@ package io.balsa.raft.core;
  * Measures how quickly the followers' state machines work off a backlog, during one wait of a {@link HandOver}. A
  * follower's <em>pace</em> is its average since the wait began, by the applied indexes that it reports.
  */
-final class ApplyPace {
+final class ApplyPace implements Rows.Table {
     /** Equal state machines differ by up to this factor over a short time, where processors are busy. */
     private static final double PACE_TOLERANCE = 1.5;
 
@@ -18,10 +18,19 @@ final class ApplyPace {
     private long leaderStartIndex;
     private long startNs;
 
-    ApplyPace(Peers peers, Effects effects, long timeoutNs) {
+    ApplyPace(Rows rows, Peers peers, Effects effects, long timeoutNs) {
         this.peers = peers;
         this.effects = effects;
         this.timeoutNs = timeoutNs;
+        rows.register(this);
+    }
+
+    /** A peer that gets its row amid a wait has no known pace, and so never keeps up. */
+    @Override
+    public void clear(int row) {
+        startIndex[row] = Long.MAX_VALUE;
+        seenIndex[row] = 0;
+        movedNs[row] = 0;
     }
 
     void begin(long commitIndex, long nowNs) {

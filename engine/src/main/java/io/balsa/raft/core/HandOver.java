@@ -85,7 +85,7 @@ final class HandOver {
         this.successors = successors;
         this.catchUp = catchUp;
         this.effects = effects;
-        pace = new ApplyPace(peers, effects, settings.electionTimeoutNs());
+        pace = new ApplyPace(rows, peers, effects, settings.electionTimeoutNs());
         timeoutNs = settings.electionTimeoutNs();
         heartbeatNs = settings.heartbeatNs();
         stallNs = settings.diskStallNs();

@@ -27,6 +27,7 @@ import io.balsa.raft.RaftStatus;
 import io.balsa.raft.internal.apply.ApplyCall;
 import io.balsa.raft.internal.call.HandOvers;
 import io.balsa.raft.internal.call.Promise;
+import io.balsa.raft.internal.call.Waiter;
 import io.balsa.raft.internal.status.DiskStall;
 import io.balsa.raft.internal.status.LeaderListeners;
 import io.balsa.raft.internal.status.Listeners;
@@ -68,6 +69,11 @@ public abstract class NodeRunner<R extends @Nullable Object> {
     private static final long STATUS_POLL_NS = 20_000;
     /** The longest that a close waits for a member's listeners, and again for its leader listeners and its futures. */
     private static final long CALLBACK_WAIT_NS = TimeUnit.SECONDS.toNanos(1);
+
+    static {
+        // A shutdown's answers need this class, which stays broken if its initialiser meets a full heap.
+        final Object unused = Waiter.whyUnanswered();
+    }
 
     final Wiring<R> parts;
     final DutyCycle cycle;

@@ -20,7 +20,7 @@ public final class Callers {
 
     static {
         // A shutdown needs these classes, and one whose initialiser meets a full heap stays broken.
-        final Object[] unused = {Answer.COMMITTED, Outcome.Reason.STOPPED, Waiter.unknown()};
+        final Object[] unused = {Answer.COMMITTED, Outcome.Reason.STOPPED};
     }
 
     private final Slots slots;
