@@ -50,7 +50,7 @@ final class Exchange {
             }));
             final Future<?> ended = node.raft().ended();
             while (!ended.isDone() && port.failure().isEmpty()) { Thread.sleep(1000); }
-            port.failure().or(node.raft().ended()::join).ifPresent(failure -> System.exit(1));
+            port.failure().or(node.raft().ended()::join).ifPresent(why -> { System.err.println(why); System.exit(1); });
         }
     }
 

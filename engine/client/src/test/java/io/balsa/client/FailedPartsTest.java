@@ -77,7 +77,7 @@ class FailedPartsTest {
             part = field.get(part);
         }
         ((FirstFault) part).note(new InternalError("planted"));
-        assertTrue(Poll.awaitValue("the port fails", port::failure).endsWith("planted"));
+        assertTrue(Poll.awaitValue("the port fails", port::failure).contains("planted"));
     }
 
     @Test

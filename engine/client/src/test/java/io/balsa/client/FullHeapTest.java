@@ -91,7 +91,9 @@ class FullHeapTest {
                 final CompletableFuture<?> named = client.submitAsync(new CommandId(1, 1), add, Tally.CODECS, NEVER);
                 final CompletableFuture<?> query = client.queryAsync(Tally.SUM, "a", Reading.STALE, NEVER);
                 final Thread caller = Thread.ofPlatform().daemon().start(() -> blocked = client.openSession(NEVER));
-                Poll.await("the caller waits", () -> caller.getState() == Thread.State.WAITING);
+                final Thread virtual = Thread.ofVirtual().start(() -> client.openSession(NEVER));
+                Poll.await("the callers wait",
+                    () -> caller.getState() == Thread.State.WAITING && virtual.getState() == Thread.State.WAITING);
                 assertThrows(ClientException.class, () -> client.versionAt(1, Duration.ZERO)); // The others have begun.
 
                 // A blocked caller may hold the memory itself, so it must return while the heap is still full.
@@ -105,6 +107,7 @@ class FullHeapTest {
 
                 assertInstanceOf(SubmitOutcome.Unknown.class, inFullHeap);
                 Poll.await("all calls end", () -> streamed.isDone() && named.isDone() && query.isDone());
+                Poll.await("the virtual caller returns", () -> !virtual.isAlive());
                 assertInstanceOf(SubmitOutcome.Unknown.class, streamed.join());
                 assertInstanceOf(SubmitOutcome.Unknown.class, named.join());
                 assertTrue(stream.failure().orElseThrow().contains(REASON), stream.failure()::toString);

@@ -195,7 +195,8 @@ public final class LinkLoop {
     }
 
     private String stoppedFor(String cause) {
-        return "link " + address + " has stopped: " + cause;
+        return role.isPort() ? "client port " + address + " has stopped: " + cause + "; close it and start another"
+            : "link " + address + " has stopped: " + cause;
     }
 
     public CompletableFuture<byte[]> ask(Endpoint whom, byte[] question, Duration timeout) {

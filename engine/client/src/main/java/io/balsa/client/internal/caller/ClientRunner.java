@@ -22,6 +22,7 @@ import io.balsa.client.internal.Cancellation;
 import io.balsa.client.internal.FirstFault;
 import io.balsa.client.shared.HostAddresses;
 import io.balsa.raft.FuturePool;
+import io.balsa.raft.shared.HeapReserve;
 import io.balsa.raft.shared.ThreadGuard;
 import io.balsa.raft.spi.Causes;
 import io.balsa.raft.spi.GuardedLogger;
@@ -61,6 +62,8 @@ public final class ClientRunner {
     private final Deliveries deliveries = new Deliveries(this::askToSettle);
     /** Whether the turns have left the agent for good. */
     private volatile boolean isStopped;
+    /** Whether the heap has had room since the stop. */
+    private volatile boolean hasFoundRoom;
     /** Is 1 once a thread abandons the stopped agent. An AtomicBoolean may allocate at its first use. */
     private final AtomicInteger abandoning = new AtomicInteger();
     /** Whether the timer's thread may have ceased to call {@link #keepTime}. */
@@ -150,7 +153,7 @@ public final class ClientRunner {
             fault.note(e);
         }
         if (fault.get() != null) {
-            pending.abandonAll();
+            pending.abandon(hasFoundRoom);
             isStopped = true;
             askToSettle();
         }
@@ -181,6 +184,9 @@ public final class ClientRunner {
     }
 
     private void abandonAgent() {
+        HeapReserve.awaitRoomAfter(fault.get());
+        hasFoundRoom = true;
+        wake();
         final String why = pending.stopReason();
         agent.abandon(why);
         try {

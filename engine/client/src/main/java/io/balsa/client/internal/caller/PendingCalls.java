@@ -34,6 +34,7 @@ final class PendingCalls {
     final class Pending<T extends @Nullable Object> extends CompletableFuture<T>
         implements Runnable, BiConsumer<T, @Nullable Throwable> {
         private final AgentCall<T> call;
+        private final boolean isOfPlatformThread = !Thread.currentThread().isVirtual();
         private @Nullable Runnable delivery;
         private @Nullable CompletableFuture<T> outcome;
         private @Nullable Pending<?> older;
@@ -143,10 +144,18 @@ final class PendingCalls {
         }
     }
 
-    /** Ends all calls, after a fault of the agent. */
-    void abandonAll() {
-        while (newest != null) {
-            newest.abandon();
+    /**
+     * Ends the calls, after a fault of the agent. Until the heap has room it ends only those that block a platform
+     * thread, since JDK 21 loses a virtual thread that is woken in a full heap.
+     */
+    void abandon(boolean heapHasRoom) {
+        Pending<?> next = newest;
+        while (next != null) {
+            final Pending<?> call = next;
+            next = call.older;
+            if (heapHasRoom || (call.isOfPlatformThread && call.delivery == null)) {
+                call.abandon();
+            }
         }
     }
 
