@@ -7,7 +7,7 @@ import java.util.List;
 public final class Trace {
     /** What calls a job's code, and what calls that. */
     private static final List<String> CALLERS = List.of("io.balsa.mapreduce.data.", "io.balsa.mapreduce.worker.",
-        "io.balsa.mapreduce.spark.", "java.", "jdk.", "scala.", "org.apache.spark.");
+        "io.balsa.mapreduce.spark.", "io.balsa.raft.shared.", "java.", "jdk.", "scala.", "org.apache.spark.");
     /** Of each exception: a trace is stored with its job, and a recursion without end fills thousands of lines. */
     private static final int MAX_FRAMES = 24;
     private static final int MAX_CAUSES = 5;
