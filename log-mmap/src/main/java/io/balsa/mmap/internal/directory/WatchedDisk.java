@@ -21,7 +21,9 @@ public final class WatchedDisk extends ForwardingDisk {
     private final Path dir;
     private final Disk disk;
     // Setting the flag needs heap. A lack of it must neither lose the flag nor replace the disk's error.
+    @SuppressWarnings("UnnecessaryLambda")
     private final Consumer<Throwable> flag = failure -> flagFailedForce();
+    @SuppressWarnings("UnnecessaryLambda")
     private final Consumer<Throwable> flagIfBegun = failure -> {
         if (!FileFailures.lacksDescriptors(failure)) { // else the force has not begun
             flagFailedForce();
