@@ -39,7 +39,7 @@ public final class NodeReports {
             parts.state.applier.appliedIndex(), core.isVoter() && core.isNamedVoter(), identity.clusterId(),
             identity.durability(), trouble(parts), parts.effects.elections(), peers(parts),
             parts.inbox.dropped(), parts.peers.outbox.refused(), parts.snapshots.status(), parts.peers.checks.status(),
-            parts.state.applier.status(), parts.stages.status(), failure,
+            parts.state.applier.slowCalls().status(), parts.stages.status(), failure,
             new Membership.Entry(parts.configurations.newestIndex(), parts.newestMembers().membership()),
             core.belonging().isOut());
     }

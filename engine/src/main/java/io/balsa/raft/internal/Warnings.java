@@ -3,8 +3,8 @@ package io.balsa.raft.internal;
 import java.util.Optional;
 import java.util.function.LongSupplier;
 
-import io.balsa.raft.internal.apply.Applier;
 import io.balsa.raft.internal.apply.ApplyCall;
+import io.balsa.raft.internal.apply.SlowCalls;
 import io.balsa.raft.internal.host.Mismatch;
 import io.balsa.raft.internal.peer.Attendance;
 import io.balsa.raft.internal.session.Submissions;
@@ -33,7 +33,7 @@ final class Warnings {
     private final NodeLog log;
     private final Wiring<?> parts;
     private volatile LongSupplier clock;
-    private volatile Applier.Slow slowApply;
+    private volatile SlowCalls.Slow slowApply;
     private volatile String snapshotTrouble;
     private volatile String quorumTrouble;
     private volatile String stateTrouble;
@@ -85,7 +85,7 @@ final class Warnings {
     }
 
     private void poll() {
-        logSlowApply(parts.state.applier.warningToLog());
+        logSlowApply(parts.state.applier.slowCalls().warningToLog());
         logSnapshotTrouble(parts.snapshots.warningToLog());
         logQuorumTrouble(parts.peers.trouble.warningToLog());
         logStateTrouble(parts.peers.checks.warningToLog());
@@ -150,7 +150,7 @@ final class Warnings {
         }
     }
 
-    private void logSlowApply(Applier.Slow slow) {
+    private void logSlowApply(SlowCalls.Slow slow) {
         if (slow != slowApply) {
             slowApply = slow;
             final String what = switch (slow.kind()) {

@@ -12,6 +12,7 @@ import java.util.stream.LongStream;
 
 import io.balsa.raft.internal.apply.Applier;
 import io.balsa.raft.internal.apply.Looks;
+import io.balsa.raft.internal.apply.SlowCalls;
 import io.balsa.raft.internal.call.Proposals;
 import io.balsa.raft.internal.call.Slots;
 import io.balsa.raft.internal.snapshot.Snapshots;
@@ -144,11 +145,11 @@ class ApplierTest {
         watched.commitTo(2);
 
         assertEquals(1, watched.doWork());
-        assertEquals(RaftStatus.SlowApplies.NONE, watched.status());
+        assertEquals(RaftStatus.SlowApplies.NONE, watched.slowCalls().status());
         assertEquals(Applier.LOOP_IS_GONE, watched.doWork());
         assertEquals(1, watched.doWork());
-        assertEquals(1, watched.status().count());
-        assertEquals(2, watched.warningToLog().index());
+        assertEquals(1, watched.slowCalls().status().count());
+        assertEquals(2, watched.slowCalls().warningToLog().index());
     }
 
     /** Has a thread that watches, and a budget of a millisecond. All commands are committed. */
@@ -208,7 +209,7 @@ class ApplierTest {
                 loopOwner.call();
             }
         }).doWork());
-        assertEquals(RaftStatus.SlowApplies.NONE, applier.status());
+        assertEquals(RaftStatus.SlowApplies.NONE, applier.slowCalls().status());
     }
 
     @Test
@@ -227,8 +228,8 @@ class ApplierTest {
         assertEquals(1, applier.doWork(), "the cycle that picks the call up begins no other");
         assertEquals(100, applier.doWork());
         assertEquals(upTo(200), applied);
-        assertEquals(new RaftStatus.SlowApplies(1, 30), applier.status());
-        assertEquals(100, applier.warningToLog().index());
+        assertEquals(new RaftStatus.SlowApplies(1, 30), applier.slowCalls().status());
+        assertEquals(100, applier.slowCalls().warningToLog().index());
     }
 
     @Test
@@ -238,10 +239,10 @@ class ApplierTest {
             assertTrue(loopOwner.take(loopOwner.call()));
             nowNs += 3_000 * MILLI_NS;
             applier.doWork();
-            final Applier.Slow warning = applier.warningToLog();
+            final SlowCalls.Slow warning = applier.slowCalls().warningToLog();
             assertEquals(index, warning.index());
             applier.doWork();
-            assertSame(warning, applier.warningToLog());
+            assertSame(warning, applier.slowCalls().warningToLog());
         });
         for (int call = 0; call < 2; call++) {
             assertEquals(Applier.LOOP_IS_GONE, applier.doWork());
