@@ -37,8 +37,11 @@ public final class StateChecks implements Rows.Table {
 
     private static final String WAY_OUT = ": no majority agrees, so the group refuses commands and reads. If a new"
         + " release changed what apply does, go back to the former one; otherwise look for nondeterminism. Copy the"
-        + " directories, and start the voters that are down, which decide it, or remove the member at fault. To serve"
-        + " regardless, an embedder restarts all members with stateHashEvery(0)";
+        + " directories, and remove the member at fault, or start the voters that are down, which decide it. A voter"
+        + " that returns by a snapshot sides with the leader, so first transfer the leadership to a member that you"
+        + " trust. Before a rescue, take a snapshot at the member to keep, while it runs. If only stateHash is at"
+        + " fault, correct it and raise stateHashVersion, as a state on disk and a rescue require, or else restart all"
+        + " members with stateHashEvery(0)";
     private static final Optional<String> TOLD = Optional.of("the voters' states differ, as the leader says" + WAY_OUT);
 
     private final int every;
@@ -62,6 +65,8 @@ public final class StateChecks implements Rows.Table {
     private long agreedHash;
     /** The last index at which this member's hash was the agreed one. */
     private long verifiedIndex;
+    /** The last entry that may have changed the state before this member had caught up. */
+    private long replayedIndex = NEVER;
     private boolean leading;
     /** The newest check at which this leader has found that the states differ, or 0. */
     private long mismatchIndex;
@@ -134,6 +139,16 @@ public final class StateChecks implements Rows.Table {
                 mismatchIndex = Math.max(checkIndex, nextAfter(agreedIndex));
             }
         }
+    }
+
+    /** Records that this member has caught up since its start, with a state that last changed at {@code index}. */
+    public void onCaughtUp(long index) {
+        replayedIndex = index;
+    }
+
+    /** Returns whether this member's hash was the agreed one at a check that covers all that it caught up with. */
+    public boolean isVerifiedSinceStart() {
+        return verifiedIndex > 0 && verifiedIndex >= replayedIndex;
     }
 
     /** Returns whether this member must refuse commands and reads. */
