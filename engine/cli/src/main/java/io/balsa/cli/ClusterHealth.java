@@ -11,18 +11,22 @@ import io.balsa.admin.DirectoryNotices;
 import io.balsa.admin.Json;
 import io.balsa.admin.NodeStatus;
 import io.balsa.node.GroupMembers;
+import io.balsa.raft.shared.ChangeRefusals;
 import io.balsa.raft.spi.Storage;
 
 /**
  * Judges a cluster by its progress between two readings. A member is well when it has applied, by the later one, all
- * that the leader's log held at the earlier one, nothing keeps it from serving clients, and it reports neither a failed
- * snapshot nor states that differ.
+ * that the leader's log held at the earlier one, nothing keeps it from serving clients, and its last snapshot has not
+ * failed.
  *
  * @param leader  the id of the one that leads; empty where none is known
  * @param members all of them, learners included; empty without a leader
  * @param faults  one for each member that is not well; without a leader, for each that is missing or hindered
  */
 record ClusterHealth(Optional<Integer> leader, List<GroupMembers.Member> members, List<Fault> faults) {
+    /** A call of the state machine that has run for this long counts as hung. */
+    private static final long HUNG_MS = 5_000;
+
     /** Says why a member is not well. */
     record Fault(int node, String why, Kind kind) {
     }
@@ -53,6 +57,8 @@ record ClusterHealth(Optional<Integer> leader, List<GroupMembers.Member> members
             final Optional<NodeStatus> own = ours.stream().filter(node -> node.id() == member.id()).findFirst();
             absence(member, own, leader)
                 .or(() -> hindrance(member.id(), ours))
+                .or(() -> own.flatMap(node -> refusal(node, leader)))
+                .or(() -> own.flatMap(node -> hang(node, earlier)))
                 .or(() -> lag(member.id(), own, leader, due))
                 .or(() -> own.flatMap(ClusterHealth::risk))
                 .ifPresent(faults::add);
@@ -124,11 +130,32 @@ record ClusterHealth(Optional<Integer> leader, List<GroupMembers.Member> members
             .orElse("does not vote yet"));
     }
 
+    /** Says why a member that keeps up refuses its callers. The leader's long advice is not repeated. */
+    private static Optional<Fault> refusal(NodeStatus node, NodeStatus leader) {
+        final boolean repeatsLeader = node.id() != leader.id() && leader.mismatch() != null;
+        return Optional.ofNullable(node.mismatch()).map(mismatch -> repeatsLeader ? "the states differ" : mismatch)
+            .or(() -> Optional.ofNullable(node.quorumTrouble())
+                .filter(trouble -> trouble.startsWith(ChangeRefusals.NO_VERSION)))
+            .map(why -> new Fault(node.id(), "reports that " + why, Kind.HELD_UP));
+    }
+
+    /** A hung read causes no lag in a quiet group. It shows as a slowest call that grows without a further one. */
+    private static Optional<Fault> hang(NodeStatus node, List<NodeStatus> earlier) {
+        return earlier.stream()
+            .filter(before -> before.id() == node.id() && mayHang(before) && node.slowApplies() == before.slowApplies()
+                && node.slowestApplyMs() > before.slowestApplyMs() && node.appliedIndex() == before.appliedIndex())
+            .findFirst().map(before -> new Fault(node.id(), "has been in one call of its state machine for "
+                + node.slowestApplyMs() / 1000 + " s", Kind.HELD_UP));
+    }
+
+    /** Returns whether only a second reading can tell if this member's state machine hangs. */
+    static boolean mayHang(NodeStatus node) {
+        return node.slowestApplyMs() >= HUNG_MS;
+    }
+
     private static Optional<Fault> risk(NodeStatus node) {
-        return Optional.ofNullable(node.mismatch()).map(mismatch -> "reports that " + mismatch)
-            .or(() -> Optional.ofNullable(node.snapshotFailure()).map(failure -> "could not take a snapshot: " + failure
-                + " (it is well again after its next snapshot)"))
-            .map(why -> new Fault(node.id(), why, Kind.AT_RISK));
+        return Optional.ofNullable(node.snapshotFailure()).map(failure -> new Fault(node.id(),
+            "could not take a snapshot: " + failure + " (it is well again after its next snapshot)", Kind.AT_RISK));
     }
 
     private static Optional<Fault> hindrance(int id, List<NodeStatus> answers) {

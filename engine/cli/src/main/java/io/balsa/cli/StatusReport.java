@@ -35,8 +35,8 @@ public final class StatusReport {
             + "keeps up and serves, else with status 1")
     private boolean check;
 
-    @Option(names = "--all", description = "with --check: only if all members do, learners included, no member's "
-        + "last snapshot has failed, and their states agree")
+    @Option(names = "--all", description = "with --check: only if all members do, learners included, and no member's "
+        + "last snapshot has failed")
     private boolean all;
 
     @Mixin
@@ -91,6 +91,7 @@ public final class StatusReport {
 
     private int printVerdict(List<StatusAnswer> first, Poll poll) throws InterruptedException {
         final long deadlineNs = System.nanoTime() + CATCH_UP_TIMEOUT_NS;
+        boolean needsSecondReading = StatusAnswer.statuses(first).stream().anyMatch(ClusterHealth::mayHang);
         for (List<StatusAnswer> latest = first;; latest = choice.filter(poll.ask())) {
             // Two clusters may each answer in only one of the readings.
             final Optional<String> conflict =
@@ -100,10 +101,11 @@ public final class StatusReport {
                 return ExitStatus.NEGATIVE;
             }
             final ClusterHealth health = ClusterHealth.of(StatusAnswer.statuses(first), StatusAnswer.statuses(latest));
-            if (!health.mayImprove() || System.nanoTime() - deadlineNs >= 0) {
+            if (!(health.mayImprove() || needsSecondReading) || System.nanoTime() - deadlineNs >= 0) {
                 System.out.println(health.line(all));
                 return health.isGood(all) ? ExitStatus.OK : ExitStatus.NEGATIVE;
             }
+            needsSecondReading = false;
             Thread.sleep(PAUSE_MS);
         }
     }

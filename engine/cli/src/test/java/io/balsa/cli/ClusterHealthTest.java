@@ -17,8 +17,6 @@ import org.junit.jupiter.api.Assertions;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.parallel.ResourceLock;
 import org.junit.jupiter.api.parallel.Resources;
-import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.CsvSource;
 import picocli.CommandLine;
 
 @ResourceLock(Resources.SYSTEM_OUT)
@@ -114,9 +112,34 @@ final class ClusterHealthTest {
         assertEquals(ExitStatus.OK, check(trailing, well), "a missing id is no second one");
     }
 
-    @ParameterizedTest
-    @CsvSource({"snapshotFailure, could not take a snapshot: why", "mismatch, reports that why"})
-    void aMemberThatServesAtRiskFailsOnlyTheCheckOfAll(String field, String words) {
+    @Test
+    void aGroupWhoseStatesDifferFailsEveryCheck() {
+        assertEquals("not ok: node 0 leads, 1 of 3 members are well; node 0 reports that why; node 1 reports that the"
+            + " states differ",
+            health(with(leader(true, true), "mismatch", "why"), with(SOUND_FOLLOWER, "mismatch", "told")).line(false));
+    }
+
+    @Test
+    void aNewGroupWithoutAVersionFailsEveryCheck() {
+        final String trouble = "this group has no version yet that suits all its founders: node 2 does not answer";
+        assertEquals("not ok: node 0 leads, 2 of 3 members are well; node 0 reports that " + trouble,
+            health(with(leader(true, true), "quorumTrouble", trouble)).line(false));
+    }
+
+    @Test
+    void aHungCallFailsTheCheckOfAQuietGroup() throws InterruptedException {
+        final String before = with(leader(true, true), "slowestApplyMs", "7000");
+        final String after = with(leader(true, true), "slowestApplyMs", "8000");
+        assertEquals("not ok: node 0 leads, 2 of 3 members are well; node 0 has been in one call of its state machine"
+            + " for 8 s", ClusterHealth.of(reading(before), reading(after)).line(false));
+        assertEquals(ExitStatus.OK, check(before, before), "that call has ended");
+        assertEquals(ExitStatus.NEGATIVE, check(before, leader(false, false)), "the second reading decides");
+    }
+
+    @Test
+    void aMemberWhoseSnapshotFailedFailsOnlyTheCheckOfAll() {
+        final String field = "snapshotFailure";
+        final String words = "could not take a snapshot: why";
         final ClusterHealth health = health(with(leader(true, true), field, "why"), with(SOUND_FOLLOWER, field, "why"));
         assertTrue(health.isGood(false));
         assertTrue(health.line(true).startsWith("not ok: node 0 leads, 1 of 3 members are well; node 0 " + words),

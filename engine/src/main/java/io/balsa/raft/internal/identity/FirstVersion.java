@@ -110,7 +110,7 @@ public final class FirstVersion {
 
     /** Lists what each founder knows, and the remedy. */
     public String describeFounders() {
-        return "this group has no version yet that suits all its founders: " + Arrays.stream(newest().voters())
+        return ChangeRefusals.NO_VERSION + ": " + Arrays.stream(newest().voters())
             .mapToObj(founder -> "node " + founder + members.of(founder).map(FirstVersion::describe)
                 .orElse(" does not answer"))
             .collect(Collectors.joining(", ")) + ". Start all founders with releases that share a version, which must"
