@@ -156,7 +156,7 @@
     <field name="prevLogIndex" id="6" type="int64" description="rejection: the index that did not match; success: see Outbox.DECLINES_OFFERS"/>
     <field name="lastLogIndex" id="7" type="int64" description="rejection: where this log ends"/>
     <field name="checkIndex" id="8" type="int64" description="0, or where the sender last digested its state"/>
-    <field name="stateHash" id="9" type="int64" description="what it found there"/>
+    <field name="stateHash" id="9" type="int64" description="what it found there; 0 asks for that check"/>
     <field name="success" id="10" type="BooleanType"/>
     <field name="voter" id="11" type="BooleanType" description="NO: this answer counts for nothing but flow"/>
     <field name="diskFull" id="15" type="BooleanType" description="YES: the sender's disk takes no more entries"/>

@@ -107,7 +107,8 @@ public record RaftStatus(int nodeId, Role role, long term, int leaderId, long la
     }
 
     /**
-     * How the members' states compare, see {@link RaftConfig#stateHashEvery()}.
+     * How the members' states compare, see {@link RaftConfig#stateHashEvery()}. Within {@link RaftMetrics}, a positive
+     * {@code index} with a {@code hash} of 0 means that the node has started, and is unready until that check.
      *
      * @param index       the newest index at which this node digested its state; 0 if none
      * @param hash        the digest of its state at {@code index}

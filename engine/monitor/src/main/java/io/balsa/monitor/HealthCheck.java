@@ -8,6 +8,7 @@ import java.util.concurrent.TimeUnit;
 import io.balsa.raft.RaftMetrics;
 import io.balsa.raft.RaftStatus;
 import io.balsa.raft.spi.Membership;
+import io.balsa.raft.spi.StateMachine;
 
 /**
  * Judges a node by successive readings. A node is ready when it has applied all that the group had at some moment of
@@ -61,7 +62,10 @@ final class HealthCheck {
             return Health.notReady(hasAllCommitted ? "the last entries are not committed" : "catching up");
         }
         // A rolling restart must wait for a rebuilt member's vote, or stopping the next member loses the majority.
-        return !status.voter() && (self.get().votes() || self.get().willVote())
-            ? Health.notReady("not voting yet") : Health.READY;
+        if (!status.voter() && (self.get().votes() || self.get().willVote())) {
+            return Health.notReady("not voting yet");
+        }
+        return status.stateCheck().index() > 0 && status.stateCheck().hash() == StateMachine.NO_HASH
+            ? Health.notReady("the state is not compared yet") : Health.READY;
     }
 }

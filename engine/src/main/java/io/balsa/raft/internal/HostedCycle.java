@@ -56,6 +56,7 @@ public final class HostedCycle {
         window = loop.commandWindow();
         place = window.newPlace(visits::wake);
         parts.proposals.admitBy(() -> lacksMajority ? place.takeIfUncontended() : place.take());
+        parts.freshCheck.admitBy(loop.noOpBudget()::take);
         heartbeatNs = parts.config.heartbeatInterval().toNanos();
         electionTimeoutNs = parts.config.electionTimeout().toNanos();
         // Reversed bits give the phases 0, 1/2, 1/4, 3/4 and so on.

@@ -28,6 +28,7 @@ import io.balsa.raft.internal.status.StateChecks;
 import io.balsa.raft.shared.WrongClusterId;
 import io.balsa.raft.spi.RaftLog;
 import io.balsa.raft.spi.SnapshotStore.Snapshot;
+import io.balsa.raft.spi.StateMachine;
 import io.balsa.raft.spi.Storage;
 import io.balsa.raft.spi.Transport;
 import io.balsa.raft.wire.AppendEntriesDecoder;
@@ -530,7 +531,9 @@ public final class Inbox implements Transport.FrameHandler {
         final long backlog = envelope.reserved() & ~Outbox.READY_TO_LEAD;
         core.onPeerApplied(row, backlog == 0 ? Long.MAX_VALUE : heldIndex - (backlog - 1));
         core.onPeerReady(row, (envelope.reserved() & Outbox.READY_TO_LEAD) != 0);
-        if (voter) {
+        if (appendResult.stateHash() == StateMachine.NO_HASH && appendResult.checkIndex() > 0) {
+            checks.requested(appendResult.checkIndex());
+        } else if (voter) {
             checks.reported(row, appendResult.checkIndex(), appendResult.stateHash());
         }
         if (appendResult.success() == BooleanType.YES) {

@@ -16,6 +16,7 @@ import io.balsa.raft.internal.host.Mismatch;
 import io.balsa.raft.internal.peer.Links;
 import io.balsa.raft.internal.status.Members;
 import io.balsa.raft.spi.Membership;
+import io.balsa.raft.spi.StateMachine;
 import io.balsa.raft.spi.Storage;
 
 /** Reads the status and the metrics of a member from its parts, between two cycles. */
@@ -70,7 +71,8 @@ public final class NodeReports {
             }
         }
         final int submitted = parts.sessions == null ? 0 : parts.sessions.submissions.size();
-        return new RaftMetrics(status, parts.nowNs, peers.leaderContactNs(parts.nowNs),
+        return new RaftMetrics(awaiting(status, parts.startCheck.awaitedIndex()), parts.nowNs,
+            peers.leaderContactNs(parts.nowNs),
             status.leaderId() == NO_LEADER ? OptionalLong.empty() : peers.leaderCommitIndex(),
             parts.effects.meters().read(), parts.calls.callers.meters().read(submitted + parts.calls.slots.taken()),
             parts.stages.totals(), parts.snapshots.meters().read(parts.events.diskIsFull(), parts.log.forces()),
@@ -79,6 +81,13 @@ public final class NodeReports {
             parts.reads.leaseCounts(),
             parts.sessions == null ? RaftMetrics.Replies.NONE : parts.sessions.machine.replies(),
             RaftMetrics.PendingForce.NONE, parts.effects.meters().startedEarly(), parts.identity.versions.report());
+    }
+
+    /** Tells the health check of a check that is awaited after the start, as an index without a hash. */
+    private static RaftStatus awaiting(RaftStatus status, long checkIndex) {
+        final RaftStatus.StateCheck check = status.stateCheck();
+        return checkIndex == 0 ? status : copy(status, status.role(), status.leaderId(), new RaftStatus.StateCheck(
+            checkIndex, StateMachine.NO_HASH, check.agreedIndex(), check.agreedHash(), check.mismatch()));
     }
 
     /** Updates the loop's last metrics with what a loop that waits for a force cannot report. */
@@ -101,10 +110,14 @@ public final class NodeReports {
         if (last.role() != Role.LEADER || now.leads()) {
             return last;
         }
-        return new RaftStatus(last.nodeId(), Role.FOLLOWER, last.term(), NO_LEADER, last.lastIndex(),
+        return copy(last, Role.FOLLOWER, NO_LEADER, last.stateCheck());
+    }
+
+    private static RaftStatus copy(RaftStatus last, Role role, int leaderId, RaftStatus.StateCheck check) {
+        return new RaftStatus(last.nodeId(), role, last.term(), leaderId, last.lastIndex(),
             last.durableIndex(), last.commitIndex(), last.appliedIndex(), last.voter(), last.clusterId(),
             last.durability(), last.quorumTrouble(), last.elections(), last.peers(), last.framesDropped(),
-            last.sendsRefused(), last.snapshots(), last.stateCheck(), last.slowApplies(), last.stages(), last.failure(),
+            last.sendsRefused(), last.snapshots(), check, last.slowApplies(), last.stages(), last.failure(),
             last.members(), last.removed());
     }
 

@@ -156,6 +156,7 @@ final class Warnings {
             final String what = switch (slow.kind()) {
                 case APPLY -> "apply entry ";
                 case FREEZE -> "freeze its state after entry ";
+                case HASH -> "hash its state after entry ";
                 case CHECKPOINT -> "commit its state after entry ";
                 case LOOK -> "run a caller's function of its state after entry ";
                 case RESTORE -> "restore its state of entry ";

@@ -17,7 +17,9 @@ import io.balsa.raft.core.RaftCore;
 import io.balsa.raft.internal.apply.ClusterTime;
 import io.balsa.raft.internal.apply.FeedOrigin;
 import io.balsa.raft.internal.apply.Feeds;
+import io.balsa.raft.internal.apply.FreshCheck;
 import io.balsa.raft.internal.apply.Looks;
+import io.balsa.raft.internal.apply.StartCheck;
 import io.balsa.raft.internal.call.Changes;
 import io.balsa.raft.internal.call.HandOvers;
 import io.balsa.raft.internal.call.LevelWaits;
@@ -80,6 +82,8 @@ public final class Wiring<R> {
     /** Null where the state machine has no sessions. */
     final SessionParts<R> sessions;
     final SnapshotReceiver receiver;
+    final StartCheck startCheck;
+    public final FreshCheck freshCheck;
     public final LoopOwner loopOwner = new LoopOwner();
     public final NodeEvents events = new NodeEvents();
     /** When the present cycle began; {@code DutyCycle} sets it. */
@@ -141,6 +145,9 @@ public final class Wiring<R> {
         receiver = new SnapshotReceiver(core, peers.outbox, peers.links, storage.snapshots(), state.snapshots,
             state.applier::catchUpTo, state.offLoop.new Lane(), Members.founding(config.members()));
         inbox = new Inbox(core, storage, peers, state, calls, sessions, identity.receiver, receiver, leadership);
+        startCheck = new StartCheck(config, core, state.applier, peers.checks, inbox.meters()::leaderCommitIndex,
+            () -> newestMembers().membership().members().size() == 1, nowNs);
+        freshCheck = new FreshCheck(config, core, log, peers.links, peers.checks);
 
         proposals = calls.proposals;
         reads = calls.reads;

@@ -1,7 +1,9 @@
 package io.balsa.raft.internal.apply;
 
 import java.util.Arrays;
+import java.util.function.LongPredicate;
 
+import io.balsa.raft.RaftConfig;
 import io.balsa.raft.core.RaftCore;
 import io.balsa.raft.core.Role;
 import io.balsa.raft.core.Rows;
@@ -12,11 +14,15 @@ import io.balsa.raft.spi.RaftLog;
 import org.agrona.concurrent.UnsafeBuffer;
 
 /**
- * Brings a group whose {@linkplain StateChecks states differ} to its next check, by appending no-ops. Such a group
- * takes no commands, and a voter that returns from a snapshot has no hash for the last check. Each start of a voter
- * gets one fresh check, once that voter holds the whole log.
+ * Brings a group to its next check, by appending no-ops at the leader. It does so for a member that
+ * {@linkplain StartCheck has started} and asks, and while the {@linkplain StateChecks states differ}. In that case the
+ * group takes no commands, and a voter that returns from a snapshot has no hash for the last check. So each start of a
+ * voter gets one fresh check, however far away, once that voter holds the whole log.
  */
 public final class FreshCheck implements Rows.Table {
+    /** A member that starts further than this from the next check stays unchecked until commands reach it. */
+    static final int MAX_NO_OPS_FOR_START = 4096;
+
     private static final int NO_OPS_PER_TICK = 1024;
 
     private final RaftCore core;
@@ -24,6 +30,7 @@ public final class FreshCheck implements Rows.Table {
     private final Links links;
     private final StateChecks checks;
     private final long timeoutNs;
+    private final boolean checksStarts;
     private final UnsafeBuffer nothing = new UnsafeBuffer(new byte[0]);
     /** The {@linkplain Links incarnation} of each voter that the last fresh check included. */
     private final long[] checkedBoot = new long[Rows.MAX];
@@ -31,13 +38,15 @@ public final class FreshCheck implements Rows.Table {
     private long calmNs;
     private boolean isSettling;
     private long goalIndex;
+    private LongPredicate budget = noOps -> true;
 
-    public FreshCheck(RaftCore core, RaftLog log, Links links, StateChecks checks, long electionTimeoutNs) {
+    public FreshCheck(RaftConfig config, RaftCore core, RaftLog log, Links links, StateChecks checks) {
         this.core = core;
         this.log = log;
         this.links = links;
         this.checks = checks;
-        timeoutNs = electionTimeoutNs;
+        timeoutNs = config.electionTimeout().toNanos();
+        checksStarts = config.noOpPerTerm();
         links.rows().register(this);
     }
 
@@ -46,24 +55,52 @@ public final class FreshCheck implements Rows.Table {
         checkedBoot[row] = Links.UNKNOWN;
     }
 
+    /** Makes each check after a start wait until {@code hostBudget} grants its number of no-ops. */
+    public void admitBy(LongPredicate hostBudget) {
+        budget = hostBudget;
+    }
+
     /** Appends the no-ops that are due. Called once in a heartbeat interval. */
     public void poll(long nowNs) {
-        if (core.role() != Role.LEADER || !checks.statesDiffer()) {
+        final long askedIndex = checks.takeRequest();
+        final boolean leads = core.role() == Role.LEADER;
+        if (leads && checks.statesDiffer()) {
+            settle(nowNs);
+        } else {
+            if (!leads || isSettling) {
+                goalIndex = 0;
+            }
             calmNs = nowNs;
             isSettling = false;
-            return;
+            if (leads && askedIndex > goalIndex && grants(askedIndex)) {
+                goalIndex = askedIndex;
+            }
         }
+        for (int left = NO_OPS_PER_TICK; left > 0 && mayAppend(); left--) {
+            AppendCheck.requireAt(core.propose(), log.append(core.currentTerm(), RaftLog.NO_OP, nothing, 0, 0));
+        }
+    }
+
+    private boolean grants(long askedIndex) {
+        final long noOps = askedIndex - core.lastIndex();
+        return checksStarts && askedIndex == checks.nextAfter(core.lastIndex()) && noOps <= MAX_NO_OPS_FOR_START
+            && budget.test(noOps);
+    }
+
+    private void settle(long nowNs) {
         if (!isSettling) {
             isSettling = true;
             goalIndex = 0;
             Arrays.fill(checkedBoot, Links.UNKNOWN);
         }
-        // Where all voters run, the missing reports arrive within the timeout.
-        if (nowNs - calmNs >= timeoutNs && core.lastIndex() >= goalIndex && noteUncheckedVoters(nowNs)) {
-            goalIndex = checks.nextAfter(core.lastIndex());
+        if (nowNs - calmNs < timeoutNs) { // where all voters run, the missing reports arrive within the timeout
+            return;
         }
-        for (int left = NO_OPS_PER_TICK; left > 0 && mayAppend(); left--) {
-            AppendCheck.requireAt(core.propose(), log.append(core.currentTerm(), RaftLog.NO_OP, nothing, 0, 0));
+        if (checks.lacksHash()) {
+            checks.reviewWithoutHash(row -> links.isSilent(row, timeoutNs, nowNs));
+        }
+        if (checks.statesDiffer() && core.lastIndex() >= goalIndex && noteUncheckedVoters(nowNs)) {
+            goalIndex = checks.nextAfter(core.lastIndex());
         }
     }
 

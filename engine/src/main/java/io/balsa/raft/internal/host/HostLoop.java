@@ -34,6 +34,7 @@ public final class HostLoop<M extends HostedMember> {
     private final Switchboard switchboard;
     private final LeaderSpread spread;
     private final CommandWindow window;
+    private final NoOpBudget noOps;
     private final VisitQueue queue = new VisitQueue();
     private final Map<Visits, M> membersByVisits = new ConcurrentHashMap<>();
     private volatile List<M> members = List.of();
@@ -62,6 +63,7 @@ public final class HostLoop<M extends HostedMember> {
         switchboard = new Switchboard(selfId, transport, hosts, counts, memory);
         spread = new LeaderSpread(counts);
         window = new CommandWindow(clock);
+        noOps = new NoOpBudget(clock);
     }
 
     // ---- any thread ------------------------------------------------------------------------------------------------
@@ -100,6 +102,10 @@ public final class HostLoop<M extends HostedMember> {
 
     public GroupIds groupIds() {
         return switchboard.notices.ids;
+    }
+
+    public NoOpBudget noOpBudget() {
+        return noOps;
     }
 
     public CommandWindow commandWindow() {

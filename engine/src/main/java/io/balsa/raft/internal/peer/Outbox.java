@@ -11,6 +11,7 @@ import io.balsa.raft.spi.RaftLog;
 import io.balsa.raft.spi.Shrinkable;
 import io.balsa.raft.spi.SnapshotStore.Snapshot;
 import io.balsa.raft.spi.StorageException;
+import io.balsa.raft.spi.StateMachine;
 import io.balsa.raft.spi.Transport;
 import io.balsa.raft.wire.AppendEntriesEncoder;
 import io.balsa.raft.wire.AppendPartEncoder;
@@ -153,6 +154,8 @@ public final class Outbox implements Rows.Table, Shrinkable {
         throw new IllegalStateException("this node has nothing to say of itself yet");
     };
     private boolean diskFull;
+    /** Whether the last answer carried the request for a check, if any, in place of a hash. */
+    private boolean asksForCheck;
     /** Has a bit for each row whose entries wait for the next tick, because their read found no free descriptor. */
     private long unreadRows;
     private boolean readyToLead;
@@ -324,17 +327,28 @@ public final class Outbox implements Rows.Table, Shrinkable {
         address(appendResult.wrapAndApplyHeader(frame, 0, header).envelope(), row).reserved(backlog(matchIndex));
         appendResult.term(term).round(round).matchIndex(matchIndex).verifiedIndex(verifiedIndex)
             .prevLogIndex((diskLagNs & ~DECLINES_OFFERS) | (declinesOffers ? DECLINES_OFFERS : 0))
-            .lastLogIndex(0).checkIndex(checks.checkIndex()).stateHash(checks.stateHash()).success(BooleanType.YES)
-            .voter(bool(voter)).diskFull(bool(diskFull)).runsCount(0);
+            .lastLogIndex(0).success(BooleanType.YES).voter(bool(voter)).diskFull(bool(diskFull)).runsCount(0);
+        putCheck();
         send(row, Transport.CONTROL, appendResult.limit());
+    }
+
+    /**
+     * Reports the newest hash, or asks for a check by an index without a hash, which older leaders ignore. A member
+     * that has both takes turns, since its older hash may decide a disagreement.
+     */
+    private void putCheck() {
+        final boolean hasReport = checks.checkIndex() > 0 && !checks.lacksHash();
+        asksForCheck = !hasReport || (checks.askedIndex() > 0 && !asksForCheck);
+        appendResult.checkIndex(asksForCheck ? checks.askedIndex() : checks.checkIndex())
+            .stateHash(asksForCheck ? StateMachine.NO_HASH : checks.stateHash());
     }
 
     /** Tells the leader that {@code prevLogIndex} did not match. {@code runs} says where terms begin in this log. */
     public void appendRejection(int row, long term, long round, long prevLogIndex, long lastLogIndex, TermRuns runs) {
         address(appendResult.wrapAndApplyHeader(frame, 0, header).envelope(), row).reserved(backlog(lastLogIndex));
         appendResult.term(term).round(round).matchIndex(0).verifiedIndex(0).prevLogIndex(prevLogIndex)
-            .lastLogIndex(lastLogIndex).checkIndex(checks.checkIndex()).stateHash(checks.stateHash())
-            .success(BooleanType.NO).voter(bool(voter)).diskFull(bool(diskFull));
+            .lastLogIndex(lastLogIndex).success(BooleanType.NO).voter(bool(voter)).diskFull(bool(diskFull));
+        putCheck();
         final AppendResultEncoder.RunsEncoder group = appendResult.runsCount(runs.count());
         for (int i = 0; i < runs.count(); i++) {
             group.next().runTerm(runs.termOf(i)).firstIndex(runs.firstIndexOf(i));

@@ -2,6 +2,7 @@ package io.balsa.raft.internal.status;
 
 import java.util.Arrays;
 import java.util.Optional;
+import java.util.function.IntPredicate;
 import java.util.function.LongPredicate;
 import java.util.function.LongSupplier;
 
@@ -67,6 +68,11 @@ public final class StateChecks implements Rows.Table {
     private long verifiedIndex;
     /** The last entry that may have changed the state before this member had caught up. */
     private long replayedIndex = NEVER;
+    private boolean lacksHash;
+    /** The check that this member asks for, or 0. */
+    private long askedIndex;
+    /** The highest check that a peer has asked for since {@link #takeRequest}, or 0. */
+    private long requestedIndex;
     private boolean leading;
     /** The newest check at which this leader has found that the states differ, or 0. */
     private long mismatchIndex;
@@ -151,6 +157,37 @@ public final class StateChecks implements Rows.Table {
         return verifiedIndex > 0 && verifiedIndex >= replayedIndex;
     }
 
+    /** Returns whether the state machine gave no hash when it was last asked. */
+    public boolean lacksHash() {
+        return lacksHash;
+    }
+
+    /** Records whether the state machine has a hash. */
+    public void probed(long hash) {
+        lacksHash = hash == NO_HASH;
+    }
+
+    /** Asks whoever leads to reach the check at {@code index}. With 0, it stops asking. */
+    public void ask(long index) {
+        askedIndex = index;
+    }
+
+    public long askedIndex() {
+        return askedIndex;
+    }
+
+    /** Records that a peer asks for the check at {@code index}. */
+    public void requested(long index) {
+        requestedIndex = Math.max(requestedIndex, index);
+    }
+
+    /** Returns the highest check that a member, this one included, has asked for since the last call, or 0. */
+    public long takeRequest() {
+        final long index = Math.max(requestedIndex, askedIndex);
+        requestedIndex = 0;
+        return index;
+    }
+
     /** Returns whether this member must refuse commands and reads. */
     public boolean statesDiffer() {
         return mismatch.isPresent();
@@ -175,17 +212,34 @@ public final class StateChecks implements Rows.Table {
     }
 
     /**
+     * Ends a disagreement unless two running voters report different hashes. A leader without a hash calls it, since no
+     * check could clear a group whose machines are dropping their hash.
+     */
+    public void reviewWithoutHash(IntPredicate isSilent) {
+        for (long rest = voterRows.getAsLong(); rest != 0; rest &= rest - 1) {
+            final int row = Long.numberOfTrailingZeros(rest);
+            if (isSilent.test(row) || reportedHash[row] == NO_HASH) {
+                clear(row);
+            }
+        }
+        final int slot = slotOf(mismatchIndex);
+        hashes[slot * MEMBERS + SELF] = NO_HASH;
+        if (!hasDifferingVoters(slot)) {
+            endMismatch();
+        }
+    }
+
+    /**
      * Records the hash of this member's state after {@code index}.
      *
      * @throws RaftException when it differs from the agreed hash; this node must stop
      */
     public void computed(long index, long hash) {
+        probed(hash);
         if (hash != NO_HASH) {
             checkIndex = index;
             stateHash = hash;
             record(SELF, index, hash);
-        } else if (mismatchIndex > 0) {
-            endMismatch(); // no check could clear a group whose machines have dropped their hash
         }
     }
 

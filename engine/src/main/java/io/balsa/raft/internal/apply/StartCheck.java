@@ -1,0 +1,147 @@
+package io.balsa.raft.internal.apply;
+
+import java.util.OptionalLong;
+import java.util.function.BooleanSupplier;
+import java.util.function.Supplier;
+
+import io.balsa.raft.RaftConfig;
+import io.balsa.raft.core.RaftCore;
+import io.balsa.raft.internal.status.HashVersions;
+import io.balsa.raft.internal.status.StateChecks;
+
+/**
+ * Has this member's state compared once after its start, and keeps the member unready until then.
+ *
+ * <p>The check must follow the last change of the state that the member has caught up with. Where the log has no such
+ * check, the member asks its leader for a {@link FreshCheck}. Only the member knows of its start, so the request
+ * survives elections, and an election alone causes none.
+ */
+public final class StartCheck {
+    /** Bounds the unready time, in election timeouts. An older leader ignores the request. */
+    private static final int MAX_TIMEOUTS = 5;
+
+    private enum Step { FIND_LEADER, CATCH_UP, PROBE, COMPARE, DONE }
+
+    private final RaftCore core;
+    private final Applier<?> applier;
+    private final StateChecks checks;
+    private final Supplier<OptionalLong> leaderCommitIndex;
+    private final BooleanSupplier isAlone;
+    private final long timeoutNs;
+    private final boolean isWanted;
+
+    private Step step;
+    private boolean isAwaited;
+    /** The index to apply before the step ends: first the group's commit index, and then that of the check. */
+    private long dueIndex;
+    private long caughtUpNs;
+
+    /** @param leaderCommitIndex is empty while no leader is heard */
+    public StartCheck(RaftConfig config, RaftCore core, Applier<?> applier, StateChecks checks,
+                      Supplier<OptionalLong> leaderCommitIndex, BooleanSupplier isAlone, long nowNs) {
+        this.core = core;
+        this.applier = applier;
+        this.checks = checks;
+        this.leaderCommitIndex = leaderCommitIndex;
+        this.isAlone = isAlone;
+        timeoutNs = config.electionTimeout().toNanos();
+        final boolean founds = core.lastIndex() == 0 && core.isVoter() && core.isNamedVoter();
+        isWanted = config.stateHashEvery() > 0 && config.noOpPerTerm() && !founds;
+        isAwaited = isWanted;
+        step = config.stateHashEvery() > 0 ? Step.FIND_LEADER : Step.DONE;
+        caughtUpNs = nowNs;
+    }
+
+    /** Returns the index of the check that keeps this member unready, or 0. Once it is 0, it stays so. */
+    public long awaitedIndex() {
+        if (!isAwaited) {
+            return 0;
+        }
+        return step == Step.COMPARE ? dueIndex : checks.nextAfter(applier.appliedIndex());
+    }
+
+    /** Takes the steps that are due. Returns 1 if it has given the applier work, and otherwise 0. */
+    public int poll(long nowNs) {
+        if (step == Step.DONE) {
+            return 0;
+        }
+        if (step == Step.FIND_LEADER) {
+            findLeader(nowNs);
+        }
+        if (step == Step.CATCH_UP) {
+            caughtUpNs = nowNs;
+            if (applier.appliedIndex() >= dueIndex) {
+                onCaughtUp();
+                return step == Step.DONE ? 0 : 1;
+            }
+        }
+        if (step == Step.PROBE && !applier.isProbingHash()) {
+            awaitNextCheck();
+        }
+        if (nowNs - caughtUpNs >= MAX_TIMEOUTS * timeoutNs) {
+            isAwaited = false;
+        }
+        if (step == Step.COMPARE) {
+            compare(nowNs);
+        }
+        return 0;
+    }
+
+    /**
+     * A new leader knows the commit index only once it has committed an entry of its term. It may append none, so the
+     * wait also runs out while this member has applied all that it knows of.
+     */
+    private void findLeader(long nowNs) {
+        final OptionalLong commit = leaderCommitIndex.get();
+        if (commit.isPresent() && core.termAt(core.commitIndex()) == core.currentTerm()) {
+            dueIndex = commit.getAsLong();
+            step = Step.CATCH_UP;
+        } else if (applier.appliedIndex() < Math.max(commit.orElse(Long.MAX_VALUE), core.lastIndex())) {
+            caughtUpNs = nowNs;
+        }
+    }
+
+    private void onCaughtUp() {
+        final long changedIndex = Math.min(applier.changedIndex(), dueIndex);
+        checks.onCaughtUp(changedIndex);
+        if (!isWanted || changedIndex == 0 || isAlone.getAsBoolean()) {
+            end();
+        } else if (checks.checkIndex() >= changedIndex) {
+            dueIndex = checks.checkIndex();
+            step = Step.COMPARE;
+        } else {
+            dueIndex = checks.nextAfter(applier.appliedIndex());
+            applier.probeHash();
+            step = Step.PROBE;
+        }
+    }
+
+    private void awaitNextCheck() {
+        if (checks.lacksHash() || dueIndex - core.lastIndex() > FreshCheck.MAX_NO_OPS_FOR_START) {
+            end();
+        } else {
+            step = Step.COMPARE;
+        }
+    }
+
+    private void compare(long nowNs) {
+        if (applier.appliedIndex() < dueIndex) {
+            // Within the first timeout, a busy group reaches the check by itself.
+            checks.ask(nowNs - caughtUpNs >= timeoutNs && core.lastIndex() < dueIndex ? dueIndex : 0);
+        } else if (!isAwaited || checks.isVerifiedSinceStart() || isBeyondComparison()) {
+            end();
+        }
+    }
+
+    /** Returns whether a leader's snapshot has skipped the check, or the agreed hash has another version. */
+    private boolean isBeyondComparison() {
+        return checks.checkIndex() < dueIndex || (checks.agreedIndex() >= dueIndex
+            && !HashVersions.areComparable(checks.stateHash(), checks.agreedHash()));
+    }
+
+    private void end() {
+        checks.ask(0);
+        isAwaited = false;
+        step = Step.DONE;
+    }
+}
