@@ -54,6 +54,7 @@ final class AgentGroup {
     private final long[] applyNs;
     private final long[] applyTakesNs;
     private final TreeSet<Integer> members;
+    private final int logEntries;
     private final int maxCommandBytes;
     private final int windowBytes;
     private final long[] nowNs;
@@ -82,6 +83,7 @@ final class AgentGroup {
         applyNs = new long[nodes];
         applyTakesNs = new long[nodes];
         network = new Loopback(nodes, MAX_FRAME);
+        this.logEntries = logEntries;
         this.maxCommandBytes = maxCommandBytes;
         this.windowBytes = windowBytes;
         nowNs = new long[nodes];
@@ -103,6 +105,8 @@ final class AgentGroup {
             stateMachine, offLoop(id), new SplittableRandom(id), nowNs[id - 1],
             () -> applyNs[id - 1] += applyTakesNs[id - 1],
             Resources.ofOwn(Long.MAX_VALUE)));
+        // A ring overwrites its oldest entries, so a short one cannot take the no-ops of a check after a start.
+        parts(id).freshCheck.admitBy(noOps -> noOps < logEntries / 2);
         duties.put(id, new DutyCycle(parts(id)));
         return new RaftAgent<>(parts(id), duties.get(id));
     }

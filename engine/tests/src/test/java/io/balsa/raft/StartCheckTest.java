@@ -15,6 +15,7 @@ import java.util.function.UnaryOperator;
 
 import io.balsa.raft.internal.NodeReports;
 import io.balsa.raft.internal.host.NoOpBudget;
+import io.balsa.raft.spi.Levels;
 import io.balsa.raft.spi.StateMachine;
 import org.agrona.DirectBuffer;
 import org.junit.jupiter.api.Test;
@@ -80,7 +81,11 @@ class StartCheckTest {
             config -> change.apply(AgentGroup.MANUAL_SNAPSHOTS.apply(config).stateHashEvery(EVERY)));
         group.nodesMayStop();
         group.cyclesTake(1);
+        for (int id = 1; id <= nodes; id++) {
+            group.restarts(id, machines.apply(id), storage -> storage.reopenedAtLevel(Levels.newest()));
+        }
         group.elect(1);
+        group.runsFor(200);
     }
 
     private void foundWithCommands() {
@@ -138,6 +143,7 @@ class StartCheckTest {
     void aLearnerIsCheckedToo() {
         foundWithCommands();
         await(group.agent(1).change(Change.remove(3)));
+        await(group.agent(1).change(Change.addLearner(3, "")));
         group.runsFor(200);
         assertFalse(group.agent(3).status().voter());
         group.restarts(3, wrong());
@@ -221,7 +227,6 @@ class StartCheckTest {
     @Test
     void aGroupWithoutCommandsIsNotChecked() {
         found(3, id -> right(), config -> config);
-        group.runsFor(200);
         assertStartIsFree(right());
     }
 
