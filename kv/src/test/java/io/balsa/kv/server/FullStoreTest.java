@@ -16,8 +16,9 @@ final class FullStoreTest {
 
     @Test
     void noCommandAndNoStalledReaderExhaustsASmallHeap() throws Exception {
-        final Exit store =
-            Jvm.withFlags(FullStore.class, "-Xmx48m", "-XX:+UseG1GC", "-XX:+ExitOnOutOfMemoryError").run();
+        // The commands compute for minutes, so the optimizing compiler pays.
+        final Exit store = Jvm.withFlags(FullStore.class, "-Xmx48m", "-XX:+UseG1GC", "-XX:+ExitOnOutOfMemoryError",
+            "-XX:TieredStopAtLevel=4").run();
         final List<String> lines = store.lines();
         assertEquals(0, store.status(),
             () -> String.join("\n", lines.subList(Math.max(0, lines.size() - LINES_SHOWN), lines.size())));
