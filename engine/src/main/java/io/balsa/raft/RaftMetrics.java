@@ -87,7 +87,7 @@ public record RaftMetrics(RaftStatus status, long clockNs, long leaderContactNs,
          *
          * @param oldest the oldest version that its program knows
          * @param newest the newest version that its program knows
-         * @param stored the version of its snapshot or checkpoint, or else that of its log's first command
+         * @param stored the version of its snapshot or checkpoint, or 0 if it has neither
          */
         public record Member(int oldest, int newest, int stored) {
         }

@@ -72,7 +72,8 @@ final class CallParts<R> {
         passedOn = new ForwardedChanges(core, peers.links, peers.credentials, peers.outbox, heartbeatNs);
         changes = new Changes(core, configurations, identity.registrar, identity.upgrades, identity.versions,
             identity.missingVotes, transport, peers.addresses, log.maxCommandLength(), config.electionTimeout(), reads,
-            passedOn, waitedNs -> time.isEmpty() || time.get().precedeUpgrade(waitedNs));
+            passedOn, waitedNs -> time.isEmpty() || time.get().precedeUpgrade(waitedNs),
+            () -> time.isEmpty() || time.get().precedeRaise());
         peerChanges = new PeerChanges(core, peers.links, peers.outbox, changes);
     }
 }

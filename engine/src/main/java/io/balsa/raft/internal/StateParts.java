@@ -55,7 +55,7 @@ final class StateParts<R> {
             clock, config.applyBudget().toNanos(), config.heartbeatInterval().toNanos() / 2);
         sender = new SnapshotSender(peers.outbox, storage.snapshots(), snapshots, offLoop.new Lane(),
             peers.links, config.snapshotBytesPerSecond(), config.electionTimeout().toNanos(), log);
-        snapshots.nameMembersBy(configurations, startup.history);
+        snapshots.nameMembersBy(configurations);
         applier.call().passOver(config.passedOver());
         applier.call().warnAs(storage.groupName() + "-" + config.nodeId());
         applier.takeMembersFrom(index -> ((Members) configurations.at(index)).membership());

@@ -78,6 +78,7 @@ public final class Wiring<R> {
     final PeerParts peers;
     final StateParts<R> state;
     final IdentityParts identity;
+    final ReplayTrust trust;
     final CallParts<R> calls;
     /** Null where the state machine has no sessions. */
     final SessionParts<R> sessions;
@@ -128,6 +129,7 @@ public final class Wiring<R> {
 
         identity = new IdentityParts(config, storage, transport, startup, core, peers, state.snapshots::storedVersion,
             nowNs);
+        trust = new ReplayTrust(core, peers, startup, nowNs);
         calls = new CallParts<>(config, storage, transport, stateMachine, core, configurations, peers, state, identity,
             () -> this.nowNs, resources);
         effects.answerTo(calls.proposals, calls.reads);

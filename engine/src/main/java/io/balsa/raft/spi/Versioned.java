@@ -32,7 +32,8 @@ public interface Versioned {
      *
      * <p>If {@code from < to}, the group's version rises at this point of the log, possibly by several steps, and the
      * state machine may migrate its state. A new group rises from 0 before its first command, even if 0 is below
-     * {@link #oldestVersion}.
+     * {@link #oldestVersion}. A {@link Timed} state machine has been told the time of a raise, but no time precedes a
+     * founding. No command is applied until the migration returns.
      *
      * <p>If {@code from == to}, the state machine must only note the version. That call precedes the first command
      * or read, and each restore. A state on disk gets it after {@link OnDisk#open}.

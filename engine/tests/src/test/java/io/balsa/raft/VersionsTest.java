@@ -18,6 +18,7 @@ import java.util.Optional;
 import java.util.OptionalInt;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.UnaryOperator;
+import java.util.stream.IntStream;
 
 import io.balsa.raft.internal.NodeReports;
 import io.balsa.raft.spi.Codec;
@@ -30,6 +31,8 @@ import io.balsa.raft.spi.StorageException;
 import io.balsa.raft.spi.Versioned;
 import org.agrona.DirectBuffer;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Ships releases of a till, whose fee is 1 under version 0, 10 under version 1 and 100 under version 2. */
 class VersionsTest {
@@ -49,6 +52,7 @@ class VersionsTest {
         int version;
         long fees;
         boolean findsDiskFull;
+        boolean offersView = true;
 
         Till(int oldest, int newest) {
             this.oldest = oldest;
@@ -94,7 +98,7 @@ class VersionsTest {
         @Override
         public Optional<View> freeze() {
             final long frozen = fees;
-            return Optional.of(out -> {
+            return !offersView ? Optional.empty() : Optional.of(out -> {
                 if (findsDiskFull) {
                     throw new StorageException("the disk is full");
                 }
@@ -392,8 +396,140 @@ class VersionsTest {
         group.winsElection(1);
         assertEquals(BONUS + 10, pay(1), "the first command waits for the first membership");
         assertEquals(List.of("0>1"), tills[3].migrations);
-        assertEquals(0, group.agent(3).status().snapshots().taken());
+    }
+
+    private int storedAt(int id) {
+        return report(id).members().get(id).stored();
+    }
+
+    @ParameterizedTest
+    @ValueSource(ints = {1, 3})
+    void aNewGroupStoresItsVersionAtItsFoundingAndMigratesOnce(int founders) {
+        settings = config -> config.stateHashEvery(0);
+        found(0, IntStream.generate(() -> 1).limit(founders).toArray());
+        pay(1);
         assertEquals(OptionalInt.of(1), report(1).oldestStored());
+        deploy(founders, 1, 1);
+        assertEquals(List.of(), tills[founders].migrations);
+    }
+
+    @Test
+    void aFounderForWhichTheGroupHasWaitedStoresTheVersionAtOnce() {
+        settings = config -> config.stateHashEvery(0);
+        offerWithoutTheThirdFounder(1);
+        deploy(3, 1, 1);
+        group.runsFor(500);
+        assertEquals(OptionalInt.of(1), report(3).oldestStored());
+    }
+
+    /** Leaves directories as version 1.4.0 did: founded at version 1, with a command and without a snapshot. */
+    private void foundWithoutSnapshots(int... newest) {
+        startFounders(0, newest);
+        for (int id = 1; id <= newest.length; id++) {
+            tills[id].offersView = false;
+        }
+        group.elect(1);
+        assertEquals(BONUS + 10, pay(1));
+    }
+
+    @Test
+    void aMachineWithoutSnapshotsServesAndStoresNoVersion() {
+        foundWithoutSnapshots(1, 1, 1);
+        assertEquals(BONUS + 20, pay(1));
+        assertEquals(OptionalInt.of(0), report(1).oldestStored());
+        assertEquals(Optional.empty(), group.agent(1).status().snapshots().failure());
+        assertEquals(Optional.empty(), group.agent(1).status().quorumTrouble());
+    }
+
+    @Test
+    void aReplayedFoundingIsStoredOnceItsHashIsAgreed() {
+        foundWithoutSnapshots(1, 1, 1);
+        deploy(3, 1, 1, MemoryStorage::reopened);
+        tills[3].fees = 7; // a faulty release
+        group.runsFor(500);
+        pay(4);
+        assertTrue(group.failureOf(3).contains("differs"), group.failureOf(3));
+        assertEquals(Optional.empty(), group.snapshots(3).newest());
+        deploy(3, 1, 1);
+        assertFees(pay(4), 3);
+        group.runsUntil(() -> storedAt(3) == 1, "node 3 stores the version");
+    }
+
+    @ParameterizedTest
+    @ValueSource(ints = {0, 4})
+    void aLoneMemberStoresAReplayedFoundingAfterAnHour(int hashEvery) {
+        settings = config -> config.stateHashEvery(hashEvery);
+        foundWithoutSnapshots(1);
+        deploy(1, 1, 1);
+        group.elect(1);
+        pay(8);
+        group.cyclesTake(1_000);
+        group.runsFor(Duration.ofMinutes(59).toMillis());
+        assertEquals(0, storedAt(1));
+        group.runsFor(Duration.ofMinutes(2).toMillis());
+        assertEquals(1, storedAt(1));
+    }
+
+    @Test
+    void aFounderThatMissedTheFoundingAndARebuiltMemberDoubtTheirReplay() {
+        settings = config -> config.stateHashEvery(0);
+        startFounders(0, 1, 1, 1);
+        group.log(1).keepsAll = true;
+        group.log(3).room = RaftLog.Room.DISK_FULL;
+        group.winsElection(1);
+        pay(1);
+        group.log(3).room = RaftLog.Room.YES;
+        deploy(3, 1, 1);
+        deploy(2, 1, 1, directory -> directory.wipedAs(Storage.Standing.VOTE_LOST));
+        group.runsFor(2_000);
+        assertFees(BONUS + 10, 2, 3);
+        assertEquals(List.of(1, 0, 0), List.of(storedAt(1), storedAt(2), storedAt(3)));
+    }
+
+    @Test
+    void aRaiseIsStoredAtOnceThoughTheReplayIsInDoubt() {
+        settings = config -> config.stateHashEvery(0);
+        foundWithoutSnapshots(1);
+        deploy(1, 1, 2);
+        group.elect(1);
+        raise(1, 2);
+        assertEquals(2, storedAt(1));
+    }
+
+    @Test
+    void noVersionIsStoredWhileTheStatesDiffer() {
+        settings = config -> config.foundingVersion(0);
+        found(0, 1, 1);
+        tills[2].fees = 7;
+        AgentGroup.offer(group.agent(1), 4, 8);
+        group.runsFor(500);
+        raise(1, 1);
+        assertEquals(List.of(0, 0), List.of(storedAt(1), storedAt(2)));
+    }
+
+    @Test
+    void aStateOnDiskStoresItsFirstVersionWithACheckpoint() {
+        create(1);
+        group.restarts(1, new VersionedCounter(new DiskCounter.Database(), 1), MemoryStorage::foundedToday);
+        group.elect(1);
+        pay(1);
+        assertEquals(0, storedAt(1));
+        group.runsFor(5_500);
+        assertEquals(1, storedAt(1));
+        assertEquals(0, group.agent(1).status().snapshots().taken());
+    }
+
+    @Test
+    void aLearnerThatLacksTheVersionPreventsTheRaise() {
+        rollOut(1);
+        done(group.agent(1).change(Change.remove(3)));
+        deploy(3, 0, UNDECLARED, directory -> directory.wipedAs(Storage.Standing.JOINING));
+        assertInstanceOf(ChangeOutcome.Done.class, done(group.agent(1).change(Change.addLearner(3, ""))));
+        group.runsFor(1_000);
+        assertTrue(refusal(1, 1).contains("node 3 knows version 0 only"), refusal(1, 1));
+        deploy(3, 0, 1);
+        raise(1, 1);
+        assertFees(3 + BONUS, 1, 2, 3);
     }
 
     @Test

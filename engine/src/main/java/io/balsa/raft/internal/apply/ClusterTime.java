@@ -177,6 +177,11 @@ public final class ClusterTime {
         return elapsedMs() > 0 ? write(agreedMs) : !dateHasLeapt(agreedMs);
     }
 
+    /** Gives a migration the time that a command would get, and returns false if its raise must wait. */
+    public boolean precedeRaise() {
+        return core.takesCommands() && precedeCommands();
+    }
+
     /**
      * Writes the time of the wall clocks before the entry that raises the level to {@link Levels#MONOTONIC_TIME}. After
      * that entry the time no longer leaps to the date while a timer runs, so any lag that the time has there would

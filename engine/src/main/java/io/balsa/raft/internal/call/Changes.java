@@ -8,6 +8,7 @@ import java.util.Optional;
 import java.util.Queue;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.BooleanSupplier;
 import java.util.function.LongPredicate;
 import java.util.function.Predicate;
 
@@ -48,6 +49,8 @@ public final class Changes {
     private static final ChangeOutcome STOPPING = new ChangeOutcome.Refused(ChangeRefusals.STOPPING + "; ask another");
     /** Stands for the turn of a local caller's change, which may begin in any {@link #turn()}. */
     private static final long ANY_TURN = 0;
+    /** A raise waits this many election timeouts for its time entry. That outlasts a hand-over and missing clocks. */
+    private static final int TIMEOUTS_FOR_TIME = 4;
 
     private final RaftCore core;
     private final Configurations configurations;
@@ -56,6 +59,7 @@ public final class Changes {
     private final MemberVersions versions;
     private final MissingVotes missingVotes;
     private final LongPredicate precedeUpgrade;
+    private final BooleanSupplier precedeRaise;
     private final Transport transport;
     private final PeerAddresses addresses;
     private final int longestEntry;
@@ -86,7 +90,7 @@ public final class Changes {
         private ChangeFence fence;
         /** The time until which the change waits for silent founders. */
         private long foundersDeadlineNs = Long.MAX_VALUE;
-        /** Since when an upgrade has waited for the time to be written. */
+        /** Since when an upgrade or a raise has waited for the time to be written. */
         private long readyNs = Long.MAX_VALUE;
         /** When this leader first looked at the change. */
         private long askedNs = Long.MAX_VALUE;
@@ -103,11 +107,12 @@ public final class Changes {
      * @param longestEntry the greatest length of an entry that the log takes
      * @param precedeUpgrade takes the nanoseconds that an upgrade has waited, and writes the time entry that must
      *     precede the upgrade's entry; it returns false if the upgrade is to wait longer
+     * @param precedeRaise writes the time that a migration is to see; it returns false if the raise must wait
      */
     public Changes(RaftCore core, Configurations configurations, Registrar registrar, Upgrades upgrades,
                    MemberVersions versions, MissingVotes missingVotes, Transport transport, PeerAddresses addresses,
                    int longestEntry, Duration electionTimeout, Reads reads, ForwardedChanges forwarded,
-                   LongPredicate precedeUpgrade) {
+                   LongPredicate precedeUpgrade, BooleanSupplier precedeRaise) {
         this.versions = versions;
         this.electionTimeout = electionTimeout;
         this.reads = reads;
@@ -118,6 +123,7 @@ public final class Changes {
         this.upgrades = upgrades;
         this.missingVotes = missingVotes;
         this.precedeUpgrade = precedeUpgrade;
+        this.precedeRaise = precedeRaise;
         this.transport = transport;
         this.addresses = addresses;
         this.longestEntry = longestEntry;
@@ -361,9 +367,7 @@ public final class Changes {
             ChangeRefusals.AWAITS_FOUNDERS + ": start the newest program on all nodes, and ask again; if the group is"
                 + " at level 1 even then, upgrade it first");
         if (one.change.isRaise()) {
-            final Optional<String> refusal = versions.refuseRaise(one.change.member(), nowNs);
-            refuseIf(refusal.isPresent(), refusal.orElse(""));
-            write(one, new Members(newest.membership().withVersion(one.change.member())), nowNs);
+            beginRaise(one, newest, nowNs);
             return;
         }
         if (one.change.isPolicy()) {
@@ -392,6 +396,20 @@ public final class Changes {
         if (WantedAddress.checkFree(one.change, now, transport)
             && WantedAddress.checkLeader(one.change, core.leaderId(), transport)) {
             write(one, wanted, nowNs);
+        }
+    }
+
+    /** A raise without its time entry is refused, since the migration's timers would count from the last command. */
+    private void beginRaise(Asked one, Members newest, long nowNs) {
+        final Optional<String> refusal = versions.refuseRaise(one.change.member(), nowNs);
+        refuseIf(refusal.isPresent(), refusal.orElse(""));
+        one.readyNs = Math.min(one.readyNs, nowNs);
+        if (precedeRaise.getAsBoolean()) {
+            write(one, new Members(newest.membership().withVersion(one.change.member())), nowNs);
+        } else if (nowNs - one.readyNs >= TIMEOUTS_FOR_TIME * electionTimeout.toNanos()) {
+            throw new IllegalArgumentException(ChangeRefusals.VERSION_STAYS + newest.version() + ": "
+                + (core.statesDiffer() ? "the voters' states differ" : "commands are held up")
+                + ", so the leader cannot write the time for the migration; ask again once the group serves commands");
         }
     }
 

@@ -165,7 +165,7 @@ public final class MemberVersions {
                 && core.nextIndex(row) <= history.indexOfRaiseTo(range.oldest())) {
                 return Optional.of("node " + links.id(row) + ChangeRefusals.KNOWS + range + ", and waits for a snapshot"
                     + " of such a version, which this leader lacks. If none is being written, see why snapshots fail,"
-                    + " or start a release there that knows version " + stored.getAsInt());
+                    + " or start a release there that knows version " + Math.max(stored.getAsInt(), history.first()));
             }
         }
         return Optional.empty();

@@ -20,6 +20,7 @@ public final class PeerVersions implements Rows.Table {
     private static final int CLAIM_BYTES = 5 * Short.BYTES;
 
     private final @Nullable Claim[] claims = new Claim[Rows.MAX];
+    private final boolean[] wasAtVersionZero = new boolean[Rows.MAX];
 
     /**
      * Holds what a handshake says.
@@ -45,6 +46,7 @@ public final class PeerVersions implements Rows.Table {
     @Override
     public void clear(int row) {
         claims[row] = null;
+        wasAtVersionZero[row] = false;
     }
 
     /**
@@ -81,6 +83,12 @@ public final class PeerVersions implements Rows.Table {
 
     void onHello(int row, Claim claim) {
         claims[row] = claim;
+        wasAtVersionZero[row] |= claim.committed() == 0;
+    }
+
+    /** Returns whether any handshake of this peer to this process has named 0 as the committed version. */
+    public boolean wasHeardAtVersionZero(int row) {
+        return wasAtVersionZero[row];
     }
 
     /** Returns the claim of this peer's last handshake. Without one, the peer seems to know version 0 only. */

@@ -12,7 +12,6 @@ import io.balsa.raft.core.Configurations;
 import io.balsa.raft.internal.status.Members;
 import io.balsa.raft.internal.status.NodeEvents;
 import io.balsa.raft.internal.status.SnapshotMeters;
-import io.balsa.raft.internal.status.VersionHistory;
 import io.balsa.raft.internal.thread.OffLoop;
 import io.balsa.raft.shared.FileFailures;
 import io.balsa.raft.spi.BufferGrowth;
@@ -47,7 +46,6 @@ public final class Snapshots {
     private final NodeEvents events;
     private final SnapshotMeters meters = new SnapshotMeters();
     private Optional<Configurations> configurations = Optional.empty();
-    private VersionHistory versions = new VersionHistory();
     private final SnapshotRequests requests = new SnapshotRequests();
     private final HeldLog held = new HeldLog();
     private final WritingTurn turn = new WritingTurn();
@@ -125,15 +123,14 @@ public final class Snapshots {
     }
 
     /** Sets the configurations from which each later snapshot takes its membership. */
-    public void nameMembersBy(Configurations newestFirst, VersionHistory theirVersions) {
+    public void nameMembersBy(Configurations newestFirst) {
         configurations = Optional.of(newestFirst);
-        versions = theirVersions;
     }
 
-    /** Returns the version from which the next start would replay: that of the newest snapshot or forced mark. */
+    /** Returns the version of the newest snapshot or forced mark. Without either, a start migrates from 0. */
     public int storedVersion() {
         final long covered = coveredIndex();
-        return covered == 0 ? versions.first() : ((Members) configurations.orElseThrow().at(covered)).version();
+        return covered == 0 ? 0 : ((Members) configurations.orElseThrow().at(covered)).version();
     }
 
     private long coveredIndex() {

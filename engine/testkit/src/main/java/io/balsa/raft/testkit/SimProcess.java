@@ -12,6 +12,7 @@ import io.balsa.raft.RaftStatus;
 import io.balsa.raft.core.Role;
 import io.balsa.raft.spi.OnDisk;
 import io.balsa.raft.spi.RaftException;
+import io.balsa.raft.spi.RaftLog;
 import io.balsa.raft.spi.SnapshotStore.Snapshot;
 import io.balsa.raft.spi.StateMachine;
 import io.balsa.raft.spi.Storage;
@@ -329,7 +330,7 @@ final class SimProcess<R> implements StateMachine<R> {
     @Override
     public R apply(long index, long term, DirectBuffer command, int offset, int length) {
         final long content = Mix.bytes(command, offset, length);
-        world.beforeApply(node, lastApplied, index, term, content);
+        world.beforeApply(node, lastPassedBefore(index), index, term, content);
         versions.beforeCommand(log.memory().get(index), command, offset, length);
         final R reply = machine.apply(index, term, command, offset, length);
         lastApplied = index;
@@ -338,6 +339,19 @@ final class SimProcess<R> implements StateMachine<R> {
         timed().ifPresent(timed -> world.afterTimed(node, index, timed));
         spend(hosting.isPresent() ? hosting.get().commandNs(node.id()) : world.story().takeCommandNs(node));
         return reply;
+    }
+
+    /** Returns the last entry that needs no call any more. A release without the time skips another's time entries. */
+    private long lastPassedBefore(long index) {
+        long passed = lastApplied;
+        while (!(machine instanceof Timed) && passed + 1 < index) {
+            final LogEntry next = log.memory().get(passed + 1);
+            if (next != null && next.kind() == RaftLog.COMMAND) {
+                break;
+            }
+            passed++;
+        }
+        return passed;
     }
 
     /** Returns the hash for the checks. Releases may differ in their hashes, which the nodes compare where they can. */
@@ -391,7 +405,8 @@ final class SimProcess<R> implements StateMachine<R> {
         versions.beforeCall(entry);
         timed.onTime(index, millis);
         lastApplied = index;
-        world.onTime(node, index, millis, comparedHash());
+        final boolean awaitsVersion = timed.now() == 0 && versions.isBelowNewest();
+        world.onTime(node, index, millis, comparedHash(), awaitsVersion);
         compareState(index);
         world.afterTimed(node, index, timed);
     }

@@ -320,8 +320,12 @@ final class SimWorld<R> {
         });
     }
 
-    /** Takes the place of {@link #afterApply} for a time entry, and also checks its time. */
-    void onTime(SimNode<R> node, long index, long millis, long stateHash) {
+    /**
+     * Takes the place of {@link #afterApply} for a time entry, and also checks its time.
+     *
+     * @param awaitsVersion whether the machine ignores the time until a later version, so that it need not rise
+     */
+    void onTime(SimNode<R> node, long index, long millis, long stateHash, boolean awaitsVersion) {
         guarded(() -> {
             final LogEntry entry = log(node).get(index);
             timeAheadMs = Math.max(timeAheadMs, mostAheadMs(entry.configuration()));
@@ -329,7 +333,9 @@ final class SimWorld<R> {
                 + 3 * node.config().heartbeatInterval().toMillis()
                 + (TrueTime.isMonotonic(entry) ? trueTime.mostGainedMs() : 0);
             stateMachineSafety.afterApply(node.id(), index, entry.term(), entry.content(), stateHash, null);
-            timeSafety.onTime(node.id(), index, millis, latestMs);
+            if (!awaitsVersion) {
+                timeSafety.onTime(node.id(), index, millis, latestMs);
+            }
         });
     }
 

@@ -65,6 +65,10 @@ final class VersionWatch implements Versioned {
         machine.orElseThrow().onVersion(from, to);
     }
 
+    boolean isBelowNewest() {
+        return told < known.newest();
+    }
+
     /** Checks the version under which a command or a time entry is about to be applied. */
     void beforeCall(LogEntry entry) {
         if (entry.knowsVersion() && (told != entry.version() || ofState != told || !known.contains(told))) {

@@ -35,18 +35,23 @@ import org.junit.jupiter.params.provider.CsvSource;
  * <pre>
  * mvn -pl engine/tests -am verify -Dtest=UpgradeSeedsTest -Dseeds=10000 -Dseeds.first=1000000
  * </pre>
+ *
+ * <p>A third of the seeds have timers and hashes, and with {@code -Dseeds.timed=true} all do. Half of those that keep
+ * version 0 then ship {@link Holds}, whose second release adds the time.
  */
 @Tag("slow")
 class UpgradeSeedsTest {
     private static final int USUAL_SEEDS = 10;
     private static final int MAX_FAILURES = 20;
+    private static final boolean ALL_TIMED = Boolean.getBoolean("seeds.timed");
 
     private static Map<Count, Long> play(long seed) {
         final RandomGenerator random = new SplittableRandom(Mix.in(seed, 101));
         final boolean dropsVersionZero = random.nextInt(3) == 0;
         final boolean foundsAtZero = !dropsVersionZero && random.nextInt(8) == 0;
         final Simulation<Long> simulation = withFeatures(releases(random, dropsVersionZero), random)
-            .withReplay(one -> "mvn -q -pl engine/tests -am verify -Dtest=UpgradeSeedsTest -Dseed=" + one);
+            .withReplay(one -> "mvn -q -pl engine/tests -am verify -Dtest=UpgradeSeedsTest -Dseed=" + one
+                + (ALL_TIMED ? " -Dseeds.timed=true" : ""));
         final boolean isReplay = Long.getLong("seed", -1) == seed;
         // Only a leader that keeps its log from before a raise could send that to a member without the old rules.
         final boolean keepsLog = random.nextInt(4) < (dropsVersionZero ? 3 : 1);
@@ -68,7 +73,13 @@ class UpgradeSeedsTest {
     }
 
     private static Simulation<Long> releases(RandomGenerator random, boolean dropsVersionZero) {
-        final BiFunction<Integer, Integer, Tolls> tolls = random.nextInt(3) == 0 ? Tolls.WithTime::new : Tolls::new;
+        if (ALL_TIMED && !dropsVersionZero && random.nextBoolean()) {
+            final boolean countsLifetimes = random.nextBoolean();
+            return Simulation.of(() -> new Holds.Expiring(countsLifetimes), Tolls.commandsUpTo(0))
+                .withUpgradeFrom(Holds::new);
+        }
+        final BiFunction<Integer, Integer, Tolls> tolls =
+            random.nextInt(3) == 0 || ALL_TIMED ? Tolls.WithTime::new : Tolls::new;
         final Simulation<Long> newest = dropsVersionZero
             ? Simulation.of(() -> tolls.apply(1, 2), Tolls.commandsUpTo(2)).withUpgradeFrom(() -> tolls.apply(0, 1))
             : Simulation.of(() -> tolls.apply(0, 1), Tolls.commandsUpTo(1));

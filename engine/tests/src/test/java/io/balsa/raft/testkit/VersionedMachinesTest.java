@@ -86,6 +86,22 @@ class VersionedMachinesTest {
     }
 
     @Test
+    void aReleaseThatAddsTheTimePasses() {
+        play(Simulation.of(() -> new Holds.Expiring(true), Tolls.commandsUpTo(0)).withGroupSizes(3)
+            .withUpgradeFrom(Holds::new), 3);
+    }
+
+    @Test
+    void aMachineThatIgnoresTheTimeUnderItsNewestVersionFails() {
+        assertFinds(Simulation.of(() -> new Holds.Expiring(true) {
+            @Override
+            public void onTime(long index, long millis) {
+                ends.clear();
+            }
+        }, Tolls.commandsUpTo(0)).withGroupSizes(3), "is told the time");
+    }
+
+    @Test
     void oneReleaseRunsWithOrWithoutVersionZero() {
         play(of(() -> new Tolls.WithTime(0, 1)).withSessions(Codec.LONG).with(Simulation.Feature.STREAMS));
         play(of(() -> new Tolls(1, 2)).with(Simulation.Feature.STATE_ON_DISK));
