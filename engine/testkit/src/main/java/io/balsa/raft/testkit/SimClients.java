@@ -338,7 +338,7 @@ final class SimClients<R> {
         public void onReadable(long readIndex) {
             answerLater("readable ", readIndex);
             world.onCommitted(node, readIndex);
-            reads.onReadable(node.id(), readIndex, floor, process.lastApplied(), process.log());
+            reads.onReadable(node.id(), readIndex, floor, process.lastPassedBefore(readIndex + 1), process.log());
             readable++;
         }
 

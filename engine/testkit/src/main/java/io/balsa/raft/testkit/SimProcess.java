@@ -342,7 +342,7 @@ final class SimProcess<R> implements StateMachine<R> {
     }
 
     /** Returns the last entry that needs no call any more. A release without the time skips another's time entries. */
-    private long lastPassedBefore(long index) {
+    long lastPassedBefore(long index) {
         long passed = lastApplied;
         while (!(machine instanceof Timed) && passed + 1 < index) {
             final LogEntry next = log.memory().get(passed + 1);
