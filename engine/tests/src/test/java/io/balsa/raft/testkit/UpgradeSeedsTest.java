@@ -46,12 +46,16 @@ class UpgradeSeedsTest {
     private static final boolean ALL_TIMED = Boolean.getBoolean("seeds.timed");
 
     private static Map<Count, Long> play(long seed) {
+        return play(seed, ALL_TIMED);
+    }
+
+    private static Map<Count, Long> play(long seed, boolean isTimed) {
         final RandomGenerator random = new SplittableRandom(Mix.in(seed, 101));
         final boolean dropsVersionZero = random.nextInt(3) == 0;
         final boolean foundsAtZero = !dropsVersionZero && random.nextInt(8) == 0;
-        final Simulation<Long> simulation = withFeatures(releases(random, dropsVersionZero), random)
+        final Simulation<Long> simulation = withFeatures(releases(random, dropsVersionZero, isTimed), random)
             .withReplay(one -> "mvn -q -pl engine/tests -am verify -Dtest=UpgradeSeedsTest -Dseed=" + one
-                + (ALL_TIMED ? " -Dseeds.timed=true" : ""));
+                + (isTimed ? " -Dseeds.timed=true" : ""));
         final boolean isReplay = Long.getLong("seed", -1) == seed;
         // Only a leader that keeps its log from before a raise could send that to a member without the old rules.
         final boolean keepsLog = random.nextInt(4) < (dropsVersionZero ? 3 : 1);
@@ -72,14 +76,14 @@ class UpgradeSeedsTest {
         return cluster.releases().orElseThrow().counts();
     }
 
-    private static Simulation<Long> releases(RandomGenerator random, boolean dropsVersionZero) {
-        if (ALL_TIMED && !dropsVersionZero && random.nextBoolean()) {
+    private static Simulation<Long> releases(RandomGenerator random, boolean dropsVersionZero, boolean isTimed) {
+        if (isTimed && !dropsVersionZero && random.nextBoolean()) {
             final boolean countsLifetimes = random.nextBoolean();
             return Simulation.of(() -> new Holds.Expiring(countsLifetimes), Tolls.commandsUpTo(0))
                 .withUpgradeFrom(Holds::new);
         }
         final BiFunction<Integer, Integer, Tolls> tolls =
-            random.nextInt(3) == 0 || ALL_TIMED ? Tolls.WithTime::new : Tolls::new;
+            random.nextInt(3) == 0 || isTimed ? Tolls.WithTime::new : Tolls::new;
         final Simulation<Long> newest = dropsVersionZero
             ? Simulation.of(() -> tolls.apply(1, 2), Tolls.commandsUpTo(2)).withUpgradeFrom(() -> tolls.apply(0, 1))
             : Simulation.of(() -> tolls.apply(0, 1), Tolls.commandsUpTo(1));
@@ -147,5 +151,14 @@ class UpgradeSeedsTest {
         """)
     void aSeedThatFoundAFaultHolds(long seed, String fault) {
         assertDoesNotThrow(() -> play(seed), fault);
+    }
+
+    @ParameterizedTest(name = "timed seed {0} once found: {1}")
+    @CsvSource(delimiter = '|', textBlock = """
+        7000011 | under a memory quorum, a leader slept before it counted the raise that it had appended
+        7000326 | the check of reads expected a release without the time to apply a time entry
+        """)
+    void aTimedSeedThatFoundAFaultHolds(long seed, String fault) {
+        assertDoesNotThrow(() -> play(seed, true), fault);
     }
 }

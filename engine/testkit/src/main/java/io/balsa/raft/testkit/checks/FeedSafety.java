@@ -29,7 +29,8 @@ public final class FeedSafety {
             && (next.index() > appliedIndex || !hasTerm(next)))) {
             throw new Violation(feed + "names term " + next.term() + " and has applied " + appliedIndex);
         }
-        final Iterator<Feed.Entry<byte[]>> entries = batch.entries().iterator();
+        final Iterator<Feed.Entry<byte[]>> entries =
+            batch.entries().stream().filter(entry -> !isSkippedTime(entry)).iterator();
         for (long index = from.index() + 1; index <= next.index(); index++) {
             if (applied.hasCallAt(index)) {
                 final Feed.Entry<byte[]> entry = entries.hasNext() ? entries.next() : null;
@@ -41,6 +42,12 @@ public final class FeedSafety {
         if (entries.hasNext()) {
             throw new Violation(feed + "has " + entries.next() + ", which no state machine was given");
         }
+    }
+
+    /** Returns whether this is a time entry that only releases without the time have passed so far. */
+    private boolean isSkippedTime(Feed.Entry<byte[]> entry) {
+        return entry instanceof Feed.Time && !applied.hasCallAt(entry.index())
+            && (entry.index() > committed.lastIndex() || isAsApplied(entry));
     }
 
     /** Accepts a position beyond {@link #committed}, which may lag by entries that reach no state machine. */
