@@ -52,7 +52,8 @@ public interface StateMachine<R extends @Nullable Object> {
      * different, as far as 64 bits go, for different ones. The members compare theirs now and then, at the same index,
      * and one that differs from a majority stops, which exposes nondeterminism. The node calls this method between two
      * commands, under the same rules as {@link #apply}. It must be cheap, so update the digest incrementally.
-     * {@link StateHash} computes such digests.
+     * {@link StateHash} computes such digests. Never use {@code hashCode()}: that of an enum or array, and of a record
+     * or collection that holds one, differs between processes.
      *
      * @return the digest, or {@link #NO_HASH}: then the states are not compared
      */

@@ -23,6 +23,7 @@ final class HistoryReplay {
 
     private final String name;
     private final String advice;
+    private final String adviceForHash;
     private final HistoryFile history;
     private final Supplier<HistoryMachine<?>> machines;
     /** The version and the state that the history has reached. */
@@ -41,6 +42,8 @@ final class HistoryReplay {
     HistoryReplay(String name, String advice, HistoryFile history, Supplier<HistoryMachine<?>> machines) {
         this.name = name;
         this.advice = advice;
+        adviceForHash = "if stateHash uses hashCode(), which can differ between processes, use StateHash.of instead;"
+            + " raise stateHashVersion with each change of stateHash; otherwise " + advice;
         this.history = history;
         this.machines = machines;
     }
@@ -131,7 +134,8 @@ final class HistoryReplay {
 
     private void replay(HistoryMachine<?> machine, Step step, long index, String where) {
         final Call call = step.call();
-        require(() -> describe(call, machine) + where, advice, () -> {
+        final Supplier<String> what = () -> describe(call, machine) + where;
+        require(what, advice, () -> {
             if (call.kind() == Kind.COMMAND && !machine.versions.allows(version, call.command().orElseThrow())) {
                 return Optional.of("is now taken for a command of a later version");
             }
@@ -139,16 +143,19 @@ final class HistoryReplay {
             return difference.isPresent() ? Optional.of("has another reply: " + difference.get())
                 : compareState(machine, step);
         });
+        require(what, adviceForHash, () -> compareHash(machine, step));
     }
 
     private void restore(HistoryMachine<?> machine, Step step) {
-        require(() -> "the restore of the state after " + nameOf(step.call()), advice, () -> {
+        final Supplier<String> what = () -> "the restore of the state after " + nameOf(step.call());
+        require(what, advice, () -> {
             if (step.state().isEmpty()) {
                 return Optional.of("is impossible, since the recorded machine had no snapshots");
             }
             machine.restore(version, state);
             return compareState(machine, step);
         });
+        require(what, adviceForHash, () -> compareHash(machine, step));
     }
 
     private Optional<String> compareState(HistoryMachine<?> machine, Step step) throws IOException {
@@ -161,6 +168,10 @@ final class HistoryReplay {
         if (machine.wakeAt() != step.wakeAt()) {
             return Optional.of("leaves its next timer at " + machine.wakeAt() + " in place of " + step.wakeAt());
         }
+        return Optional.empty();
+    }
+
+    private Optional<String> compareHash(HistoryMachine<?> machine, Step step) {
         final long hash = machine.machine.stateHash();
         final boolean isComparable = hash != StateMachine.NO_HASH && step.stateHash() != StateMachine.NO_HASH
             && machine.machine.stateHashVersion() == history.hashVersion();

@@ -156,7 +156,8 @@ class RecordedHistoryTest {
             }
         }
         of(() -> new Rehashed(1)).replay(FORMAT_1);
-        assertFinds(FORMAT_1, () -> new Rehashed(0), "another stateHash under the same stateHashVersion");
+        assertFinds(FORMAT_1, () -> new Rehashed(0),
+            "another stateHash under the same stateHashVersion; if stateHash uses hashCode()");
     }
 
     @Test
