@@ -98,8 +98,8 @@ public final class MarkedState {
         if (digests.contradicts(hash, mark.stateHash())) {
             throw contradiction(mark, "its digest is " + Long.toHexString(hash) + ", not "
                 + Long.toHexString(mark.stateHash()),
-                "raise stateHashVersion if stateHash was changed; or else commit"
-                    + " only in checkpoint");
+                "if stateHash has changed or differs between processes, correct it and raise stateHashVersion, since"
+                    + " stateHashEvery(0) leaves this check on; otherwise commit only in checkpoint");
         }
         if (machine instanceof Timed && time() != mark.time()) {
             throw contradiction(mark, "its time is " + time() + ", not " + mark.time(),
@@ -127,7 +127,8 @@ public final class MarkedState {
      */
     private static LogCorruptException contradiction(StateMark mark, String finding, String cure) {
         return new LogCorruptException("the state on disk is not the one after entry " + mark.index() + " (" + finding
-            + "): " + cure + ", delete the state, and " + REBUILD);
+            + "): " + cure + ". If the state is wrong and a majority serves without this node, delete the state, and "
+            + REBUILD);
     }
 
     private void readSessions(InputStream table) throws IOException {

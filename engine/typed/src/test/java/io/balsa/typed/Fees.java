@@ -1,0 +1,105 @@
+package io.balsa.typed;
+
+import java.io.DataInputStream;
+import java.io.DataOutputStream;
+import java.io.IOException;
+import java.io.InputStream;
+import java.util.Optional;
+import java.util.concurrent.atomic.AtomicReference;
+
+import io.balsa.raft.spi.StateHash;
+import io.balsa.raft.spi.StateMachine;
+import io.balsa.typed.Sum.Add;
+import io.balsa.typed.Sum.Commit;
+
+/** Sums up fees in memory or on disk, with the faults of a {@link Program}. */
+abstract class Fees<S> implements TypedMachine<Add, Long, S> {
+    /**
+     * Describes what a process computes.
+     *
+     * @param rate the fee for an amount of 1
+     * @param salt enters the hash once there are fees, as the {@code hashCode()} of an enum would
+     */
+    record Program(long rate, long salt, int hashVersion) {
+        static final Program RIGHT = new Program(1, 0, 0);
+    }
+
+    private final Program program;
+    volatile long total;
+
+    private Fees(Program program) {
+        this.program = program;
+    }
+
+    @Override
+    public Long apply(Add add) {
+        final long raised = total + add.amount() * program.rate();
+        total = raised;
+        return raised;
+    }
+
+    @Override
+    public long stateHash() {
+        return StateHash.of(total, total * program.salt());
+    }
+
+    @Override
+    public int stateHashVersion() {
+        return program.hashVersion();
+    }
+
+    static final class InMemory extends Fees<Long> {
+        InMemory(Program program) {
+            super(program);
+        }
+
+        @Override
+        public Long snapshot() {
+            return total;
+        }
+
+        @Override
+        public void restore(Long state) {
+            total = state;
+        }
+    }
+
+    static final class InDatabase extends Fees<byte[]> implements TypedOnDisk<Add, Long> {
+        private final AtomicReference<Commit> database;
+
+        InDatabase(Program program, AtomicReference<Commit> database) {
+            super(program);
+            this.database = database;
+        }
+
+        @Override
+        public Optional<byte[]> open() {
+            final Commit last = database.get();
+            total = last.sum();
+            return last.mark();
+        }
+
+        @Override
+        public Force checkpoint(byte[] mark) {
+            database.set(new Commit(Optional.of(mark), total));
+            return () -> {};
+        }
+
+        @Override
+        public void clear() {
+            total = 0;
+            database.set(Commit.EMPTY);
+        }
+
+        @Override
+        public StateMachine.View freeze() {
+            final long frozen = total;
+            return out -> new DataOutputStream(out).writeLong(frozen);
+        }
+
+        @Override
+        public void restore(InputStream state) throws IOException {
+            total = new DataInputStream(state).readLong();
+        }
+    }
+}
