@@ -108,7 +108,7 @@ final class EntryCheck {
      * Returns the exception that reports a damaged command in the entry at {@code index}; {@code cause} may be null.
      */
     static IllegalStateException damaged(long index, Exception cause) {
-        return new IllegalStateException("entry " + index + " holds a damaged command; rebuild this node, or "
-            + "restore a backup if all nodes stop here", cause);
+        return new IllegalStateException("entry " + index + " holds a damaged command; move this node's directory "
+            + "away and rebuild it, or restore a backup if all nodes stop here", cause);
     }
 }

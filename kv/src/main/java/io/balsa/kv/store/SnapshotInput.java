@@ -24,7 +24,8 @@ final class SnapshotInput {
     private static final int FIRST_BYTES = 256;
     /** An array is at most this many times as long as what was read so far. */
     private static final int GROWTH = 16;
-    private static final String REMEDY = "; restore another snapshot, or this one from a sound copy";
+    private static final String REMEDY =
+        "; move the node's directory away and rebuild it, or restore another backup if no node can read this state";
 
     private final InputStream in;
     private byte[] buffer = new byte[FIRST_BYTES];

@@ -52,7 +52,7 @@ final class JobsSnapshot {
     private static final int FORMAT = 1;
     private static final int FORMAT_WITH_PLANS = 2;
     private static final int FORMAT_WITH_NAMES_ONCE = 3;
-    private static final String DAMAGED = "; it is damaged, rebuild this node from its peers";
+    private static final String DAMAGED = "; it is damaged, so move this node's directory away and rebuild it";
 
     private JobsSnapshot() {
     }

@@ -195,8 +195,8 @@ public final class QuorumTrouble implements Rows.Table {
         if (stranger != NO_STRANGER && isRivalFounder) {
             return Optional.of("node " + stranger + " has founded this group in another directory than this node's log "
                 + "names for it: this node does not follow it, and keeps its data. Stop the nodes that were wiped and "
-                + "bootstrapped again, and rebuild them; if they are a majority, stop all and rescue this "
-                + "directory's data");
+                + "bootstrapped again, move their directories away, and rebuild them; if they are a majority, stop "
+                + "all and rescue this directory's data");
         }
         if (stranger != NO_STRANGER) {
             return Optional.of("node " + stranger + " takes this node for a member of its group, but is not among the "
