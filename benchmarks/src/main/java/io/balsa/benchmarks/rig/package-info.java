@@ -69,7 +69,11 @@
  * {@code TypedNode.stream()} at the leader, and for {@code followerstream} at a follower.
  * <li>{@code jgroupstyped} and {@code jgroupsstream} give jgroups-raft the records, codec, state machine and way of
  * waiting of those two. It is spared sessions and timeouts, and its replies are eight plain bytes. The column "same
- * work" compares these pairs, and {@code balsa} with {@code jgroups}.
+ * work" compares these pairs, and {@code balsa} with {@code jgroups}. {@code jgroupszgc} is {@code jgroupstyped} with
+ * generational ZGC.
+ * <li>With {@code --keys}, each member of a typed system starts with so many keys in a {@code TreePMap}, and each
+ * command updates one at random. Collections are then rare and long, so give an open loop a minute or more, and check
+ * the report's count of safepoints.
  * <li>The system {@code batched} is {@code balsa} with the {@code batchInterval} of {@code --batch-ms}. Compare their
  * flushes and p99 with {@code rig --systems balsa,batched --rates 10000}.
  * <li>The system {@code client} calls {@code submitAsync} of one stream, with a client key. After each loop with one

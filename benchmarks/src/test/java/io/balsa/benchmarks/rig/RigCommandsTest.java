@@ -47,6 +47,14 @@ final class RigCommandsTest {
     }
 
     @Test
+    void keysSelectTheTypedSystemsAndOneSize() {
+        final Plan plan = Plan.parse(words("--quick --keys 1000000"));
+        assertEquals(1_000_000, plan.keys());
+        assertEquals(List.of(Contender.TYPED, Contender.JGROUPSTYPED), plan.systems());
+        assertEquals(List.of(64), plan.sizes());
+    }
+
+    @Test
     void optionsReplaceTheDefaultsOfTheirBenchmark() {
         final OverloadPlan.Loads plan = new OverloadPlan.Loads();
         OptionParser.parse(plan, words("--ways query,query --timeout 0.5"));
@@ -78,7 +86,8 @@ final class RigCommandsTest {
         "--baseline=,--baseline needs", "groups --baseline=,--baseline needs", "queries 0,ROUNDS",
         "--disk-us 0,--disk-us", "--stalls leader,needs --disk-us", "--disk-us 9 --stall-ms 5,needs --stalls",
         "--apply-ms NaN,--apply-ms", "--apply-ms 1 --layout sockets,--layout", "--disk-us 9 --systems etcd,etcd",
-        "--kill-timeouts long,--kill-timeouts",
+        "--kill-timeouts long,--kill-timeouts", "--keys 0,--keys", "--keys 9 --systems ratis,ratis",
+        "--keys 9 --trim 1,--trim", "--keys 9 --layout sockets,--layout", "--keys 9 --layout hosts,--keys",
         "--disk-us 9 --kills 1,--kills", "--disk-us 9 --durability memory,forced", "--apply-ms 2 --rates 500,keep up",
         "--disk-us 9 --stalls all --rates 50,between two calls"})
     void aMistakeIsRefusedInOneLineThatNamesIt(String line, String named) {

@@ -42,6 +42,7 @@ public enum Contender {
         + "its reads wait for no follower, so they never count as best"),
     JGROUPSTYPED("jgroups-raft, typed, blocking", "as jgroups-raft, with the codec, state machine and virtual threads "
         + "of Balsa's typed submit; without sessions or timeouts"),
+    JGROUPSZGC("jgroups-raft, typed, ZGC", "as the typed and blocking jgroups-raft, with generational ZGC"),
     JGROUPSSTREAM("jgroups-raft, typed, one thread", "as jgroups-raft, with the codec, state machine and futures of "
         + "Balsa's typed stream; without sessions or timeouts"),
     AERON("Aeron Cluster 1.51.0", "archive and consensus module at file sync level 1 (memory: 0), SHARED threading, "
@@ -81,7 +82,7 @@ public enum Contender {
 
     /** Returns the options that its JVMs need on the JDK {@code release}. Before 23, ZGC has generations on request. */
     public List<String> jvmOptions(int release) {
-        if (this != TYPEDZGC) {
+        if (this != TYPEDZGC && this != JGROUPSZGC) {
             return List.of();
         }
         return release < 23 ? List.of("-XX:+UseZGC", "-XX:+ZGenerational") : List.of("-XX:+UseZGC");
@@ -101,8 +102,13 @@ public enum Contender {
         return isBalsa() || isTypedPeer() || this == JGROUPS || this == CLIENT;
     }
 
+    /** Tells whether its state is the typed map, whose size {@code --keys} sets. */
+    public boolean takesKeys() {
+        return family() != JGROUPS;
+    }
+
     private boolean isTypedPeer() {
-        return this == JGROUPSTYPED || this == JGROUPSSTREAM;
+        return this == JGROUPSTYPED || this == JGROUPSZGC || this == JGROUPSSTREAM;
     }
 
     /** Returns the row of jgroups-raft that has the same commands, state machine and way of waiting. */
@@ -118,7 +124,7 @@ public enum Contender {
     /** Returns the system that stands for all with the same kind of commands and way of waiting. */
     public Contender family() {
         return switch (this) {
-            case TYPED, TYPEDCALLS, TYPEDZGC, JGROUPSTYPED -> JGROUPSTYPED;
+            case TYPED, TYPEDCALLS, TYPEDZGC, JGROUPSTYPED, JGROUPSZGC -> JGROUPSTYPED;
             case STREAM, FOLLOWERSTREAM, JGROUPSSTREAM -> JGROUPSSTREAM;
             default -> JGROUPS;
         };
@@ -136,7 +142,7 @@ public enum Contender {
     /** Tells whether it is measured only where the command line names it. */
     public boolean isOptional() {
         return this == TCP || this == CALLS || this == BATCHED || this == CLIENT || this == RATISCLIENT
-            || this == FOLLOWERSTREAM || this == TYPEDCALLS || this == TYPEDZGC || isOtherLoad();
+            || this == FOLLOWERSTREAM || this == TYPEDCALLS || this == TYPEDZGC || this == JGROUPSZGC || isOtherLoad();
     }
 
     /** Whether its nodes take operations in their own process; else they come through the system's own client. */
@@ -195,7 +201,7 @@ public enum Contender {
             case BALSA -> layout != Layout.SOCKETS || forced;
             case SEALED, CALLS, SOFAJRAFT -> layout != Layout.SOCKETS;
             case BATCHED -> layout != Layout.SOCKETS && forced;
-            case TYPED, TYPEDCALLS, TYPEDZGC, STREAM, JGROUPS, JGROUPSTYPED, JGROUPSSTREAM, AERON, RATIS ->
+            case TYPED, TYPEDCALLS, TYPEDZGC, STREAM, JGROUPS, JGROUPSTYPED, JGROUPSZGC, JGROUPSSTREAM, AERON, RATIS ->
                 layout == Layout.JVM || layout == Layout.PROCESSES;
         };
     }
@@ -228,7 +234,7 @@ public enum Contender {
     private Subject subject(Layout layout, Setting setting, Nodes nodes) {
         return switch (this) {
             case BALSA, TYPED, STREAM, SEALED, CALLS, BATCHED, JGROUPS, JGROUPSTYPED, JGROUPSSTREAM, SOFAJRAFT, RATIS,
-                TYPEDCALLS, TYPEDZGC -> new GateSubject(nodes, false);
+                TYPEDCALLS, TYPEDZGC, JGROUPSZGC -> new GateSubject(nodes, false);
             case FOLLOWERSTREAM -> throw new IllegalArgumentException(this + " is measured in one JVM");
             case CLIENT -> new ClientSubject(nodes);
             case RATISCLIENT -> new RatisClientSubject(nodes);
@@ -254,7 +260,8 @@ public enum Contender {
             case TYPED, TYPEDCALLS, TYPEDZGC -> new TypedMember(id, setting, answers, false, log);
             case STREAM, FOLLOWERSTREAM -> new TypedMember(id, setting, answers, true, log);
             case JGROUPS -> new JgroupsMember(id, setting, answers);
-            case JGROUPSTYPED, JGROUPSSTREAM -> new TypedJgroupsMember(id, setting, answers, this == JGROUPSSTREAM);
+            case JGROUPSTYPED, JGROUPSZGC, JGROUPSSTREAM ->
+                new TypedJgroupsMember(id, setting, answers, this == JGROUPSSTREAM);
             case SOFAJRAFT -> new SofaJraftMember(id, setting, answers);
             case RATIS -> new RatisMember(id, setting, answers);
             case CLIENT, RATISCLIENT, AERON, ETCD, REDIS, FOLLOWER, COUNTER, SCRIPT, FILES, MAPPED, UDP, TCP ->
@@ -269,8 +276,8 @@ public enum Contender {
             case RATISCLIENT -> RatisMember.forClients(id, setting);
             case AERON -> new AeronClusterNode(id, setting, layout);
             case BALSA, TYPED, STREAM, SEALED, CALLS, BATCHED, JGROUPS, JGROUPSTYPED, JGROUPSSTREAM, SOFAJRAFT, RATIS,
-                TYPEDCALLS, TYPEDZGC, FOLLOWERSTREAM, ETCD, REDIS, FOLLOWER, COUNTER, SCRIPT, FILES, MAPPED, UDP, TCP ->
-                throw new IllegalArgumentException(this + " is not started so");
+                TYPEDCALLS, TYPEDZGC, JGROUPSZGC, FOLLOWERSTREAM, ETCD, REDIS, FOLLOWER, COUNTER, SCRIPT, FILES, MAPPED,
+                UDP, TCP -> throw new IllegalArgumentException(this + " is not started so");
         };
     }
 

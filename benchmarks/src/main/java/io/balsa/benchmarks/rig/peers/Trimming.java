@@ -22,7 +22,7 @@ public final class Trimming {
         return switch (system) {
             case BALSA, TYPED, TYPEDCALLS, TYPEDZGC, STREAM, FOLLOWERSTREAM, SEALED, CALLS, BATCHED, CLIENT ->
                 "keeps " + (BalsaMember.KEPT_BYTES >> 20) + " MiB";
-            case JGROUPS, JGROUPSTYPED, JGROUPSSTREAM -> "cuts its one file at the commit index";
+            case JGROUPS, JGROUPSTYPED, JGROUPSZGC, JGROUPSSTREAM -> "cuts its one file at the commit index";
             case AERON -> "purges the archive's segments before the snapshot";
             case SOFAJRAFT -> "keeps the log since the last snapshot but one";
             case RATIS, RATISCLIENT -> "purges the segments that all members have committed";

@@ -3,14 +3,17 @@ package io.balsa.benchmarks.rig.peers;
 import java.nio.charset.StandardCharsets;
 import java.util.Map;
 import java.util.TreeMap;
+import java.util.concurrent.ThreadLocalRandom;
 import java.util.function.LongConsumer;
 
 import io.balsa.benchmarks.rig.load.Command;
 import io.balsa.typed.TypedMachine;
+import org.pcollections.TreePMap;
 
 /** Keeps the replicated map of all typed rows, so that Balsa and its peer do the same work. */
 final class TypedMap implements TypedMachine<TypedMap.Change, Long, TypedMap.State> {
-    private Map<Long, String> values = new TreeMap<>();
+    /** With {@code --keys} this is a persistent map, which a snapshot need not copy. */
+    private Map<Long, String> values;
     private final LongConsumer applied;
     private long count;
 
@@ -20,7 +23,12 @@ final class TypedMap implements TypedMachine<TypedMap.Change, Long, TypedMap.Sta
 
     /** Reports each new count to {@code applied}. */
     TypedMap(LongConsumer applied) {
+        this(applied, KeySpace.OF_THIS_JVM);
+    }
+
+    TypedMap(LongConsumer applied, KeySpace space) {
         this.applied = applied;
+        values = space.keys() == 0 ? new TreeMap<>() : space.filled();
     }
 
     sealed interface Change {}
@@ -33,14 +41,18 @@ final class TypedMap implements TypedMachine<TypedMap.Change, Long, TypedMap.Sta
     static Put put(Command command) {
         final byte[] bytes = command.bytes();
         final String value = new String(bytes, Long.BYTES, bytes.length - Long.BYTES, StandardCharsets.ISO_8859_1);
-        return new Put(command.key(), value);
+        return new Put(KeySpace.OF_THIS_JVM.keyFor(command, ThreadLocalRandom.current()), value);
     }
 
     @Override
     public Long apply(Change change) {
         return switch (change) {
             case Put put -> {
-                values.put(put.key(), put.value());
+                if (values instanceof TreePMap<Long, String> persistent) {
+                    values = persistent.plus(put.key(), put.value());
+                } else {
+                    values.put(put.key(), put.value());
+                }
                 applied.accept(++count);
                 yield count;
             }
@@ -49,12 +61,12 @@ final class TypedMap implements TypedMachine<TypedMap.Change, Long, TypedMap.Sta
 
     @Override
     public State snapshot() {
-        return new State(new TreeMap<>(values), count);
+        return new State(values instanceof TreePMap ? values : new TreeMap<>(values), count);
     }
 
     @Override
     public void restore(State state) {
-        values = new TreeMap<>(state.values());
+        values = values instanceof TreePMap ? TreePMap.from(state.values()) : new TreeMap<>(state.values());
         count = state.count();
         applied.accept(count);
     }

@@ -42,13 +42,14 @@ import io.balsa.benchmarks.rig.peers.Layout;
  * @param baselines   other checkouts, see {@link Build}
  * @param syscalls    whether a further turn of each closed loop counts system calls
  * @param emulations  what is emulated while the writes are measured, one after the other; all have the same disks
+ * @param keys        the size of the typed systems' state, which is updated at random; 0: the small map of all systems
  */
 public record Plan(List<Contender> systems, List<Integer> outstanding, List<Integer> sizes, List<Layout> layouts,
                    List<Boolean> durable, List<Integer> rates, boolean reads, boolean writesOnly, int kills,
                    List<Contender> killed, boolean shortTimeouts, int repeats, int rounds, long warmNs, long warmCapNs,
                    long measureNs, long rateNs, long snapshotNs, long trimNs, List<Path> from, Path dir, Path out,
                    List<String> jvmOptions, HostsPlan hosts, int mtu, int retries, long batchNs,
-                   List<Path> baselines, boolean syscalls, List<Emulation> emulations) {
+                   List<Path> baselines, boolean syscalls, List<Emulation> emulations, int keys) {
     /** A sample is distrusted when other processes and the hypervisor together took more. */
     public static final double MAX_FOREIGN_CORES = 0.3;
 

@@ -23,13 +23,14 @@ public final class PlanOptions {
     private static final List<String> ONLY_HOSTS =
         List.of("--link", "--measures", "--rmem-max", "--tcp", "--large", "--state");
     private static final List<String> NOT_HOSTS = List.of("--outstanding", "--rates", "--reads", "--warmup-cap",
-        "--rounds", "--rate-seconds", "--snapshots", "--trim", "--mtu", "--retries", "--syscalls");
+        "--rounds", "--rate-seconds", "--snapshots", "--trim", "--mtu", "--retries", "--syscalls", "--keys");
 
     @Option(names = "--systems", paramLabel = "NAME", description = {
         "files, mapped, udp (the floors), balsa, typed (its submit), stream (its typed stream), sealed (with a cluster "
             + "key), jgroups, jgroupstyped and jgroupsstream (with the work of typed and stream), aeron, sofajraft, "
             + "ratis, etcd, redis (default: all that are installed)",
-        "only when named: calls and typedcalls (balsa and typed with the log writer CALLS), typedzgc (typed on ZGC), "
+        "only when named: calls and typedcalls (balsa and typed with the log writer CALLS), "
+            + "typedzgc and jgroupszgc (typed and jgroupstyped on ZGC), "
             + "batched (with a batch interval); in one JVM followerstream (stream at a follower); as processes "
             + "client (Balsa's remote stream) and ratisclient; at sockets follower (SET there), counter (INCR of one "
             + "key) and script (the same by EVAL)",
@@ -55,6 +56,10 @@ public final class PlanOptions {
     List<Integer> outstanding = List.of(1, 16, 64, 256, 1024);
     @Option(names = "--size", paramLabel = "BYTES", description = "of a command; hosts: of a small value" + DEFAULT)
     List<Integer> sizes = List.of(64, 1024);
+    @Option(names = "--keys", paramLabel = "N", description = "fills a persistent map with so many keys, and updates "
+        + "them at random; for the typed systems (default: typed,jgroupstyped) and one --size (default: 64). A million "
+        + "take about 200 MB in each member, so raise the heap by --jvm")
+    int keys;
     @Option(names = "--rates", paramLabel = "N", description = "operations a second in an open loop of the first size")
     List<Integer> rates = List.of();
     @Option(names = "--rate-seconds", paramLabel = "S",
@@ -172,6 +177,8 @@ public final class PlanOptions {
         }
         if (hosts) {
             fitToHosts(given, durable);
+        } else if (given.hasMatchedOption("--keys")) {
+            fitToKeys(given);
         } else if (emulation.emulates() && !given.hasMatchedOption("--systems")
             && !given.hasMatchedOption("--clients")) {
             systems = List.of(Contender.TYPED, Contender.JGROUPSTYPED);
@@ -204,9 +211,21 @@ public final class PlanOptions {
             nanos(warmCap), nanos(seconds), nanos(rateSeconds), nanos(snapshotSeconds), nanos(trimSeconds), from,
             dir.toAbsolutePath(), out.toAbsolutePath(),
             jvmOptions.isBlank() ? List.of() : List.of(jvmOptions.trim().split(" +")), hostsPlan(given), mtu, retries,
-            nanos(batchMs / 1e3), baselines, syscalls, emulation.emulations(given));
+            nanos(batchMs / 1e3), baselines, syscalls, emulation.emulations(given), keys);
         emulation.requireFit(plan);
         return plan;
+    }
+
+    private void fitToKeys(ParseResult given) {
+        requireWithin("--keys", keys, 1, 20_000_000);
+        systems = given.hasMatchedOption("--systems") ? systems : List.of(Contender.TYPED, Contender.JGROUPSTYPED);
+        sizes = given.hasMatchedOption("--size") ? sizes : List.of(64);
+        require(sizes.size() == 1 && !given.hasMatchedOption("--trim"),
+            "--keys takes one --size and no --trim, since commands of other lengths would change the state's size");
+        require(!layouts.contains(Layout.SOCKETS), "--keys needs --layout jvm or processes");
+        for (Contender system : systems) {
+            require(system.takesKeys() || system.isFloor(), "--keys is for the typed systems: leave out " + system);
+        }
     }
 
     private void fitToHosts(ParseResult given, List<Boolean> durable) {

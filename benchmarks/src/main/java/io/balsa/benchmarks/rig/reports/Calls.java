@@ -33,7 +33,7 @@ public final class Calls {
             case CLIENT -> "CommandStream.submitAsync of a BalsaClient";
             case RATISCLIENT -> "RaftClient.async().send";
             case JGROUPS -> read ? "RaftHandle.getAsync" : "RaftHandle.setAsync";
-            case JGROUPSTYPED -> "RaftHandle.setAsync and join on virtual threads";
+            case JGROUPSTYPED, JGROUPSZGC -> "RaftHandle.setAsync and join on virtual threads";
             case JGROUPSSTREAM -> "RaftHandle.setAsync";
             case AERON -> "AeronCluster.offer and pollEgress";
             case SOFAJRAFT -> read ? "Node.readIndex" : "Node.apply";

@@ -19,6 +19,7 @@ import io.balsa.benchmarks.rig.jobs.Job;
 import io.balsa.benchmarks.rig.jobs.JobRunner;
 import io.balsa.benchmarks.rig.load.Subject;
 import io.balsa.benchmarks.rig.peers.Contender;
+import io.balsa.benchmarks.rig.peers.KeySpace;
 import io.balsa.benchmarks.rig.peers.Layout;
 import io.balsa.benchmarks.rig.peers.OwnNetwork;
 import io.balsa.benchmarks.rig.peers.Ports;
@@ -207,6 +208,9 @@ public final class Rig {
         }
         if (narrowed.mtu() > 0) {
             options.add("-D" + Ports.ADDRESS_PROPERTY + '=' + OwnNetwork.ADDRESS);
+        }
+        if (narrowed.keys() > 0) {
+            options.addAll(new KeySpace(narrowed.keys(), narrowed.sizes().getFirst()).jvmOptions());
         }
         if (narrowed.kills() == 0) {
             // A heap's first use costs page faults, which no warm-up of a few seconds gets past.

@@ -24,6 +24,7 @@ public enum SystemColour {
     // other engines and stores
     JGROUPS("#e08e0b"),
     JGROUPSTYPED("#b36b00"),
+    JGROUPSZGC("#7a4a00"),
     JGROUPSSTREAM("#f5bd62"),
     AERON("#7b3fa0"),
     SOFAJRAFT("#1f5fa8"),
