@@ -107,10 +107,10 @@ public record RaftStatus(int nodeId, Role role, long term, int leaderId, long la
     }
 
     /**
-     * How the members' states compare, see {@link RaftConfig#stateHashEvery()}. Within {@link RaftMetrics}, a positive
-     * {@code index} with a {@code hash} of 0 means that the node has started, and is unready until that check.
+     * How the members' states compare, see {@link RaftConfig#stateHashEvery()}.
      *
-     * @param index       the newest index at which this node digested its state; 0 if none
+     * @param index       the newest index at which this node digested its state; 0 if none. Within
+     *     {@link RaftMetrics} it is -1 while the node awaits the check after its start
      * @param hash        the digest of its state at {@code index}
      * @param agreedIndex the newest index at which a majority of voters found one digest, as far as known here; 0 if
      *                    none

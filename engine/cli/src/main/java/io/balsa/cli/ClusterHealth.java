@@ -38,7 +38,9 @@ record ClusterHealth(Optional<Integer> leader, List<GroupMembers.Member> members
         /** The member does not count now, but a reading a moment later may find it well, as under load. */
         HELD_UP,
         /** The member serves, so only the check of all members fails. */
-        AT_RISK
+        AT_RISK,
+        /** The member serves, and the check of all members waits until its state is compared. */
+        UNCOMPARED
     }
 
     /** Judges the answers of the nodes that could be asked, all of one cluster. Both readings may be the same. */
@@ -155,7 +157,9 @@ record ClusterHealth(Optional<Integer> leader, List<GroupMembers.Member> members
 
     private static Optional<Fault> risk(NodeStatus node) {
         return Optional.ofNullable(node.snapshotFailure()).map(failure -> new Fault(node.id(),
-            "could not take a snapshot: " + failure + " (it is well again after its next snapshot)", Kind.AT_RISK));
+            "could not take a snapshot: " + failure + " (it is well again after its next snapshot)", Kind.AT_RISK))
+            .or(() -> node.checkIndex() >= 0 ? Optional.empty()
+                : Optional.of(new Fault(node.id(), "has started, and its state is not compared yet", Kind.UNCOMPARED)));
     }
 
     private static Optional<Fault> hindrance(int id, List<NodeStatus> answers) {
@@ -176,8 +180,8 @@ record ClusterHealth(Optional<Integer> leader, List<GroupMembers.Member> members
     }
 
     /** Tells whether another reading is worth waiting for. */
-    boolean mayImprove() {
-        return faults.stream().anyMatch(fault -> fault.kind == Kind.HELD_UP);
+    boolean mayImprove(boolean all) {
+        return faults.stream().anyMatch(fault -> fault.kind == Kind.HELD_UP || (all && fault.kind == Kind.UNCOMPARED));
     }
 
     /** Tells whether all members are well or, without {@code all}, the leader and a majority of the voters serve. */
@@ -189,7 +193,8 @@ record ClusterHealth(Optional<Integer> leader, List<GroupMembers.Member> members
     }
 
     private boolean serves(int id) {
-        return faults.stream().noneMatch(fault -> fault.node == id && fault.kind != Kind.AT_RISK);
+        return faults.stream()
+            .noneMatch(fault -> fault.node == id && (fault.kind == Kind.ABSENT || fault.kind == Kind.HELD_UP));
     }
 
     /** Returns one line with what it found, and all that is amiss. */

@@ -101,7 +101,7 @@ public final class StatusReport {
                 return ExitStatus.NEGATIVE;
             }
             final ClusterHealth health = ClusterHealth.of(StatusAnswer.statuses(first), StatusAnswer.statuses(latest));
-            if (!(health.mayImprove() || needsSecondReading) || System.nanoTime() - deadlineNs >= 0) {
+            if (!(health.mayImprove(all) || needsSecondReading) || System.nanoTime() - deadlineNs >= 0) {
                 System.out.println(health.line(all));
                 return health.isGood(all) ? ExitStatus.OK : ExitStatus.NEGATIVE;
             }

@@ -58,7 +58,7 @@ final class ClusterHealthTest {
             SOUND_FOLLOWER.replace("\"id\":1", "\"id\":2").replace("null", "\"the disk is gone\""));
         assertEquals("not ok; no leader is known; node 1 gave no status; node 2 has stopped: the disk is gone; node 3 "
             + "gave no status", health.line(false));
-        assertFalse(health.mayImprove());
+        assertFalse(health.mayImprove(true));
     }
 
     @Test
@@ -124,6 +124,16 @@ final class ClusterHealthTest {
         final String trouble = "this group has no version yet that suits all its founders: node 2 does not answer";
         assertEquals("not ok: node 0 leads, 2 of 3 members are well; node 0 reports that " + trouble,
             health(with(leader(true, true), "quorumTrouble", trouble)).line(false));
+    }
+
+    @Test
+    void onlyTheCheckOfAllWaitsUntilAStartedMemberIsCompared() {
+        final ClusterHealth health = health(leader(true, true), with(SOUND_FOLLOWER, "checkIndex", "-1"));
+        assertEquals("not ok: node 0 leads, 2 of 3 members are well; node 1 has started, and its state is not compared"
+            + " yet", health.line(true));
+        assertTrue(health.mayImprove(true));
+        assertTrue(health.isGood(false));
+        assertFalse(health.mayImprove(false));
     }
 
     @Test

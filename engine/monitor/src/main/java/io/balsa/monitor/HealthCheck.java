@@ -8,7 +8,6 @@ import java.util.concurrent.TimeUnit;
 import io.balsa.raft.RaftMetrics;
 import io.balsa.raft.RaftStatus;
 import io.balsa.raft.spi.Membership;
-import io.balsa.raft.spi.StateMachine;
 
 /**
  * Judges a node by successive readings. A node is ready when it has applied all that the group had at some moment of
@@ -65,7 +64,6 @@ final class HealthCheck {
         if (!status.voter() && (self.get().votes() || self.get().willVote())) {
             return Health.notReady("not voting yet");
         }
-        return status.stateCheck().index() > 0 && status.stateCheck().hash() == StateMachine.NO_HASH
-            ? Health.notReady("the state is not compared yet") : Health.READY;
+        return status.stateCheck().index() < 0 ? Health.notReady("the state is not compared yet") : Health.READY;
     }
 }

@@ -132,7 +132,7 @@ record RaftSeries(RaftMetrics metrics, MetricSink sink) {
             labels);
         sink.gauge(prefix + "version_newest", "The newest version that the " + who + " knows.", member.newest(),
             labels);
-        sink.gauge(prefix + "version_stored", "The version from which the " + who + " would replay.", member.stored(),
+        sink.gauge(prefix + "version_stored", "The version that the " + who + " has stored, or 0.", member.stored(),
             labels);
     }
 

@@ -29,7 +29,7 @@ class JudgementsTest {
     private final HealthCheck check = new HealthCheck();
     private RaftMetrics.PendingForce force = RaftMetrics.PendingForce.NONE;
     private Optional<String> mismatch = Optional.empty();
-    private long hash = 7;
+    private long checkIndex;
     private boolean votes = true;
     private boolean namedVoter = true;
     private List<RaftMetrics.Follower> followers = List.of();
@@ -59,10 +59,10 @@ class JudgementsTest {
 
     @Test
     void aMemberIsUnreadyUntilItsStateIsComparedAfterItsStart() {
-        hash = 0;
+        checkIndex = -1;
         assertEquals("catching up", judge(1, 10, 5));
         assertEquals("the state is not compared yet", judge(2, 10, 10));
-        hash = 7;
+        checkIndex = 1_024;
         assertEquals("ready", judge(3, 1_024, 1_024));
     }
 
@@ -143,7 +143,7 @@ class JudgementsTest {
         final Membership group = new Membership(2, List.of(new Membership.Member(0, namedVoter, false, false, 1, "")));
         final RaftStatus status = new RaftStatus(0, Role.FOLLOWER, 1, 1, applied, applied, applied, applied, votes, 1,
             Durability.FORCED, Optional.empty(), 0, List.of(), 0, 0, RaftStatus.Snapshots.NONE,
-            new RaftStatus.StateCheck(1_024, hash, 0, 0, mismatch),
+            new RaftStatus.StateCheck(checkIndex, 0, 0, 0, mismatch),
             RaftStatus.SlowApplies.NONE, List.of(), Optional.empty(),
             new Membership.Entry(1, group), false);
         return new RaftMetrics(status, second * SECOND, 0,

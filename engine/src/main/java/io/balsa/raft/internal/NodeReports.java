@@ -71,7 +71,7 @@ public final class NodeReports {
             }
         }
         final int submitted = parts.sessions == null ? 0 : parts.sessions.submissions.size();
-        return new RaftMetrics(awaiting(status, parts.startCheck.awaitedIndex()), parts.nowNs,
+        return new RaftMetrics(parts.startCheck.isAwaited() ? awaitingCheck(status) : status, parts.nowNs,
             peers.leaderContactNs(parts.nowNs),
             status.leaderId() == NO_LEADER ? OptionalLong.empty() : peers.leaderCommitIndex(),
             parts.effects.meters().read(), parts.calls.callers.meters().read(submitted + parts.calls.slots.taken()),
@@ -83,11 +83,10 @@ public final class NodeReports {
             RaftMetrics.PendingForce.NONE, parts.effects.meters().startedEarly(), parts.identity.versions.report());
     }
 
-    /** Tells the health check of a check that is awaited after the start, as an index without a hash. */
-    private static RaftStatus awaiting(RaftStatus status, long checkIndex) {
+    private static RaftStatus awaitingCheck(RaftStatus status) {
         final RaftStatus.StateCheck check = status.stateCheck();
-        return checkIndex == 0 ? status : copy(status, status.role(), status.leaderId(), new RaftStatus.StateCheck(
-            checkIndex, StateMachine.NO_HASH, check.agreedIndex(), check.agreedHash(), check.mismatch()));
+        return copy(status, status.role(), status.leaderId(), new RaftStatus.StateCheck(-1, StateMachine.NO_HASH,
+            check.agreedIndex(), check.agreedHash(), check.mismatch()));
     }
 
     /** Updates the loop's last metrics with what a loop that waits for a force cannot report. */

@@ -107,9 +107,7 @@ class StartCheckTest {
     }
 
     private boolean waits(int id) {
-        final RaftStatus.StateCheck check =
-            NodeReports.metrics(group.parts(id), group.agent(id).status()).status().stateCheck();
-        return check.index() > 0 && check.hash() == StateMachine.NO_HASH;
+        return NodeReports.metrics(group.parts(id), group.agent(id).status()).status().stateCheck().index() == -1;
     }
 
     private boolean refuses(int id) {
@@ -206,10 +204,23 @@ class StartCheckTest {
         group.elect(2);
         assertEquals(EVERY + 1, lastIndex());
         assertStartIsFree(right());
-        assertStartIsFree(new Fees(1, 1));
         group.restarts(3, wrong());
         assertStopsUnready(3);
         assertEquals(EVERY + 1, lastIndex());
+    }
+
+    @Test
+    void aRolloutOfANewHashVersionIsCheckedOnceAMajorityHasIt() {
+        foundWithCommands();
+        for (int id = 3; id >= 2; id--) {
+            group.restarts(id, new Fees(1, 1));
+            group.runsFor(LONG_MS);
+            assertFalse(waits(id));
+        }
+        assertEquals(2 * EVERY, lastIndex());
+        group.restarts(1, new Fees(2, 1));
+        group.winsElection(2);
+        assertStopsUnready(1);
     }
 
     @Test

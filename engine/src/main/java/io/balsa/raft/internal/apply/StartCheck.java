@@ -35,6 +35,8 @@ public final class StartCheck {
     /** The index to apply before the step ends: first the group's commit index, and then that of the check. */
     private long dueIndex;
     private long caughtUpNs;
+    /** Whether the check was in the log before this member had caught up. */
+    private boolean isOldCheck;
 
     /** @param leaderCommitIndex is empty while no leader is heard */
     public StartCheck(RaftConfig config, RaftCore core, Applier<?> applier, StateChecks checks,
@@ -52,12 +54,9 @@ public final class StartCheck {
         caughtUpNs = nowNs;
     }
 
-    /** Returns the index of the check that keeps this member unready, or 0. Once it is 0, it stays so. */
-    public long awaitedIndex() {
-        if (!isAwaited) {
-            return 0;
-        }
-        return step == Step.COMPARE ? dueIndex : checks.nextAfter(applier.appliedIndex());
+    /** Returns whether the check keeps this member unready. Once that is false, it stays so. */
+    public boolean isAwaited() {
+        return isAwaited;
     }
 
     /** Takes the steps that are due. Returns 1 if it has given the applier work, and otherwise 0. */
@@ -75,8 +74,11 @@ public final class StartCheck {
                 return step == Step.DONE ? 0 : 1;
             }
         }
-        if (step == Step.PROBE && !applier.isProbingHash()) {
-            awaitNextCheck();
+        if (step == Step.PROBE) {
+            caughtUpNs = nowNs;
+            if (!applier.isProbingHash()) {
+                awaitNextCheck();
+            }
         }
         if (nowNs - caughtUpNs >= MAX_TIMEOUTS * timeoutNs) {
             isAwaited = false;
@@ -108,6 +110,7 @@ public final class StartCheck {
             end();
         } else if (checks.checkIndex() >= changedIndex) {
             dueIndex = checks.checkIndex();
+            isOldCheck = true;
             step = Step.COMPARE;
         } else {
             dueIndex = checks.nextAfter(applier.appliedIndex());
@@ -128,15 +131,21 @@ public final class StartCheck {
         if (applier.appliedIndex() < dueIndex) {
             // Within the first timeout, a busy group reaches the check by itself.
             checks.ask(nowNs - caughtUpNs >= timeoutNs && core.lastIndex() < dueIndex ? dueIndex : 0);
-        } else if (!isAwaited || checks.isVerifiedSinceStart() || isBeyondComparison()) {
+        } else if (isOldCheck && hasOtherHashVersion()) { // with this member, a majority may now have the new version
+            isOldCheck = false;
+            dueIndex = checks.nextAfter(applier.appliedIndex());
+            awaitNextCheck();
+        } else if (!isAwaited || checks.isVerifiedSinceStart() || hasOtherHashVersion() || isSkippedBySnapshot()) {
             end();
         }
     }
 
-    /** Returns whether a leader's snapshot has skipped the check, or the agreed hash has another version. */
-    private boolean isBeyondComparison() {
-        return checks.checkIndex() < dueIndex || (checks.agreedIndex() >= dueIndex
-            && !HashVersions.areComparable(checks.stateHash(), checks.agreedHash()));
+    private boolean hasOtherHashVersion() {
+        return checks.agreedIndex() >= dueIndex && !HashVersions.areComparable(checks.stateHash(), checks.agreedHash());
+    }
+
+    private boolean isSkippedBySnapshot() {
+        return checks.checkIndex() < dueIndex;
     }
 
     private void end() {

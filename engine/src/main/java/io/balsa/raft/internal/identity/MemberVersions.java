@@ -46,7 +46,7 @@ public final class MemberVersions {
     private int toldCommitted;
     private int toldStored;
 
-    /** {@code stored} returns the version from which this member's next start would replay. */
+    /** {@code stored} returns the version of this member's newest snapshot or checkpoint, or 0. */
     public MemberVersions(RaftConfig config, RaftCore core, Configurations configurations, Links links,
                           Credentials credentials, VersionHistory history, IntSupplier stored) {
         this.core = core;
@@ -165,6 +165,7 @@ public final class MemberVersions {
                 && core.nextIndex(row) <= history.indexOfRaiseTo(range.oldest())) {
                 return Optional.of("node " + links.id(row) + ChangeRefusals.KNOWS + range + ", and waits for a snapshot"
                     + " of such a version, which this leader lacks. If none is being written, see why snapshots fail,"
+                    + " take one at a leader that you trust if the states differ,"
                     + " or start a release there that knows version " + Math.max(stored.getAsInt(), history.first()));
             }
         }

@@ -26,7 +26,7 @@ public final class PeerVersions implements Rows.Table {
      * Holds what a handshake says.
      *
      * @param committed the newest version that the sender knows to be committed
-     * @param stored    the version from which the sender's next start would replay
+     * @param stored    the version of the sender's newest snapshot or checkpoint, or 0
      * @param founding  the highest version at which the sender wants a new group to begin
      */
     public record Claim(VersionRange range, int committed, int stored, int founding) {
