@@ -20,6 +20,7 @@ import io.balsa.raft.internal.Wiring;
 import io.balsa.raft.internal.call.Proposals;
 import io.balsa.raft.internal.peer.ChangeFields;
 import io.balsa.raft.internal.session.Submission;
+import io.balsa.raft.shared.MemberAccess;
 import io.balsa.raft.shared.PortBatch;
 import io.balsa.raft.spi.StateMachine;
 import io.balsa.raft.spi.Storage;
@@ -38,6 +39,10 @@ import org.agrona.DirectBuffer;
  * @param <R> the state machine's result
  */
 public final class RaftAgent<R> {
+    static {
+        MemberAccess.provideReplayCount(agent -> ((RaftAgent<?>) agent).parts.replay.commands());
+    }
+
     private final Wiring<R> parts;
     private final Proposals<R> proposals;
     private final DutyCycle cycle;

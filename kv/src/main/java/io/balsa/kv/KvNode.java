@@ -34,6 +34,7 @@ import io.balsa.raft.RaftConfig;
 import io.balsa.raft.RaftNode;
 import io.balsa.raft.RaftStatus;
 import io.balsa.raft.shared.Cleanup;
+import io.balsa.raft.shared.MemberAccess;
 import io.balsa.raft.shared.ThreadGuard;
 import io.balsa.raft.spi.Causes;
 import io.balsa.raft.spi.Durability;
@@ -50,6 +51,8 @@ import io.balsa.raft.spi.RaftException;
  * compute at length, or spin, on platform threads.
  */
 public final class KvNode implements AutoCloseable {
+    private static final Duration STOP_TIMEOUT = Duration.ofSeconds(5);
+
     /**
      * Holds the settings of a node; {@link #builder} sets any of them by name.
      *
@@ -445,7 +448,8 @@ public final class KvNode implements AutoCloseable {
 
     /**
      * Hands over leadership, disconnects the clients and stops, with every acknowledged write on disk. Where no other
-     * node can lead it stops all the same, and at once.
+     * node can lead it stops all the same. After a long log it first writes a snapshot while it still serves, as
+     * {@link RaftNode#stop} does with five seconds.
      */
     @Override
     public void close() {
@@ -453,11 +457,15 @@ public final class KvNode implements AutoCloseable {
     }
 
     private void handOverBeforeClose() {
+        final long beganNs = System.nanoTime();
+        final boolean isPrepared = serverFailure.isEmpty() && MemberAccess.prepareStop(raft, STOP_TIMEOUT);
+        final Duration left = STOP_TIMEOUT.minusNanos(System.nanoTime() - beganNs);
         final Leadership known = raft.leadership();
         // programs of level 1 do not take over when they are told to
         final boolean handsOver = known.leads() && known.level() >= Levels.MEMBERS;
         if (handsOver) { // while clients are still served, and passed on to the next leader
-            raft.handOver(OptionalInt.empty(), handOverTimeout);
+            raft.handOver(OptionalInt.empty(),
+                isPrepared && left.compareTo(handOverTimeout) < 0 ? left : handOverTimeout);
         }
     }
 }

@@ -22,6 +22,7 @@ import io.balsa.harness.Poll;
 import io.balsa.kv.data.Limits;
 import io.balsa.kv.resp.HostPort;
 import io.balsa.kv.store.Commands;
+import io.balsa.raft.RaftStatus;
 import io.balsa.raft.spi.RaftException;
 import io.balsa.raft.testkit.FreePorts;
 import org.junit.jupiter.api.Tag;
@@ -50,6 +51,28 @@ class KvNodeTest {
         }
     }
 
+    private static void writeALongLog(KvNode node) {
+        try (KvClient client = client(node)) {
+            for (int written = 0; written < 68 << 20; written += Limits.VALUE_BYTES) {
+                client.set(bytes("large"), new byte[Limits.VALUE_BYTES]);
+            }
+        }
+    }
+
+    @Test
+    void aCloseAfterALongLogWritesASnapshot() throws IOException {
+        final KvNode node = KvNode.start(options(dir).withBootstrap(true));
+        final RaftStatus before;
+        try (node) {
+            writeALongLog(node);
+            before = node.status();
+        }
+        assertEquals(0, before.snapshots().index());
+        final RaftStatus.Snapshots after = node.status().snapshots();
+        // A slow disk may not finish within the stop's five seconds.
+        assertTrue(after.index() >= before.appliedIndex() || after.writing(), after.toString());
+    }
+
     @Test
     void whoeverWaitsForItsEndIsTold() throws IOException {
         final KvNode node = KvNode.start(options(dir).withBootstrap(true));
@@ -63,12 +86,14 @@ class KvNodeTest {
     void aNodeThatLosesItsAcceptorEndsWithTheReasonAndFreesItsDirectory() throws Exception {
         final Set<Thread> others = Thread.getAllStackTraces().keySet();
         try (KvNode node = KvNode.start(options(dir).withBootstrap(true))) {
+            writeALongLog(node);
             Thread.getAllStackTraces().keySet().stream()
                 .filter(thread -> thread.getName().equals("resp-accept") && !others.contains(thread))
                 .findAny().orElseThrow().interrupt();
             final String why = node.ended().get().orElseThrow();
             assertTrue(why.startsWith("clients cannot be served any more"), why);
             assertEquals(Optional.of(why), node.status().failure());
+            assertEquals(0, node.status().snapshots().taken(), "a node that has failed writes no snapshot");
             KvNode.start(options(dir)).close();
         }
     }

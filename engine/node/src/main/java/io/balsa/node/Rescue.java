@@ -22,6 +22,7 @@ import io.balsa.mmap.shared.OwnerOnly;
 import io.balsa.raft.EntryId;
 import io.balsa.raft.RaftAgent;
 import io.balsa.raft.RaftConfig;
+import io.balsa.raft.shared.MemberAccess;
 import io.balsa.raft.shared.SystemPaths;
 import io.balsa.raft.spi.Causes;
 import io.balsa.raft.spi.GuardedLogger;
@@ -80,8 +81,8 @@ public final class Rescue {
 
     /**
      * Applies the survivor's snapshot and whole log to a state machine, and saves the result. It works on a copy of the
-     * directory beside {@code file}, and uses no network. It deletes that copy afterwards. On success it logs a warning
-     * that acknowledged commands may be missing.
+     * directory beside {@code file}, and uses no network. It deletes that copy afterwards. It logs how many commands it
+     * replayed, and on success a warning that acknowledged commands may be missing.
      *
      * @param file must not exist, and lies outside the survivor's directory
      * @param machine a new instance of the members' state machine; it must implement {@link StateMachine#freeze}. One
@@ -185,6 +186,9 @@ public final class Rescue {
             }
             agent.doWork(0);
         }
+        final long commands = MemberAccess.replayedCommands(agent);
+        LOGGER.log(System.Logger.Level.INFO, "replayed " + commands + " commands of " + survivor
+            + (commands == 0 ? ": a comparison of two releases on this directory checks no command" : ""));
         final CompletableFuture<Long> snapshot = agent.takeSnapshot();
         while (!snapshot.isDone()) {
             agent.doWork(0);

@@ -8,7 +8,7 @@ import io.balsa.raft.internal.session.Streams;
 import io.balsa.raft.internal.session.Submissions;
 
 /**
- * Runs the first phase of an orderly stop: refuses new commands and membership changes, and reports when all earlier
+ * Drains a member at an orderly stop: refuses new commands and membership changes, and reports when all earlier
  * ones have their outcomes.
  */
 public final class Drain {

@@ -16,7 +16,8 @@ import org.jspecify.annotations.Nullable;
 /**
  * Stops all members of a host from one thread. Each member drains its commands, hands over if it leads, and then
  * <i>ends</i>, that is, shuts down. All members drain in parallel. A hand-over and an end each keep a pooled thread
- * while they force files, so only a few members take these steps at a time, and hand-overs come first.
+ * while they force files, so only a few members take these steps at a time, and hand-overs come first. A member
+ * with a long log goes through the {@link StopPreparation} before it drains.
  */
 @NullMarked
 final class HostStop {
@@ -24,7 +25,6 @@ final class HostStop {
     private static final int MAX_ENDS = 4;
     /** A step that has taken this long no longer counts toward {@code MAX_HAND_OVERS} or {@code MAX_ENDS}. */
     private static final long STALL_NS = 250_000_000;
-    private static final long POLL_NS = 1_000_000;
 
     private final long startedNs = System.nanoTime();
     private final long timeoutNs;
@@ -32,30 +32,32 @@ final class HostStop {
     private final long handOverStallNs;
     /** {@code STALL_NS} for ends, shortened so that each member can begin within the timeout of a close. */
     private final long endStallNs;
+    private final StopPreparation preparation;
     private final List<Leaver> leavers = new ArrayList<>();
 
-    /** The steps of a member's stop. A {@code WITHDRAWN} member is past the first two, and waits to begin its end. */
+    /** The steps of a member's stop. A {@code WITHDRAWN} member only waits to begin its end. */
     private enum Step {
-        DRAINING, HANDING_OVER, WITHDRAWN, ENDING
+        PREPARING, DRAINING, HANDING_OVER, WITHDRAWN, ENDING
     }
 
     private HostStop(List<? extends NodeRunner<?>> members, Duration timeout) {
         timeoutNs = TimeUnit.NANOSECONDS.convert(timeout);
-        members.forEach(member -> leavers.add(new Leaver(member)));
+        preparation = new StopPreparation(timeoutNs, members.size());
+        members.forEach(member -> leavers.add(new Leaver(member, preparation)));
         final long leaders = leavers.stream().filter(Leaver::leads).count();
         handOverStallNs = Math.min(STALL_NS, timeoutNs / 2 / (1 + leaders / MAX_HAND_OVERS));
         endStallNs = Math.min(STALL_NS, NodeRunner.CLOSE_TIMEOUT_NS / (1 + members.size() / MAX_ENDS));
     }
 
     /**
-     * Gives the members' commands and hand-overs {@code timeout} in all, and closes the members. The call blocks, and
-     * the closing may take longer than {@code timeout}.
+     * Gives the members' snapshots, commands and hand-overs {@code timeout} in all, and closes the members. The call
+     * blocks, and the closing may take longer than {@code timeout}.
      */
     static void stop(List<? extends NodeRunner<?>> members, Duration timeout) {
         try {
             final HostStop stop = new HostStop(members, timeout);
             while (stop.poll()) {
-                Threads.pause(POLL_NS);
+                Threads.pause(StopPreparation.POLL_NS);
             }
         } catch (OutOfMemoryError e) {
             for (int i = 0; i < members.size(); i++) { // an iterator would need heap
@@ -72,9 +74,13 @@ final class HostStop {
      */
     private boolean poll() {
         final long nowNs = System.nanoTime() - startedNs;
+        final boolean isPreparing = preparation.poll(nowNs);
         leavers.removeIf(leaver -> leaver.member.ended);
         long handOvers = countSince(Step.HANDING_OVER, nowNs - handOverStallNs);
         for (final Leaver leaver : leavers) {
+            if (leaver.step == Step.PREPARING && leaver.member.parts.stopSnapshot.outcome().isDone()) {
+                leaver.drain();
+            }
             if (leaver.step == Step.DRAINING && (leaver.drained.isDone() || nowNs >= timeoutNs)) {
                 if (!leaver.leads()) {
                     leaver.begin(Step.WITHDRAWN, nowNs);
@@ -95,7 +101,7 @@ final class HostStop {
                 leaver.member.beginClose();
             }
         }
-        return leavers.stream().anyMatch(leaver -> leaver.step != Step.ENDING);
+        return isPreparing || leavers.stream().anyMatch(leaver -> leaver.step != Step.ENDING);
     }
 
     private long countSince(Step step, long sinceNs) {
@@ -105,14 +111,21 @@ final class HostStop {
     /** Holds how far one member has come. */
     private static final class Leaver {
         final NodeRunner<?> member;
-        final CompletableFuture<Boolean> drained;
-        Step step = Step.DRAINING;
+        CompletableFuture<Boolean> drained = new CompletableFuture<>();
+        Step step = Step.PREPARING;
         long stepNs;
         HandOvers.@Nullable Request request;
 
-        Leaver(NodeRunner<?> member) {
+        Leaver(NodeRunner<?> member, StopPreparation preparation) {
             this.member = member;
             member.expectClose();
+            if (!member.join(preparation)) {
+                drain();
+            }
+        }
+
+        void drain() {
+            step = Step.DRAINING;
             drained = member.parts.drain.begin();
             member.wake();
         }

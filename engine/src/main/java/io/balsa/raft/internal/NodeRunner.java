@@ -465,15 +465,39 @@ public abstract class NodeRunner<R extends @Nullable Object> {
     }
 
     /**
-     * Refuses new commands, lets the pending ones finish, and transfers the leadership, all within {@code timeout}. A
-     * thread that may not wait for the loop only begins to refuse commands, and returns at once.
+     * Runs the {@link StopPreparation} of a stop that may take {@code timeout} in all. Returns false at once if the log
+     * is short, or the calling thread may not wait.
+     */
+    public boolean prepareStop(Duration timeout) {
+        final long beganNs = System.nanoTime();
+        try {
+            final StopPreparation preparation = new StopPreparation(TimeUnit.NANOSECONDS.convert(timeout), 1);
+            final boolean takesPart = mayWait() && join(preparation);
+            while (takesPart && preparation.poll(System.nanoTime() - beganNs)) {
+                Threads.pause(StopPreparation.POLL_NS);
+            }
+            return takesPart;
+        } catch (OutOfMemoryError e) {
+            return false; // The stop goes on without a snapshot.
+        }
+    }
+
+    /** Returns whether {@code preparation} has taken this member. */
+    final boolean join(StopPreparation preparation) {
+        return running && preparation.add(parts, this::wake, log);
+    }
+
+    /**
+     * Prepares the stop, refuses new commands, lets the pending ones finish, and transfers the leadership, all within
+     * {@code timeout}. A thread that may not wait for the loop only begins to refuse commands, and returns at once.
      */
     public void withdraw(Duration timeout) {
         expectClose();
         final long deadlineNs = System.nanoTime() + TimeUnit.NANOSECONDS.convert(timeout);
+        prepareStop(timeout);
         final CompletableFuture<Boolean> drained = parts.drain.begin();
         if (mayWait()) {
-            await(drained, timeout, () -> false);
+            await(drained, Duration.ofNanos(deadlineNs - System.nanoTime()), () -> false);
             stopLeading(deadlineNs);
         }
     }

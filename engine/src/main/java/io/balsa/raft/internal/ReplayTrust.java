@@ -22,13 +22,15 @@ final class ReplayTrust {
 
     private final RaftCore core;
     private final PeerParts peers;
+    private final StateParts<?> state;
     private final VersionHistory history;
     private final long startNs;
     private Founding founding;
 
-    ReplayTrust(RaftCore core, PeerParts peers, Startup startup, long nowNs) {
+    ReplayTrust(RaftCore core, PeerParts peers, StateParts<?> state, Startup startup, long nowNs) {
         this.core = core;
         this.peers = peers;
+        this.state = state;
         history = startup.history;
         startNs = nowNs;
         final boolean isLatecomer = startup.settings.rebuilt() || ((Members) startup.configurations.newest()).isEmpty();
@@ -59,6 +61,14 @@ final class ReplayTrust {
     boolean mayStore(int version, long nowNs) {
         return !peers.checks.statesDiffer()
             && (version > history.first() || founding == Founding.WITNESSED || !isInDoubt(nowNs));
+    }
+
+    /**
+     * Returns whether a graceful stop may write a snapshot. An agreed hash does not shorten the hour: all members may
+     * run the faulty release, and a stop is the first step of the way back.
+     */
+    boolean mayStoreAtStop(long nowNs) {
+        return state.replay.lastCommandIndex() <= state.snapshots.coveredIndex() || nowNs - startNs >= DOUBT_NS;
     }
 
     /** A lone voter agrees with any hash of its own. */

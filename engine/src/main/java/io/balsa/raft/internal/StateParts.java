@@ -8,6 +8,7 @@ import io.balsa.raft.core.Configurations;
 import io.balsa.raft.internal.apply.Applier;
 import io.balsa.raft.internal.apply.Checkpoints;
 import io.balsa.raft.internal.apply.Looks;
+import io.balsa.raft.internal.apply.Replay;
 import io.balsa.raft.internal.snapshot.SnapshotSender;
 import io.balsa.raft.internal.snapshot.Snapshots;
 import io.balsa.raft.internal.status.Members;
@@ -31,6 +32,7 @@ final class StateParts<R> {
     final Stages stages;
     final Looks looks;
     final Applier<R> applier;
+    final Replay replay;
     final SnapshotSender sender;
     /** Null unless the state is on disk. */
     final Checkpoints checkpoints;
@@ -55,6 +57,8 @@ final class StateParts<R> {
             clock, config.applyBudget().toNanos(), config.heartbeatInterval().toNanos() / 2);
         sender = new SnapshotSender(peers.outbox, storage.snapshots(), snapshots, offLoop.new Lane(),
             peers.links, config.snapshotBytesPerSecond(), config.electionTimeout().toNanos(), log);
+        replay = applier.call().replay();
+        replay.endAt(log.lastIndex());
         snapshots.nameMembersBy(configurations);
         applier.call().passOver(config.passedOver());
         applier.call().warnAs(storage.groupName() + "-" + config.nodeId());

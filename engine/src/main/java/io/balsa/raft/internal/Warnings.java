@@ -85,6 +85,7 @@ final class Warnings {
     }
 
     private void poll() {
+        logReplay();
         logSlowApply(parts.state.applier.slowCalls().warningToLog());
         logSnapshotTrouble(parts.snapshots.warningToLog());
         logQuorumTrouble(parts.peers.trouble.warningToLog());
@@ -102,6 +103,12 @@ final class Warnings {
         if (!otherClusterIsLogged && parts.inbox.otherCluster() != null) {
             otherClusterIsLogged = true;
             warn(parts.inbox.otherCluster());
+        }
+    }
+
+    private void logReplay() {
+        for (String line = parts.replayNotices.takeLine(); line != null; line = parts.replayNotices.takeLine()) {
+            log.info(line);
         }
     }
 

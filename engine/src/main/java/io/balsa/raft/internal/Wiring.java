@@ -19,6 +19,7 @@ import io.balsa.raft.internal.apply.FeedOrigin;
 import io.balsa.raft.internal.apply.Feeds;
 import io.balsa.raft.internal.apply.FreshCheck;
 import io.balsa.raft.internal.apply.Looks;
+import io.balsa.raft.internal.apply.Replay;
 import io.balsa.raft.internal.apply.StartCheck;
 import io.balsa.raft.internal.call.Changes;
 import io.balsa.raft.internal.call.HandOvers;
@@ -65,6 +66,9 @@ public final class Wiring<R> {
     public final Attendance attendance;
     public final Inbox inbox;
     public final Drain drain;
+    public final StopSnapshot stopSnapshot;
+    public final Replay replay;
+    public final ReplayNotices replayNotices;
     /** Empty where the state machine is told no time. */
     public final Optional<ClusterTime> time;
     public final RaftConfig config;
@@ -129,7 +133,7 @@ public final class Wiring<R> {
 
         identity = new IdentityParts(config, storage, transport, startup, core, peers, state.snapshots::storedVersion,
             nowNs);
-        trust = new ReplayTrust(core, peers, startup, nowNs);
+        trust = new ReplayTrust(core, peers, state, startup, nowNs);
         calls = new CallParts<>(config, storage, transport, stateMachine, core, configurations, peers, state, identity,
             () -> this.nowNs, resources);
         effects.answerTo(calls.proposals, calls.reads);
@@ -144,6 +148,8 @@ public final class Wiring<R> {
         feeds = new Feeds(new FeedOrigin(storage.identity().clusterId(), core, configurations, this::readBarrier),
             config.maxPending(), core, log, state.applier, stateMachine, versions);
         drain = new Drain(calls, sessions);
+        stopSnapshot = new StopSnapshot(config, storage, core, state, peers.checks, trust, drain);
+        replayNotices = new ReplayNotices(core, state, () -> isCaughtUp() && !peers.checks.statesDiffer(), nowNs);
         receiver = new SnapshotReceiver(core, peers.outbox, peers.links, storage.snapshots(), state.snapshots,
             state.applier::catchUpTo, state.offLoop.new Lane(), Members.founding(config.members()));
         inbox = new Inbox(core, storage, peers, state, calls, sessions, identity.receiver, receiver, leadership);
@@ -157,6 +163,7 @@ public final class Wiring<R> {
         handOvers = calls.handOvers;
         time = calls.time;
         looks = state.looks;
+        replay = state.replay;
         snapshots = state.snapshots;
         stages = state.stages;
         attendance = peers.attendance;

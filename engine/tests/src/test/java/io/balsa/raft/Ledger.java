@@ -30,6 +30,7 @@ final class Ledger implements StateMachine<Long> {
     Throwable thrownByView;
     IOException thrownByRestore;
     long hashIsOffBy;
+    Runnable whileWriting = () -> {};
 
     Ledger(int ballast) {
         this.ballast = ballast;
@@ -86,6 +87,7 @@ final class Ledger implements StateMachine<Long> {
 
     private View writerOf(List<Long> frozen) {
         return stream -> {
+            whileWriting.run();
             if (thrownByView != null) {
                 LangUtil.rethrowUnchecked(thrownByView);
             }

@@ -32,6 +32,7 @@ final class MemoryStorage implements Storage {
     private boolean upgradesByItself;
     private Optional<BooleanSupplier> lacksDescriptors = Optional.empty();
     volatile boolean closed;
+    String groupName = DEFAULT_GROUP_NAME;
     /** What the last clean stop noted; a test gives it to the next run, or another one. */
     volatile Optional<Committed> committed = Optional.empty();
 
@@ -145,6 +146,11 @@ final class MemoryStorage implements Storage {
     @Override
     public Identity identity() {
         return identity;
+    }
+
+    @Override
+    public String groupName() {
+        return groupName;
     }
 
     @Override

@@ -214,6 +214,19 @@ class SnapshotTransferTest {
     }
 
     @Test
+    void aTransferStartsOverUnderALeaderThatFrozeAtAnotherEntry() {
+        nodeThreeIsBehind(MEGABYTE, 64L << 20);
+        commits(1);
+        group.runsFor(100);
+        takesSnapshot(2);
+        assertTrue(group.agent(2).status().snapshots().index() > leader.status().snapshots().index());
+        halfOfItIsSent(1);
+        nodeThreeHasAll(group.elect(2));
+        assertEquals(group.snapshots(2).newest(), group.snapshots(3).newest());
+        assertTrue(sent(2) >= MEGABYTE, "all of it is sent again, not " + sent(2));
+    }
+
+    @Test
     @DisplayName("a follower gets one snapshot, and the log behind it, however much is written meanwhile")
     @Tag("slow")
     void notOneSnapshotAfterTheOther() {

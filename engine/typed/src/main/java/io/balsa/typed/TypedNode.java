@@ -224,7 +224,8 @@ public final class TypedNode<C, R> implements GuardedNode<R>, AutoCloseable {
 
     /**
      * Stops the member once the commands under way have their outcomes and another member leads. See
-     * {@link RaftNode#stop}. {@code timeout} bounds the wait for both.
+     * {@link RaftNode#stop}. {@code timeout} bounds the wait for both, and for the snapshot that a member with a long
+     * log writes first.
      */
     public void stop(Duration timeout) {
         node.stop(timeout);
@@ -232,7 +233,7 @@ public final class TypedNode<C, R> implements GuardedNode<R>, AutoCloseable {
 
     /**
      * Stops the member gracefully, and gives {@link #stop} five seconds for that. {@code raft().close()} stops without
-     * waiting.
+     * waiting and begins no snapshot, which is the way to stop a faulty release.
      */
     @Override
     public void close() {

@@ -84,6 +84,8 @@ public final class Snapshots {
     private long receiving;
     private Optional<String> failure = Optional.empty();
     private volatile String warningToLog;
+    /** Null before {@link #requestLast}. */
+    private volatile Runnable stopCheck;
 
     private record Frozen(long index, long term, long stateHash, StateMachine.View view,
                           Optional<Membership.Entry> members) {
@@ -133,7 +135,8 @@ public final class Snapshots {
         return covered == 0 ? 0 : ((Members) configurations.orElseThrow().at(covered)).version();
     }
 
-    private long coveredIndex() {
+    /** Returns the last index that the newest snapshot or forced mark covers, or 0. */
+    public long coveredIndex() {
         return Math.max(markIndex, newest.isPresent() ? newest.get().index() : 0);
     }
 
@@ -201,12 +204,22 @@ public final class Snapshots {
 
     /** Writes the members as of the frozen entry, in the form that all of them can read. */
     private Snapshot save(Frozen state) {
-        final StateMachine.View plain = StateStreams.writing(state.view);
+        final StateMachine.View plain = checked(StateStreams.writing(state.view));
         final StateMachine.View view = slot == null ? plain : out -> plain.writeTo(slot.watch(out));
         if (state.members.filter(entry -> entry.membership().level() >= Levels.MEMBERS).isPresent()) {
             return store.save(state.index, state.term, state.stateHash, state.members.get(), view);
         }
         return store.save(state.index, state.term, state.stateHash, idsOf(state.members), view);
+    }
+
+    /** The check runs outside the state machine's code, which might wrap its exception and so fail the member. */
+    private StateMachine.View checked(StateMachine.View view) {
+        final Runnable check = stopCheck;
+        return check == null ? view : out -> {
+            check.run();
+            view.writeTo(out);
+            check.run();
+        };
     }
 
     private SortedSet<Integer> idsOf(Optional<Membership.Entry> members) {
@@ -217,6 +230,24 @@ public final class Snapshots {
 
     public Optional<Snapshot> newest() {
         return newest;
+    }
+
+    public long bytesSinceNewest() {
+        return bytesSinceNewest;
+    }
+
+    /** Returns whether the log's growth leads to snapshots. It never does for a state on disk. */
+    public boolean arePeriodic() {
+        return everyBytes > 0 && !offersNoView;
+    }
+
+    /** Returns whether the last write has failed. */
+    public boolean hasFailed() {
+        return failure.isPresent();
+    }
+
+    public boolean isReceiving() {
+        return receiving > 0;
     }
 
     /** Counts an applied entry of this length toward the next snapshot. */
@@ -241,6 +272,15 @@ public final class Snapshots {
     /** Asks for a snapshot of what is applied by now. Any thread; completed on the loop. */
     public CompletableFuture<Long> request() {
         return requests.ask();
+    }
+
+    /**
+     * Asks for the snapshot of a stop, whose caller logs a failure. From now on {@code check} runs before and after a
+     * view is written, and discards the file by throwing {@link StorageException}.
+     */
+    public CompletableFuture<Long> requestLast(Runnable check) {
+        stopCheck = check;
+        return request();
     }
 
     /** Begins a cycle: takes the requests, and has a frozen state written when its turn has come. */
@@ -453,8 +493,10 @@ public final class Snapshots {
             : cause.getMessage();
         failure = Optional.of(why);
         events.snapshotFailed(why);
-        tell("no snapshot was taken, " + (onDemand == null ? "the log keeps growing: "
-            : "so a member that needs one cannot catch up: ") + why);
+        if (stopCheck == null) {
+            tell("no snapshot was taken, " + (onDemand == null ? "the log keeps growing: "
+                : "so a member that needs one cannot catch up: ") + why);
+        }
         requests.refuse(why);
     }
 

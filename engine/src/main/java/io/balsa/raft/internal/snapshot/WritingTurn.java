@@ -8,6 +8,9 @@ package io.balsa.raft.internal.snapshot;
  * <p>All turns begin within the first half of the way to the next freeze, in time and in bytes of the log. A write that
  * ended after that freeze was due would move it to another entry than the other members', so a member
  * whose write takes most of that way waits less, or not at all.
+ *
+ * <p>After a requested snapshot, or that of a stop, a member freezes at entries of its own. Its writes then meet the
+ * others' by chance.
  */
 final class WritingTurn {
     /** What a write is expected to last until one was timed. */

@@ -137,7 +137,7 @@ class WarningsTest {
         }
     }
 
-    private static Wiring<Long> wireAlone() {
+    static Wiring<Long> wireAlone() {
         final Schedule schedule = new Schedule();
         final SplittableRandom random = new SplittableRandom(1);
         final Storage storage =
