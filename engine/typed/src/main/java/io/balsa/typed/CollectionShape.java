@@ -50,17 +50,10 @@ record CollectionShape(String place, Class<?> declared, Shape element, Supplier<
 
     @Override
     public Object readPresent(CborInput in) {
-        return readElements(in, false);
-    }
-
-    /** Reads the collection. An element that a set already holds throws if {@code keepsAll}, and else is dropped. */
-    Object readElements(CborInput in, boolean keepsAll) {
         in.begin(Cbor.OPEN_ARRAY);
         final Collection<@Nullable Object> all = empty(declared == Collection.class && in.readBoolean());
         while (in.hasNext()) {
-            if (!all.add(element.read(in)) && keepsAll) {
-                throw Persistent.collision(place);
-            }
+            all.add(element.read(in));
         }
         return all;
     }

@@ -1,11 +1,10 @@
 package io.balsa.typed;
 
-import java.util.LinkedHashMap;
-import java.util.List;
-import java.util.Map;
+import java.util.AbstractCollection;
+import java.util.AbstractMap;
+import java.util.Collections;
+import java.util.Iterator;
 import java.util.Set;
-import java.util.TreeMap;
-import java.util.TreeSet;
 
 import com.fasterxml.jackson.databind.BeanDescription;
 import com.fasterxml.jackson.databind.DeserializationConfig;
@@ -21,7 +20,7 @@ import com.fasterxml.jackson.databind.type.TypeFactory;
 import com.fasterxml.jackson.databind.util.Converter;
 import org.jspecify.annotations.Nullable;
 
-/** Lets Jackson read a {@link Persistent} collection from the former form, by way of its plain counterpart. */
+/** Lets Jackson read a {@link Persistent} collection from the former form, into a {@link PersistentBuilder}. */
 final class FormerPersistents extends Deserializers.Base {
     @Override
     public @Nullable JsonDeserializer<?> findMapDeserializer(MapType type, DeserializationConfig config,
@@ -40,52 +39,90 @@ final class FormerPersistents extends Deserializers.Base {
     /** Returns the deserializer of a {@link Persistent} collection, or null to leave any other type to Jackson. */
     private static @Nullable JsonDeserializer<?> readerOf(JavaType type) {
         final Persistent kind = Persistent.of(type);
-        return kind == null ? null : new StdDelegatingDeserializer<>(new FromPlain(kind, type));
+        return kind == null ? null : new StdDelegatingDeserializer<>(new FromSink(kind, type));
     }
 
-    /** Converts the unsorted map or list that Jackson has read into the persistent collection {@code declared}. */
-    private record FromPlain(Persistent kind, JavaType declared) implements Converter<Object, Object> {
+    /** Poses as an empty map or collection that Jackson creates and fills, and passes all on to a builder. */
+    private interface Sink {
+        PersistentBuilder builder();
+    }
+
+    private static final class MapSink<K, V> extends AbstractMap<K, V> implements Sink {
+        /** Jackson's own maps accept a repeated key, so a command in a log may have one. */
+        private final PersistentBuilder builder = new PersistentBuilder(Persistent.MAP, true);
+
         @Override
-        public Object convert(Object plain) {
-            return kind.from(switch (kind) {
-                case MAP -> sorted((Map<?, ?>) plain);
-                case SET -> sorted((List<?>) plain);
-                case LIST -> plain;
-            });
+        public @Nullable V put(K key, @Nullable V value) {
+            builder.put(key, value);
+            return null;
         }
 
-        private Object sorted(Map<?, ?> stored) {
-            final Map<?, ?> all = new TreeMap<>(stored);
-            requireAll(all.size(), stored.size());
-            return all;
+        @Override
+        public Set<Entry<K, V>> entrySet() {
+            return Set.of();
         }
 
-        private Object sorted(List<?> stored) {
-            if (stored.contains(null)) {
-                throw new IllegalArgumentException(name() + " holds null, which has no order; keep the former"
-                    + " collection");
-            }
-            final Set<?> all = new TreeSet<>(stored);
-            requireAll(all.size(), stored.size());
-            return all;
+        @Override
+        public PersistentBuilder builder() {
+            return builder;
+        }
+    }
+
+    private abstract static class ElementSink<E> extends AbstractCollection<E> implements Sink {
+        private final PersistentBuilder builder;
+
+        ElementSink(Persistent kind) {
+            builder = new PersistentBuilder(kind, false);
         }
 
-        private void requireAll(int kept, int stored) {
-            if (kept < stored) {
-                throw Persistent.collision(name());
-            }
+        @Override
+        public boolean add(@Nullable E element) {
+            builder.add(element);
+            return true;
         }
 
-        private String name() {
-            return "the " + declared.getRawClass().getSimpleName();
+        @Override
+        public Iterator<E> iterator() {
+            return Collections.emptyIterator();
+        }
+
+        @Override
+        public int size() {
+            return 0;
+        }
+
+        @Override
+        public PersistentBuilder builder() {
+            return builder;
+        }
+    }
+
+    private static final class SetSink<E> extends ElementSink<E> {
+        SetSink() {
+            super(Persistent.SET);
+        }
+    }
+
+    private static final class VectorSink<E> extends ElementSink<E> {
+        VectorSink() {
+            super(Persistent.LIST);
+        }
+    }
+
+    /** Converts the sink that Jackson has filled into the persistent collection {@code declared}. */
+    private record FromSink(Persistent kind, JavaType declared) implements Converter<Object, Object> {
+        @Override
+        public Object convert(Object sink) {
+            return ((Sink) sink).builder().build("the " + declared.getRawClass().getSimpleName());
         }
 
         @Override
         public JavaType getInputType(TypeFactory factory) {
-            // Unsorted, since Jackson would merge what compares as equal.
-            return kind == Persistent.MAP
-                ? factory.constructMapType(LinkedHashMap.class, declared.getKeyType(), declared.getContentType())
-                : factory.constructCollectionType(List.class, declared.getContentType());
+            return switch (kind) {
+                case MAP -> factory.constructMapType(MapSink.class, declared.getKeyType(), declared.getContentType());
+                case SET -> factory.constructCollectionType(SetSink.class, declared.getContentType());
+                case LIST -> factory.constructCollectionType(VectorSink.class, declared.getContentType());
+            };
         }
 
         @Override

@@ -38,19 +38,10 @@ record MapShape(String place, Class<?> declared, Shape keys, Shape values,
 
     @Override
     public Object readPresent(CborInput in) {
-        return readEntries(in, false);
-    }
-
-    /** Reads the map. A key that the map already holds throws if {@code keepsAll}, and otherwise replaces the value. */
-    Object readEntries(CborInput in, boolean keepsAll) {
         in.begin(Cbor.OPEN_MAP);
         final Map<Object, @Nullable Object> all = factory.get();
         while (in.hasNext()) {
-            final int before = all.size();
             all.put(keys.readPresent(in), values.read(in));
-            if (keepsAll && all.size() == before) {
-                throw Persistent.collision(place);
-            }
         }
         return all;
     }

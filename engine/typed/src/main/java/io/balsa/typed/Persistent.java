@@ -49,19 +49,7 @@ enum Persistent {
             : types.constructParametricType(plain, declared.getContentType());
     }
 
-    /**
-     * Returns the exception for two stored keys or elements that compare as equal, so that a sorted collection would
-     * lose one. {@code place} names the collection in the message.
-     */
-    static IllegalArgumentException collision(String place) {
-        return new IllegalArgumentException(place + " holds two keys or elements that compare as equal, so one would be"
-            + " lost; let compareTo tell them apart, or keep the former collection");
-    }
-
-    /**
-     * Returns the persistent collection with the content of {@code value}, which is of the {@link #plain} type. It
-     * takes linear time.
-     */
+    /** Returns the persistent collection with the content of {@code value}, which is of the {@link #plain} type. */
     Object from(Object value) {
         return switch (this) {
             case MAP -> TreePMap.fromSortedMap((SortedMap<?, ?>) value);

@@ -16,8 +16,20 @@ record PersistentShape(Persistent kind, Shape plain) implements Shape {
 
     @Override
     public Object readPresent(CborInput in) {
-        return kind.from(plain instanceof MapShape map ? map.readEntries(in, true)
-            : ((CollectionShape) plain).readElements(in, true));
+        final PersistentBuilder all = new PersistentBuilder(kind, false);
+        if (plain instanceof MapShape map) {
+            in.begin(Cbor.OPEN_MAP);
+            while (in.hasNext()) {
+                all.put(map.keys().readPresent(in), map.values().read(in));
+            }
+            return all.build(map.place());
+        }
+        final CollectionShape collection = (CollectionShape) plain;
+        in.begin(Cbor.OPEN_ARRAY);
+        while (in.hasNext()) {
+            all.add(collection.element().read(in));
+        }
+        return all.build(collection.place());
     }
 
     @Override

@@ -1,17 +1,24 @@
 package io.balsa.typed;
 
+import static java.nio.charset.StandardCharsets.ISO_8859_1;
 import static org.junit.jupiter.api.Assertions.assertArrayEquals;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import java.math.BigDecimal;
+import java.util.ArrayList;
+import java.util.Collections;
 import java.util.Comparator;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.SplittableRandom;
 import java.util.TreeMap;
+import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.UnaryOperator;
+import java.util.stream.IntStream;
 import java.util.stream.LongStream;
 
 import io.balsa.raft.spi.Codec;
@@ -127,6 +134,74 @@ class PersistentStateTest {
                     assertRefused("compare as equal", () -> after.decode(bytes));
                 }
             });
+    }
+
+    record Counted(int number) implements Comparable<Counted> {
+        static final AtomicInteger COMPARISONS = new AtomicInteger();
+
+        @Override
+        public int compareTo(Counted other) {
+            COMPARISONS.incrementAndGet();
+            return Integer.compare(number, other.number);
+        }
+    }
+
+    /** A sorted copy on the way would compare each key about twenty times. */
+    @Test
+    void ascendingKeysAreComparedOnceEach() {
+        record Keys(TreePSet<Counted> all) {}
+        record Entries(TreePMap<Counted, Integer> all) {}
+        final TreeMap<Counted, Integer> all = new TreeMap<>();
+        IntStream.range(0, 5_000).forEach(i -> all.put(new Counted(i), i));
+        final Keys keys = new Keys(TreePSet.from(all.keySet()));
+        final Entries entries = new Entries(TreePMap.from(all));
+        final RecordCodec<Keys> sets = RecordCodec.of(Keys.class);
+        final RecordCodec<Entries> maps = RecordCodec.of(Entries.class);
+        assertEquals(all.size(), comparisonsToDecode(keys, sets, sets.encodeExact(keys)));
+        assertEquals(all.size(), comparisonsToDecode(keys, sets, sets.encodeFormer(keys, true)));
+        assertEquals(all.size(), comparisonsToDecode(entries, maps, maps.encodeExact(entries)));
+    }
+
+    private static <T> int comparisonsToDecode(T expected, Codec<T> codec, byte[] bytes) {
+        Counted.COMPARISONS.set(0);
+        final T decoded = codec.decode(bytes);
+        final int comparisons = Counted.COMPARISONS.get();
+        assertEquals(expected, decoded);
+        return comparisons;
+    }
+
+    @Test
+    void theOrderMayEndAnywhereAndARepeatIsStillRefused() {
+        final RecordCodec<Plain> before = RecordCodec.of(Plain.class);
+        final RecordCodec<Kept> after = RecordCodec.of(Kept.class);
+        for (final int sorted : new int[] {0, 1, 511, 512, 1_023, 1_024, 1_025, 2_048}) {
+            final List<String> names = new ArrayList<>(IntStream.range(1_000, 3_048).mapToObj(i -> "n" + i).toList());
+            Collections.shuffle(names.subList(sorted, names.size()), new SplittableRandom(sorted));
+            final Map<String, Long> sums = new LinkedHashMap<>();
+            names.forEach(name -> sums.put(name, name.endsWith("7") ? null : Long.valueOf(sums.size())));
+            final Plain plain = new Plain(sums, names, new ArrayList<>(sums.values()));
+            final Kept kept = new Kept(TreePMap.from(sums), TreePSet.from(names), TreePVector.from(plain.history()));
+            for (final byte[] bytes : List.of(before.encodeExact(plain), before.encodeFormer(plain, true))) {
+                assertArrayEquals(after.encodeExact(kept), after.encodeExact(after.decode(bytes)));
+            }
+            names.add(names.get(sorted / 2));
+            assertRefused("compare as equal", () -> after.decode(before.encodeExact(plain)));
+            assertRefused("compare as equal", () -> after.decode(before.encodeFormer(plain, true)));
+            names.set(names.size() - 1, null);
+            assertRefused("holds null", () -> after.decode(before.encodeExact(plain)));
+            assertRefused("holds null", () -> after.decode(before.encodeFormer(plain, true)));
+        }
+    }
+
+    @Test
+    void onlyTheFormerFormMayRepeatAKeyOfAMap() {
+        final UnaryOperator<byte[]> repeated =
+            bytes -> new String(bytes, ISO_8859_1).replace("bob", "ada").getBytes(ISO_8859_1);
+        final Plain plain = new Plain(new TreeMap<>(Map.of("ada", 1L, "bob", 2L)), null, null);
+        final RecordCodec<Plain> before = RecordCodec.of(Plain.class);
+        final RecordCodec<Kept> after = RecordCodec.of(Kept.class);
+        assertEquals(Map.of("ada", 2L), after.decode(repeated.apply(before.encodeFormer(plain, true))).sums());
+        assertRefused("compare as equal", () -> after.decode(repeated.apply(before.encodeExact(plain))));
     }
 
     private static void assertRefused(String words, Runnable call) {
