@@ -1,19 +1,10 @@
 package io.balsa.kv.data;
 
-import java.util.ArrayList;
 import java.util.List;
 
 /** Holds fields with values. Its parts are fields and values in turn. */
 public record HashValue(ElementTable table) implements TableValue {
     public static final HashValue EMPTY = new HashValue(ElementTable.EMPTY);
-
-    static HashValue ofParts(List<byte[]> parts) {
-        final List<Element> fields = new ArrayList<>(parts.size() / 2);
-        for (int i = 0; i < parts.size(); i += 2) {
-            fields.add(Element.field(parts.get(i), parts.get(i + 1)));
-        }
-        return new HashValue(ElementTable.of(fields));
-    }
 
     @Override
     public HashValue with(Element added) {

@@ -6,10 +6,6 @@ import java.util.List;
 public record SetValue(ElementTable table) implements TableValue {
     public static final SetValue EMPTY = new SetValue(ElementTable.EMPTY);
 
-    static SetValue ofParts(List<byte[]> parts) {
-        return new SetValue(ElementTable.of(parts.stream().map(Element::member).toList()));
-    }
-
     @Override
     public SetValue with(Element added) {
         return new SetValue(table.with(added));

@@ -48,17 +48,12 @@ public final class SortedSetValue implements TableValue {
         return all;
     }
 
-    static SortedSetValue ofParts(List<byte[]> parts) {
-        final List<Element> members = new ArrayList<>(parts.size() / 2);
-        for (int i = 0; i < parts.size(); i += 2) {
-            final byte[] part = parts.get(i + 1);
-            final double score = part.length == Double.BYTES ? ByteBuffer.wrap(part).getDouble() : Double.NaN;
-            if (Double.isNaN(score)) {
-                throw new IllegalArgumentException("a score is not a number");
-            }
-            members.add(Element.scored(parts.get(i), score));
+    static double scoreOf(byte[] part) {
+        final double score = part.length == Double.BYTES ? ByteBuffer.wrap(part).getDouble() : Double.NaN;
+        if (Double.isNaN(score)) {
+            throw new IllegalArgumentException("a score is not a number");
         }
-        return of(members);
+        return score;
     }
 
     /** Returns the part that stands for a score. */

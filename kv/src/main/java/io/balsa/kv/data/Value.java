@@ -24,15 +24,12 @@ public sealed interface Value permits StringValue, TableValue, ListValue, Stream
      * @throws IllegalArgumentException when no value of this type has such parts
      */
     static Value of(ValueType type, List<byte[]> parts) {
-        final boolean inPairs = type == ValueType.HASH || type == ValueType.ZSET;
-        if (parts.isEmpty() || (inPairs && parts.size() % 2 != 0) || (type == ValueType.STRING && parts.size() > 1)) {
+        if (parts.isEmpty() || (type == ValueType.STRING && parts.size() > 1)) {
             throw new IllegalArgumentException("no " + type.word() + " has " + parts.size() + " parts");
         }
         return switch (type) {
             case STRING -> new StringValue(parts.getFirst());
-            case HASH -> HashValue.ofParts(parts);
-            case SET -> SetValue.ofParts(parts);
-            case ZSET -> SortedSetValue.ofParts(parts);
+            case HASH, SET, ZSET -> TableValue.read(type, parts.size(), parts.iterator()::next);
             case LIST -> ListValue.EMPTY.spliced(0, 0, parts);
             case STREAM -> StreamValue.ofParts(parts);
         };

@@ -15,8 +15,10 @@ import java.util.SortedMap;
 import java.util.function.LongConsumer;
 
 import io.balsa.kv.command.Keyspace;
+import io.balsa.kv.data.HeapCost;
 import io.balsa.kv.data.ListValue;
 import io.balsa.kv.data.StreamValue;
+import io.balsa.kv.data.TableValue;
 import io.balsa.kv.data.Value;
 import io.balsa.kv.data.ValueType;
 import org.pcollections.TreePMap;
@@ -39,6 +41,8 @@ final class SnapshotPairs extends AbstractMap<byte[], Item> implements SortedMap
     private byte[] last;
     private long digest;
     private long heapBytes;
+    /** The heap bytes of the parts that were read of the current hash, set or sorted set. */
+    private long tableBytes;
     private final LongConsumer onGrowth;
 
     /**
@@ -135,6 +139,10 @@ final class SnapshotPairs extends AbstractMap<byte[], Item> implements SortedMap
      */
     private Value readValue(ValueType type) throws IOException {
         final int count = in.count("parts", Integer.MAX_VALUE);
+        if (count > 0 && (type == ValueType.HASH || type == ValueType.SET || type == ValueType.ZSET)) {
+            tableBytes = 0;
+            return TableValue.read(type, count, this::readTablePart);
+        }
         final int batch = type == ValueType.LIST || type == ValueType.STREAM ? BATCH_PARTS : count;
         Value value = Value.of(type, readParts(Math.min(count, batch), 0));
         while (value.partCount() < count) {
@@ -143,6 +151,13 @@ final class SnapshotPairs extends AbstractMap<byte[], Item> implements SortedMap
                 : ((StreamValue) value).withParts(parts);
         }
         return value;
+    }
+
+    private byte[] readTablePart() throws IOException {
+        final byte[] part = in.bytes();
+        tableBytes += HeapCost.HERE.array(part.length);
+        onGrowth.accept(heapBytes + tableBytes);
+        return part;
     }
 
     /**
