@@ -28,7 +28,7 @@ final class Ledger implements StateMachine<Long> {
     boolean canWait = true;
     RuntimeException thrownByFreeze;
     Throwable thrownByView;
-    IOException thrownByRestore;
+    Throwable thrownByRestore;
     long hashIsOffBy;
     Runnable whileWriting = () -> {};
 
@@ -115,7 +115,7 @@ final class Ledger implements StateMachine<Long> {
     @Override
     public void restore(InputStream state) throws IOException {
         if (thrownByRestore != null) {
-            throw thrownByRestore;
+            LangUtil.rethrowUnchecked(thrownByRestore);
         }
         entries = entriesIn(state);
         restored++;

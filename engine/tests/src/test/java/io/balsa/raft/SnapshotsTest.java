@@ -327,6 +327,11 @@ class SnapshotsTest {
         group.runsFor(10);
         assertTrue(group.failureOf(1).contains("an older version wrote this"), group.failureOf(1));
         assertTrue(group.failureOf(1).endsWith("run that release; otherwise fix restore"), "a rebuild would fail too");
+        final Ledger tooLarge = new Ledger(0);
+        tooLarge.thrownByRestore = new OutOfMemoryError("Java heap space");
+        group.restarts(1, tooLarge);
+        group.runsFor(10);
+        assertTrue(group.failureOf(1).endsWith("(-Xmx)"), "a start has no old state to blame: " + group.failureOf(1));
         group.snapshots(1).damageNewest();
         group.restarts(1, new Ledger(0));
         group.runsFor(10);
