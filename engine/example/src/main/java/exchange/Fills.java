@@ -17,8 +17,7 @@ final class Fills {
     record Fill(String trader, long number, long order, long price, long quantity) implements Comparable<Fill> {
         private static final Comparator<Fill> RANK = Comparator.comparing(Fill::trader).thenComparingLong(Fill::number);
 
-        @Override
-        public int compareTo(Fill other) { return RANK.compare(this, other); }
+        @Override public int compareTo(Fill other) { return RANK.compare(this, other); }
     }
     record Page(List<Fill> fills) {}
     record State(long lastNumber, TreePSet<Fill> kept) {}
@@ -49,9 +48,7 @@ final class Fills {
 
     private void offer(CompletableFuture<Page> query, String trader, long cursor) {
         final List<Fill> next = between(trader, cursor, Long.MAX_VALUE).stream().limit(PAGE).toList();
-        if (!next.isEmpty()) {
-            query.complete(new Page(next));
-        }
+        if (!next.isEmpty()) { query.complete(new Page(next)); }
     }
 
     private TreePSet<Fill> between(String trader, long after, long upTo) {

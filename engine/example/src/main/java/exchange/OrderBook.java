@@ -2,6 +2,7 @@ package exchange;
 
 import java.util.Comparator;
 import java.util.Iterator;
+import java.util.TreeMap;
 
 import io.balsa.typed.TypedMachine;
 import org.pcollections.TreePSet;
@@ -26,21 +27,21 @@ final class OrderBook implements TypedMachine<OrderBook.Command, OrderBook.Recei
         private static final Comparator<Order> RANK = Comparator.comparing(Order::side)
             .thenComparingLong(o -> o.side == Side.BUY ? -o.price : o.price).thenComparingLong(Order::id);
 
-        @Override
-        public int compareTo(Order other) { return RANK.compare(this, other); }
+        @Override public int compareTo(Order other) { return RANK.compare(this, other); }
     }
 
     final Fills fills = new Fills();
     private TreePSet<Order> orders = TreePSet.empty();
+    private final TreeMap<Long, Order> byId = new TreeMap<>(); // an index: restore rebuilds it
     private long lastId;
 
-    @Override
-    public Receipt apply(Command command) {
+    @Override public Receipt apply(Command command) {
         return switch (command) {
             case Place place -> match(new Order(++lastId, place.trader, place.side, place.price, place.quantity));
-            case Cancel(String trader, long id) -> new Receipt(id, 0, orders.stream()
-                .filter(order -> order.id == id && order.trader.equals(trader)).findFirst()
-                .map(order -> rest(order, 0)).isPresent());
+            case Cancel(String trader, long id) -> {
+                final Order order = byId.get(id);
+                yield new Receipt(id, 0, order != null && order.trader.equals(trader) && rest(order, 0) == 0);
+            }
             case Confirm(String trader, long fill) -> {
                 fills.confirm(trader, fill);
                 yield new Receipt(0, 0, false);
@@ -66,15 +67,16 @@ final class OrderBook implements TypedMachine<OrderBook.Command, OrderBook.Recei
 
     /** Leaves this much of an order in the book, and returns it. */
     private long rest(Order order, long quantity) {
-        orders = orders.minus(order);
-        orders = quantity == 0 ? orders
-            : orders.plus(new Order(order.id, order.trader, order.side, order.price, quantity));
+        final Order left = byId.compute(order.id,
+            (id, before) -> quantity == 0 ? null : new Order(id, order.trader, order.side, order.price, quantity));
+        orders = left == null ? orders.minus(order) : orders.minus(order).plus(left);
         return quantity;
     }
 
-    @Override
-    public State snapshot() { return new State(lastId, orders, fills.state); }
-
-    @Override
-    public void restore(State state) { lastId = state.lastId; orders = state.orders; fills.state = state.fills; }
+    @Override public State snapshot() { return new State(lastId, orders, fills.state); }
+    @Override public void restore(State state) {
+        lastId = state.lastId; orders = state.orders; fills.state = state.fills;
+        byId.clear();
+        orders.forEach(order -> byId.put(order.id, order));
+    }
 }

@@ -2,7 +2,6 @@ package parking;
 
 import java.io.IOException;
 import java.time.Duration;
-import java.util.Set;
 import java.util.function.Consumer;
 
 import io.balsa.client.BalsaClient;
@@ -20,12 +19,11 @@ public final class Expiries {
     private static final RecordCodec<Feed.Position> POSITIONS = RecordCodec.of(Feed.Position.class);
 
     private final Parking copy;
-    private final Consumer<String> report;
     private Feed.Position position;
 
     public Expiries(Parking copy, Consumer<String> report) throws IOException {
         this.copy = copy;
-        this.report = report;
+        copy.onExpiry = report;
         position = copy.open().map(POSITIONS::decode).orElse(Feed.Position.START);
     }
 
@@ -42,7 +40,7 @@ public final class Expiries {
     /** Goes on from the group's present state, once the feed is gone. */
     public void reload(BalsaClient client, Duration timeout) throws IOException {
         LookOutcome.Seen<State> seen = client.look(ParkingServer.STATE, "", Reading.ANYWHERE, timeout);
-        copy.state = seen.value();
+        copy.load(seen.value());
         store(Feed.Position.after(seen.index()));
     }
 
@@ -51,12 +49,10 @@ public final class Expiries {
             return false;
         }
         for (Feed.Entry<Rent> entry : batch.entries()) {
-            Set<String> rented = copy.state.ends().keySet();
             switch (entry) {
                 case Feed.Command<Rent> command -> copy.apply(command.index(), command.command());
-                case Feed.Time<Rent> time -> time.tell(copy);
+                case Feed.Time<Rent> time -> time.tell(copy); // the copy calls report for each expiry
             }
-            rented.stream().filter(space -> !copy.state.ends().containsKey(space)).forEach(report);
         }
         store(batch.next());
         return true;

@@ -1,5 +1,7 @@
 package parking;
 
+import static java.util.Comparator.comparingLong;
+
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.channels.FileChannel;
@@ -8,6 +10,8 @@ import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.TreeSet;
+import java.util.function.Consumer;
 
 import io.balsa.raft.spi.Codec;
 import io.balsa.raft.spi.StateMachine;
@@ -21,6 +25,7 @@ public final class Parking implements TypedOnDisk<Parking.Rent, Boolean>, Timed 
     public record Rent(String space, int millis) { public Rent { Objects.requireNonNull(space); } }
     public record State(long now, TreePMap<String, Long> ends) {}
     record Stored(byte[] mark, State state) {}
+    private record Timer(long end, String space) {}
 
     private static final State EMPTY = new State(0, TreePMap.empty());
     private static final Codec<State> STATES = RecordCodec.of(State.class).exact();
@@ -28,6 +33,9 @@ public final class Parking implements TypedOnDisk<Parking.Rent, Boolean>, Timed 
 
     private final Path file;
     volatile State state = EMPTY; // with the changes since the last checkpoint
+    /** Indexes the rentals by their ends. It is not stored: {@link #load} rebuilds it. */
+    private final TreeSet<Timer> timers = new TreeSet<>(comparingLong(Timer::end).thenComparing(Timer::space));
+    Consumer<String> onExpiry = space -> {}; // for a copy that follows the feed; a member must have no side effects
 
     public Parking(Path dir) throws IOException { file = Files.createDirectories(dir).resolve("parking"); }
 
@@ -36,20 +44,26 @@ public final class Parking implements TypedOnDisk<Parking.Rent, Boolean>, Timed 
             return false;
         }
         state = new State(now(), state.ends().plus(rent.space(), now() + rent.millis()));
+        timers.add(new Timer(now() + rent.millis(), rent.space()));
         return true;
     }
 
     @Override public void onTime(long index, long millis) {
         TreePMap<String, Long> ends = state.ends();
-        state = new State(millis, ends.minusAll(ends.keySet().stream().filter(s -> ends.get(s) <= millis).toList()));
+        while (!timers.isEmpty() && timers.first().end() <= millis) {
+            String space = timers.removeFirst().space();
+            ends = ends.minus(space);
+            onExpiry.accept(space);
+        }
+        state = new State(millis, ends);
     }
     @Override public long now() { return state.now(); }
-    @Override public long wakeAt() { return state.ends().values().stream().reduce(NEVER, Math::min); }
+    @Override public long wakeAt() { return timers.isEmpty() ? NEVER : timers.first().end(); }
     @Override public boolean countsLifetimes() { return true; }
 
     @Override public Optional<byte[]> open() throws IOException {
         Stored stored = Files.exists(file) ? STORED.decode(Files.readAllBytes(file)) : new Stored(null, EMPTY);
-        state = stored.state();
+        load(stored.state());
         return Optional.ofNullable(stored.mark());
     }
 
@@ -63,7 +77,7 @@ public final class Parking implements TypedOnDisk<Parking.Rent, Boolean>, Timed 
     @Override public void clear() throws IOException {
         Files.deleteIfExists(file);
         force(file.getParent());
-        state = EMPTY;
+        load(EMPTY);
     }
 
     @Override public StateMachine.View freeze() {
@@ -71,7 +85,13 @@ public final class Parking implements TypedOnDisk<Parking.Rent, Boolean>, Timed 
         return out -> out.write(STATES.encode(frozen)); // with the time, without the mark
     }
 
-    @Override public void restore(InputStream in) throws IOException { state = STATES.decode(in.readAllBytes()); }
+    @Override public void restore(InputStream in) throws IOException { load(STATES.decode(in.readAllBytes())); }
+
+    void load(State loaded) {
+        state = loaded;
+        timers.clear();
+        loaded.ends().forEach((space, end) -> timers.add(new Timer(end, space)));
+    }
 
     private static void force(Path path) throws IOException {
         try (FileChannel channel = FileChannel.open(path)) { channel.force(true); }

@@ -9,6 +9,7 @@ import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.random.RandomGenerator;
 import java.util.stream.LongStream;
+import java.util.stream.Stream;
 
 import exchange.Fills.Fill;
 import exchange.Fills.Page;
@@ -55,6 +56,21 @@ class OrderBookTest {
         restored.restore(book.snapshot());
         assertEquals(List.of(new Fill("bob", 4, 3, 100, 2)), restored.fills.after("bob", 0).resultNow().fills());
         assertEquals(2, restored.fills.after("ann", 0).resultNow().fills().size());
+    }
+
+    @Test
+    void aCancelFindsExactlyTheOpenOrdersOfARestoredBook() {
+        final OrderBook book = new OrderBook();
+        List.of(100, 101).forEach(price -> book.apply(new Place("ann", Side.SELL, price, 5)));
+        book.apply(new Place("bob", Side.BUY, 101, 7));
+        assertFalse(book.apply(new Cancel("ann", 1)).cancelled(), "it is filled");
+        final OrderBook lagging = new OrderBook();
+        lagging.apply(new Place("ann", Side.SELL, 100, 5));
+        lagging.restore(book.snapshot());
+        assertEquals(List.of(false, false, true, false),
+            Stream.of(new Cancel("ann", 1), new Cancel("bob", 2), new Cancel("ann", 2), new Cancel("ann", 2))
+                .map(cancel -> lagging.apply(cancel).cancelled()).toList());
+        assertEquals(0, lagging.snapshot().orders().size());
     }
 
     @Test

@@ -40,4 +40,14 @@ class ExpiryTest {
             assertTrue(node.submit(new Acquire("short", 50), timeout).orElseThrow());
         }
     }
+
+    @Test
+    void aTimerLooksUpOnlyTheLocksThatAreDue() {
+        CountedEnds ends = new CountedEnds();
+        Locks locks = new Locks();
+        locks.apply(new Acquire("outdated", 1));
+        locks.restore(new Locks.State(0, ends.all()));
+        ends.assertFirstTimerIsCheap(locks);
+        assertEquals(ends.all().size() - 1, locks.snapshot().ends().size());
+    }
 }

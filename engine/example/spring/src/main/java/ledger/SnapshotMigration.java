@@ -1,6 +1,6 @@
 package ledger;
 
-import java.io.ByteArrayInputStream;
+import java.io.BufferedInputStream;
 import java.io.IOException;
 import java.io.InputStream;
 import java.util.Optional;
@@ -16,6 +16,9 @@ import org.pcollections.TreePMap;
 
 /** Runs {@link Accounts}, and also restores the snapshots of a ledger whose whole state was the map of balances. */
 final class SnapshotMigration implements StateMachine<Reply>, Timed.Delegate {
+    /** Covers the first entry of a snapshot, and what the codec reads ahead. */
+    private static final int HEAD_BYTES = 64 << 10;
+
     private final Accounts accounts;
     private final StateMachine<Reply> machine;
 
@@ -24,16 +27,18 @@ final class SnapshotMigration implements StateMachine<Reply>, Timed.Delegate {
         machine = TypedNode.stateMachine(accounts);
     }
 
-    /** Each form is unreadable as the other: a state holds maps, and a map of balances holds numbers. */
+    /** A state begins with a map where balances have a number, so only its head is kept and read twice. */
     @Override
     public void restore(InputStream state) throws IOException {
-        final byte[] bytes = state.readAllBytes();
+        final InputStream in = new BufferedInputStream(state);
+        in.mark(HEAD_BYTES);
         try {
-            machine.restore(new ByteArrayInputStream(bytes));
-        } catch (IllegalArgumentException noState) {
+            TypedNode.stateMachine(new BalancesReader(accounts)).restore(in);
+        } catch (IllegalArgumentException noBalances) {
             try {
-                TypedNode.stateMachine(new BalancesReader(accounts)).restore(new ByteArrayInputStream(bytes));
-            } catch (IllegalArgumentException noBalances) {
+                in.reset();
+                machine.restore(in);
+            } catch (IllegalArgumentException | IOException noState) {
                 noState.addSuppressed(noBalances);
                 throw noState;
             }

@@ -2,11 +2,16 @@ package ledger;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
+import java.io.ByteArrayInputStream;
+import java.io.ByteArrayOutputStream;
+import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.List;
 import java.util.Map;
 
 import io.balsa.node.BalsaNode;
+import io.balsa.raft.spi.StateMachine;
 import io.balsa.raft.spi.Timed;
 import io.balsa.raft.testkit.FreePorts;
 import io.balsa.typed.TypedMachine;
@@ -78,6 +83,27 @@ class AccountsTest {
                 assertEquals(booked(8), node.submit(keyed, PATIENCE).orElseThrow());
                 node.raft().takeSnapshot().join();
             }
+        }
+    }
+
+    @Test
+    void largeSnapshotsOfBothFormsOpenFromTheStream() throws IOException {
+        final BalancesAlone former = new BalancesAlone();
+        for (int i = 0; i < 20_000; i++) {
+            former.apply(new Booking("account " + i, i));
+        }
+        accounts.restore(new Accounts.State(former.snapshot(), TreePMap.empty(), 0));
+        for (final StateMachine<?> writer : List.of(TypedNode.stateMachine(former), TypedNode.stateMachine(accounts))) {
+            final ByteArrayOutputStream out = new ByteArrayOutputStream();
+            writer.freeze().orElseThrow().writeTo(out);
+            final Accounts restored = new Accounts();
+            new SnapshotMigration(restored).restore(new ByteArrayInputStream(out.toByteArray()) {
+                @Override
+                public synchronized byte[] readAllBytes() {
+                    throw new AssertionError("the whole snapshot is copied");
+                }
+            });
+            assertEquals(accounts.snapshot(), restored.snapshot());
         }
     }
 

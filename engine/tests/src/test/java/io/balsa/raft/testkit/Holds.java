@@ -3,9 +3,12 @@ package io.balsa.raft.testkit;
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.ByteBuffer;
+import java.util.Comparator;
 import java.util.Map;
+import java.util.NavigableSet;
 import java.util.Optional;
 import java.util.TreeMap;
+import java.util.TreeSet;
 
 import io.balsa.raft.spi.StateMachine;
 import io.balsa.raft.spi.Timed;
@@ -24,13 +27,13 @@ public class Holds implements StateMachine<Long> {
         return ends.size();
     }
 
-    protected long endOfNewHold() {
-        return Timed.NEVER;
+    protected void hold(long seat) {
+        ends.put(seat, Timed.NEVER);
     }
 
     @Override
     public Long apply(long index, long term, DirectBuffer command, int offset, int length) {
-        ends.put(index % SEATS, endOfNewHold());
+        hold(index % SEATS);
         return (long) held();
     }
 
@@ -61,6 +64,10 @@ public class Holds implements StateMachine<Long> {
     public static class Expiring extends Holds implements Timed, Versioned {
         public static final long LIFETIME_MS = 2_000;
 
+        private record Timer(long end, long seat) {}
+
+        private final NavigableSet<Timer> timers =
+            new TreeSet<>(Comparator.comparingLong(Timer::end).thenComparingLong(Timer::seat));
         private final boolean countsLifetimes;
         private int version;
 
@@ -73,6 +80,7 @@ public class Holds implements StateMachine<Long> {
             version = to;
             if (from < 1 && to >= 1) {
                 ends.replaceAll((seat, end) -> now + LIFETIME_MS);
+                rebuildTimers();
             }
         }
 
@@ -83,20 +91,39 @@ public class Holds implements StateMachine<Long> {
             }
             if (now == 0) {
                 ends.replaceAll((seat, end) -> millis + end);
+                rebuildTimers();
             }
             now = millis;
-            ends.values().removeIf(end -> end <= now);
+            while (!timers.isEmpty() && timers.first().end() <= now) {
+                ends.remove(timers.removeFirst().seat());
+            }
         }
 
         @Override
         public long wakeAt() {
-            final long next = ends.values().stream().reduce(NEVER, Math::min);
+            final long next = timers.isEmpty() ? NEVER : timers.first().end();
             return now == 0 && next != NEVER ? 1 : next;
         }
 
         @Override
-        protected long endOfNewHold() {
-            return version < 1 ? NEVER : now + LIFETIME_MS;
+        protected void hold(long seat) {
+            final long end = version < 1 ? NEVER : now + LIFETIME_MS;
+            final Long replaced = ends.put(seat, end);
+            if (replaced != null) {
+                timers.remove(new Timer(replaced, seat));
+            }
+            timers.add(new Timer(end, seat));
+        }
+
+        @Override
+        public void restore(InputStream in) throws IOException {
+            super.restore(in);
+            rebuildTimers();
+        }
+
+        protected final void rebuildTimers() {
+            timers.clear();
+            ends.forEach((seat, end) -> timers.add(new Timer(end, seat)));
         }
 
         @Override

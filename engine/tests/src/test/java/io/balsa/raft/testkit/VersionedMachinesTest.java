@@ -97,6 +97,7 @@ class VersionedMachinesTest {
             @Override
             public void onTime(long index, long millis) {
                 ends.clear();
+                rebuildTimers();
             }
         }, Tolls.commandsUpTo(0)).withGroupSizes(3), "is told the time");
     }
