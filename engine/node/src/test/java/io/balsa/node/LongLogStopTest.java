@@ -134,7 +134,7 @@ class LongLogStopTest {
     void aLogStaysForWantOfSpaceAndOutlastsAFaultyRelease() throws IOException {
         final Path sparse = DataFolder.LOG.of(dir).resolve("sparse");
         try (RaftNode<Long> node = start(new Sum(1));
-            RandomAccessFile segment = new RandomAccessFile(sparse.toFile(), "rw")) {
+             RandomAccessFile segment = new RandomAccessFile(sparse.toFile(), "rw")) {
             fill(node);
             segment.setLength(dir.toFile().getUsableSpace()); // Two segments of this size cannot fit.
             node.stop(PATIENCE);

@@ -4,6 +4,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import java.util.Arrays;
+import java.util.Locale;
 import java.util.SplittableRandom;
 
 import io.balsa.raft.internal.StopSnapshot;
@@ -54,8 +55,8 @@ class SnapshotOverlapTest {
             run(5 * INTERVAL_MS / 2, new Count()); // Each member times a write, and takes its turn by that.
             run(INTERVAL_MS, after);
         }
-        System.out.printf("overlapping writes: %d of %d before a roll, %d of %d after%n", before.overlapping,
-            before.writes, after.overlapping, after.writes);
+        System.out.printf(Locale.ROOT, "overlapping writes: %d of %d before a roll, %d of %d after%n",
+            before.overlapping, before.writes, after.overlapping, after.writes);
         assertTrue(before.writes > 0);
         assertEquals(0, before.overlapping);
         assertTrue(after.writes > 0, "periodic snapshots go on");
