@@ -101,7 +101,7 @@ public class Holds implements StateMachine<Long> {
 
         @Override
         public long wakeAt() {
-            final long next = timers.isEmpty() ? NEVER : timers.first().end();
+            final long next = version < 1 || timers.isEmpty() ? NEVER : timers.first().end();
             return now == 0 && next != NEVER ? 1 : next;
         }
 
