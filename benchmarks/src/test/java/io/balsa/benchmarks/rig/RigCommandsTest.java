@@ -34,6 +34,7 @@ final class RigCommandsTest {
     void optionsForTheJvmsArePassedOnAsTheyAre() {
         assertEquals(List.of("--enable-preview", "-Da=1,2"),
             Plan.parse(List.of("--jvm", "-Xmx2g", "--jvm", "--enable-preview  -Da=1,2 ")).jvmOptions());
+        assertEquals(3L << 30, Plan.parse(List.of("--jvm", "-Xmx512m -Xmx3g")).heapBytes());
         assertEquals(List.of("@pom.xml"), Plan.parse(words("--jvm @pom.xml")).jvmOptions());
     }
 

@@ -111,11 +111,12 @@ public enum Contender {
         return this == JGROUPSTYPED || this == JGROUPSZGC || this == JGROUPSSTREAM;
     }
 
-    /** Returns the row of jgroups-raft that has the same commands, state machine and way of waiting. */
+    /** Returns the row of jgroups-raft that has the same commands, state machine, way of waiting and collector. */
     public Optional<Contender> counterpart() {
         return switch (this) {
             case BALSA, CALLS, BATCHED -> Optional.of(JGROUPS);
-            case TYPED, TYPEDCALLS, TYPEDZGC -> Optional.of(JGROUPSTYPED);
+            case TYPED, TYPEDCALLS -> Optional.of(JGROUPSTYPED);
+            case TYPEDZGC -> Optional.of(JGROUPSZGC);
             case STREAM -> Optional.of(JGROUPSSTREAM);
             default -> Optional.empty();
         };

@@ -8,6 +8,7 @@ import java.util.concurrent.TimeUnit;
 import io.balsa.benchmarks.hosts.Link;
 import io.balsa.benchmarks.rig.peers.Contender;
 import io.balsa.benchmarks.rig.peers.Layout;
+import org.agrona.SystemUtil;
 
 /**
  * What to measure, as the command line says it.
@@ -69,6 +70,12 @@ public record Plan(List<Contender> systems, List<Integer> outstanding, List<Inte
 
     public static String durability(boolean forced) {
         return forced ? "forced" : "memory";
+    }
+
+    /** Returns the heap of each measured JVM: the last {@code -Xmx} of {@code --jvm}, or else 1 GiB. */
+    public long heapBytes() {
+        return jvmOptions.reversed().stream().filter(option -> option.matches("-Xmx[0-9]{1,12}[kmgKMG]?")).findFirst()
+            .map(option -> SystemUtil.parseSize("-Xmx", option.substring("-Xmx".length()))).orElse(1L << 30);
     }
 
     public Layout layout() {

@@ -66,9 +66,6 @@ public final class RatioReport {
             && other.equals(Contender.TYPED.toString())) {
             return true;
         }
-        if (one.equals(Contender.TYPEDZGC.toString()) && other.equals(Contender.JGROUPSZGC.toString())) {
-            return true;
-        }
         return other.startsWith(one + Build.MARK) || Contender.named(one.split(Build.MARK, -1)[0]).counterpart()
             .filter(peer -> peer.toString().equals(other)).isPresent();
     }

@@ -44,8 +44,8 @@ public final class Rig {
     private static final int MAX_JOB_MINUTES = 10;
     /** Ratis pauses between two appends for a millisecond for each so many outstanding commands. */
     private static final int RATIS_COMMANDS_PER_MS = 50;
-    /** A measured JVM takes about this much memory, with its heap and its network buffers. */
-    private static final long JVM_BYTES = 5L << 28;
+    /** A measured JVM takes about this much memory beside its heap, with its network buffers. */
+    private static final long OFF_HEAP_BYTES = 1L << 28;
 
     private final Plan plan;
     private final List<String> args;
@@ -168,14 +168,14 @@ public final class Rig {
     }
 
     /** Leaves a third of the memory to the page cache. The store's three servers together are as large as one JVM. */
-    private static int mostAtOnce(Layout layout) {
+    private int mostAtOnce(Layout layout) {
         final long memory = ManagementFactory.getPlatformMXBean(OperatingSystemMXBean.class).getTotalMemorySize();
         final int jvms = switch (layout) {
             case JVM -> 1;
             case SOCKETS -> 2;
             case PROCESSES, HOSTS -> 1 + Subject.NODES;
         };
-        return Math.clamp(memory * 2 / 3 / (jvms * JVM_BYTES), 1, Ports.RANGES);
+        return Math.clamp(memory * 2 / 3 / (jvms * (plan.heapBytes() + OFF_HEAP_BYTES)), 1, Ports.RANGES);
     }
 
     /**
