@@ -57,12 +57,16 @@ public final class ReplayNotices {
         }
         if (isAnnounced) {
             pollEnd(nowNs);
-        } else if (applier.appliedIndex() >= Math.min(lastIndex, core.commitIndex())) {
+        } else if (isRestoring() || applier.appliedIndex() >= Math.min(lastIndex, core.commitIndex())) {
             idleNs = nowNs;
             isOver = applier.appliedIndex() >= lastIndex;
         } else if (nowNs - idleNs >= SLOW_NS) {
             announce();
         }
+    }
+
+    private boolean isRestoring() {
+        return applier.appliedIndex() < lastIndex - entries;
     }
 
     private void pollEnd(long nowNs) {

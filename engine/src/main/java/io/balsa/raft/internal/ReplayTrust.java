@@ -25,6 +25,8 @@ final class ReplayTrust {
     private final StateParts<?> state;
     private final VersionHistory history;
     private final long startNs;
+    /** Whether this member began empty in a group that existed, so that it replays the leader's log. */
+    private final boolean isNewcomer;
     private Founding founding;
 
     ReplayTrust(RaftCore core, PeerParts peers, StateParts<?> state, Startup startup, long nowNs) {
@@ -34,6 +36,7 @@ final class ReplayTrust {
         history = startup.history;
         startNs = nowNs;
         final boolean isLatecomer = startup.settings.rebuilt() || ((Members) startup.configurations.newest()).isEmpty();
+        isNewcomer = isLatecomer && core.lastIndex() == 0;
         founding = isLatecomer || history.logged() > 0 ? Founding.REPLAYED : Founding.UNDECIDED;
     }
 
@@ -68,7 +71,8 @@ final class ReplayTrust {
      * run the faulty release, and a stop is the first step of the way back.
      */
     boolean mayStoreAtStop(long nowNs) {
-        return state.replay.lastCommandIndex() <= state.snapshots.coveredIndex() || nowNs - startNs >= DOUBT_NS;
+        final boolean isReplayStored = state.replay.lastCommandIndex() <= state.snapshots.coveredIndex();
+        return (isReplayStored && !isNewcomer) || nowNs - startNs >= DOUBT_NS;
     }
 
     /** A lone voter agrees with any hash of its own. */

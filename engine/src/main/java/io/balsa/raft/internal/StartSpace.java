@@ -22,7 +22,8 @@ final class StartSpace {
         final File[] files = log.listFiles();
         final long segmentBytes = files == null ? 0 : Arrays.stream(files).mapToLong(File::length).max().orElse(0);
         final long neededBytes = MARGIN_BYTES + 2 * segmentBytes * members;
-        if ((files == null ? directory.toFile() : log).getUsableSpace() < neededBytes) {
+        if ((files == null ? directory.toFile() : log).getUsableSpace() < neededBytes
+            || directory.toFile().getUsableSpace() < MARGIN_BYTES) {
             throw new StorageException((neededBytes >> 20) + " MiB must stay free in " + directory
                 + " for the next start");
         }

@@ -58,9 +58,9 @@ final class StopPreparation {
     /** Moves each member to its next step where possible, and returns whether any is still at work. */
     boolean poll(long nowNs) {
         attempts.removeIf(attempt -> attempt.pollEnd(nowNs));
-        long transfers = attempts.stream().filter(attempt -> attempt.step == Step.TRANSFERRING).count();
-        long writes = attempts.stream()
-            .filter(attempt -> attempt.step == Step.WRITING && nowNs - attempt.stepNs < STALL_NS).count();
+        // Slow successors must not keep any leader from beginning in the first half of the timeout.
+        long transfers = countSince(Step.TRANSFERRING, nowNs - timeoutNs / 2 / (1 + members / MAX_TRANSFERS));
+        long writes = countSince(Step.WRITING, nowNs - STALL_NS);
         for (final Attempt attempt : attempts) {
             if (attempt.step == Step.NEW && (!attempt.canTransfer() || transfers++ < MAX_TRANSFERS)) {
                 attempt.enter(Step.TRANSFERRING, nowNs);
@@ -75,6 +75,10 @@ final class StopPreparation {
             }
         }
         return !attempts.isEmpty();
+    }
+
+    private long countSince(Step step, long sinceNs) {
+        return attempts.stream().filter(attempt -> attempt.step == step && attempt.stepNs > sinceNs).count();
     }
 
     /** Holds how far one member has come. */

@@ -139,7 +139,7 @@ public final class StopSnapshot {
     /** Takes the next step. The loop calls it in each cycle before it applies, so a freeze finds a current veto. */
     void poll(long nowNs) {
         final boolean mayWrite = isWanted;
-        if (mayWrite || snapshots.bytesSinceNewest() - reviewedBytes >= REVIEW_BYTES) {
+        if (mayWrite || Math.abs(snapshots.bytesSinceNewest() - reviewedBytes) >= REVIEW_BYTES) {
             review(nowNs);
         }
         if (!mayWrite || outcome.isDone()) {
@@ -153,7 +153,7 @@ public final class StopSnapshot {
             skip(veto);
         } else if (drain.hasBegun()) { // by another stop
             giveUp();
-        } else if (written == null && !applier.isInSnapshot()) {
+        } else if (written == null && !applier.isInSnapshot() && applier.heldUpAt() == 0) {
             request();
         }
     }

@@ -10,6 +10,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.OptionalInt;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.UnaryOperator;
@@ -80,11 +81,10 @@ class StopPreparationTest {
         final RaftNode<Long> other = nodes.get(1 - nodes.indexOf(leaver));
         final Thread stopping = Thread.ofPlatform().start(() -> leaver.stop(Poll.NEVER));
         Poll.await("it writes", entered::isDone);
-        assertFalse(leaver.leadership().leads());
         Poll.await("the other leads", () -> other.leadership().leads());
         assertCommits(other); // It needs both members.
 
-        other.handOver(OptionalInt.of(leaver.config().nodeId()), PATIENCE);
+        assertEquals(Optional.empty(), other.handOver(OptionalInt.of(leaver.config().nodeId()), PATIENCE));
         Poll.await("it leads again", () -> leaver.leadership().leads());
         assertCommits(leaver);
         final long term = leaver.leadership().term();
@@ -95,7 +95,7 @@ class StopPreparationTest {
     }
 
     @Test
-    void aWriteThatHangsDoesNotHoldTheStop() {
+    void aWriteThatHangsDoesNotHoldTheDrain() {
         final RaftNode<Long> node = leaderWithALongLog(List.of(1));
         final CompletableFuture<Boolean> freed = node.ended().thenApply(failure -> released.complete(null));
         node.stop(Duration.ofSeconds(1));

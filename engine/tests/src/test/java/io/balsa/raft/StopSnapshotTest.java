@@ -1,5 +1,12 @@
 package io.balsa.raft;
 
+import io.balsa.raft.spi.StorageException;
+import io.balsa.raft.spi.Storage;
+import io.balsa.raft.spi.StateMachine;
+import io.balsa.raft.internal.snapshot.CheckedWrite;
+import java.io.ByteArrayOutputStream;
+import static org.junit.jupiter.api.Assertions.assertThrows;
+import static org.junit.jupiter.api.Assertions.assertDoesNotThrow;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertNull;
@@ -104,6 +111,28 @@ class StopSnapshotTest {
         group.cyclesTake(10);
         group.runsFor(60_000);
         assertTrue(group.agent(3).leadership().leads());
+    }
+
+    @Test
+    void aRebuiltMemberDoubtsItsReplayOfTheLeadersLog() {
+        start(3, config -> config);
+        group.elect(2);
+        group.restarts(1, new Ledger(0), directory -> directory.wipedAs(Storage.Standing.VOTE_LOST));
+        group.runsFor(2_000);
+        assertStop("way back", 0);
+    }
+
+    @Test
+    void aWriteEndsWhereTheSpaceRunsOutThoughTheViewGoesOn() {
+        final ByteArrayOutputStream file = new ByteArrayOutputStream();
+        final StateMachine.View checked =
+            CheckedWrite.of(out -> assertDoesNotThrow(() -> out.write(new byte[20 << 20])), () -> {
+                if (file.size() > 0) {
+                    throw new StorageException("no space");
+                }
+            });
+        assertThrows(StorageException.class, () -> checked.writeTo(file));
+        assertEquals(8 << 20, file.size());
     }
 
     @Test

@@ -212,14 +212,9 @@ public final class Snapshots {
         return store.save(state.index, state.term, state.stateHash, idsOf(state.members), view);
     }
 
-    /** The check runs outside the state machine's code, which might wrap its exception and so fail the member. */
     private StateMachine.View checked(StateMachine.View view) {
         final Runnable check = stopCheck;
-        return check == null ? view : out -> {
-            check.run();
-            view.writeTo(out);
-            check.run();
-        };
+        return check == null ? view : CheckedWrite.of(view, check);
     }
 
     private SortedSet<Integer> idsOf(Optional<Membership.Entry> members) {
@@ -275,8 +270,8 @@ public final class Snapshots {
     }
 
     /**
-     * Asks for the snapshot of a stop, whose caller logs a failure. From now on {@code check} runs before and after a
-     * view is written, and discards the file by throwing {@link StorageException}.
+     * Asks for the snapshot of a stop, whose caller logs a failure. From now on each write is a
+     * {@link CheckedWrite} with this {@code check}.
      */
     public CompletableFuture<Long> requestLast(Runnable check) {
         stopCheck = check;
