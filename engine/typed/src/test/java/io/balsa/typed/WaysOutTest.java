@@ -77,7 +77,8 @@ class WaysOutTest {
         for (final int id : List.of(0, 2)) { // they keep their logs, since a snapshot from them would mend member 1
             group.start(id, group.member(id, raft -> raft.keepLogBytes(1 << 30)).bootstrap(true), RIGHT);
         }
-        group.start(1, withoutChecks(1).bootstrap(true), WRONG); // so that it stores its state before a check stops it
+        // It stores its state before a check stops it. As a leader it might send that state to another member.
+        group.start(1, group.member(1, raft -> SteadyLeader.timeouts(raft.stateHashEvery(0))).bootstrap(true), WRONG);
         group.awaitFounding();
         group.charge(AMOUNT);
         group.compact(1);
