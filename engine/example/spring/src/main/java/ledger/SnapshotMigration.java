@@ -37,8 +37,13 @@ final class SnapshotMigration implements StateMachine<Reply>, Timed.Delegate {
         } catch (IllegalArgumentException noBalances) {
             try {
                 in.reset();
+            } catch (IOException beyondHead) { // only balances get that far
+                noBalances.addSuppressed(beyondHead);
+                throw noBalances;
+            }
+            try {
                 machine.restore(in);
-            } catch (IllegalArgumentException | IOException noState) {
+            } catch (IllegalArgumentException noState) {
                 noState.addSuppressed(noBalances);
                 throw noState;
             }

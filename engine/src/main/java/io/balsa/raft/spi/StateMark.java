@@ -86,8 +86,8 @@ public record StateMark(long clusterId, int nodeId, long storeId, long index, lo
 
     private static LogCorruptException damaged(int length) {
         return new LogCorruptException("the mark of the state on disk is damaged (" + length + " bytes): let open"
-            + " return exactly what checkpoint was given; if it does, delete the state, and start this node with"
-            + " BalsaNode.rebuild(true)");
+            + " return exactly what checkpoint was given; if it does and a majority serves without this node, delete"
+            + " the state, and start this node with BalsaNode.rebuild(true)");
     }
 
     /** Returns the bytes that the state machine stores. */

@@ -25,7 +25,7 @@ final class SnapshotInput {
     /** An array is at most this many times as long as what was read so far. */
     private static final int GROWTH = 16;
     private static final String REMEDY =
-        "; move the node's directory away and rebuild it, or restore another backup if no node can read this state";
+        "; if this is a backup, use another; if only one node fails, move its directory away and rebuild it";
 
     private final InputStream in;
     private byte[] buffer = new byte[FIRST_BYTES];
