@@ -1,17 +1,13 @@
 package io.balsa.raft;
 
-import io.balsa.raft.spi.StorageException;
-import io.balsa.raft.spi.Storage;
-import io.balsa.raft.spi.StateMachine;
-import io.balsa.raft.internal.snapshot.CheckedWrite;
-import java.io.ByteArrayOutputStream;
-import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertDoesNotThrow;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertNull;
+import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import java.io.ByteArrayOutputStream;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
@@ -20,7 +16,11 @@ import java.util.concurrent.Future;
 import java.util.function.UnaryOperator;
 
 import io.balsa.raft.internal.StopSnapshot;
+import io.balsa.raft.internal.snapshot.CheckedWrite;
 import io.balsa.raft.spi.RaftLog;
+import io.balsa.raft.spi.StateMachine;
+import io.balsa.raft.spi.Storage;
+import io.balsa.raft.spi.StorageException;
 import org.junit.jupiter.api.Test;
 
 /** Checks in virtual time when the stop of member 1 writes a snapshot, and what its next start says of the replay. */
