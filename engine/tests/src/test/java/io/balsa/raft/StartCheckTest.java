@@ -224,6 +224,23 @@ class StartCheckTest {
     }
 
     @Test
+    void aFaultyMajorityIsRepairedByRestartingAllMembersTogether() {
+        found(3, id -> wrong(), config -> config);
+        commit(10);
+        group.restarts(3, right());
+        assertStopsUnready(3);
+
+        for (int id = 1; id <= 3; id++) {
+            group.restarts(id, right());
+        }
+        group.runsFor(LONG_MS);
+        for (int id = 1; id <= 3; id++) {
+            assertEquals(new RaftStatus.StateCheck(EVERY, 11, EVERY, 11, Optional.empty()),
+                group.agent(id).status().stateCheck());
+        }
+    }
+
+    @Test
     void aBusyGroupNeedsNoNoOps() {
         foundWithCommands();
         final long before = lastIndex();
