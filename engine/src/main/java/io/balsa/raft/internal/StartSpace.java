@@ -21,11 +21,16 @@ final class StartSpace {
         final File log = directory.resolve("log").toFile(); // It may have a volume of its own.
         final File[] files = log.listFiles();
         final long segmentBytes = files == null ? 0 : Arrays.stream(files).mapToLong(File::length).max().orElse(0);
-        final long neededBytes = MARGIN_BYTES + 2 * segmentBytes * members;
-        if ((files == null ? directory.toFile() : log).getUsableSpace() < neededBytes
-            || directory.toFile().getUsableSpace() < MARGIN_BYTES) {
-            throw new StorageException((neededBytes >> 20) + " MiB must stay free in " + directory
-                + " for the next start");
+        requireFree(files == null ? directory.toFile() : log, MARGIN_BYTES + 2 * segmentBytes * members);
+        final File snapshots = directory.resolve("snapshots").toFile();
+        if (snapshots.isDirectory()) {
+            requireFree(snapshots, MARGIN_BYTES);
+        }
+    }
+
+    private static void requireFree(File folder, long bytes) {
+        if (folder.getUsableSpace() < bytes) {
+            throw new StorageException((bytes >> 20) + " MiB must stay free in " + folder + " for the next start");
         }
     }
 }

@@ -37,8 +37,9 @@ public final class StateChecks implements Rows.Table {
     private static final long NO_HASH = StateMachine.NO_HASH;
 
     private static final String WAY_OUT = ": no majority agrees, so the group refuses commands and reads. Choose"
-        + " a way out before you stop a member. If a new release changed what apply does, stop it without a snapshot"
-        + " (kill -9) and go back to the former one; otherwise look for nondeterminism. Copy the"
+        + " a way out before you stop a member. If a new release changed what apply does, stop its members without a"
+        + " snapshot (kill -9), and go back to the former one, with all members together if a majority ran it;"
+        + " otherwise look for nondeterminism. Copy the"
         + " directories, and remove the member at fault, or start the voters that are down, which decide it. A voter"
         + " that returns by a snapshot sides with the leader, so first transfer the leadership to a member that you"
         + " trust. Before a rescue, take a snapshot at the member to keep, while it runs. If only stateHash is at"
