@@ -310,7 +310,7 @@ public final class BalsaHost implements AutoCloseable {
 
     /**
      * Transfers all leaderships, closes all members and frees the ports. The members stop in parallel, and wait up to
-     * five seconds in all for pending commands, transfers, and the snapshots that {@link RaftNode#stop} describes. The
+     * five seconds in all for pending commands, transfers, and the snapshots that {@code RaftNode.stop} describes. The
      * call is idempotent.
      */
     @Override
