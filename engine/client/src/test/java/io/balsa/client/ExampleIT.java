@@ -42,7 +42,7 @@ class ExampleIT {
     void aPlainMavenProjectBuildsAndRuns() throws IOException, InterruptedException {
         final String said =
             build("engine/example", Stream.concat(LIBRARIES.stream(), Stream.of("engine/client")).toList(), "test");
-        assertTrue(said.contains("Tests run: 47, Failures: 0, Errors: 0, Skipped: 0"), said);
+        assertTrue(said.contains("Tests run: 50, Failures: 0, Errors: 0, Skipped: 0"), said);
     }
 
     @Test
@@ -50,7 +50,7 @@ class ExampleIT {
     void aSpringBootServiceBuildsAndRuns() throws IOException, InterruptedException {
         final String said = build("engine/example/spring",
             Stream.concat(LIBRARIES.stream(), Stream.of("engine/monitor")).toList(), "package");
-        assertTrue(said.contains("Tests run: 7, Failures: 0, Errors: 0, Skipped: 0"), said);
+        assertTrue(said.contains("Tests run: 8, Failures: 0, Errors: 0, Skipped: 0"), said);
         assertFalse(said.contains("Chronicle Software") || said.contains("chronicle.software"), said);
     }
 
