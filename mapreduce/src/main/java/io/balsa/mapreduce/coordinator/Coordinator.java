@@ -1,6 +1,7 @@
 package io.balsa.mapreduce.coordinator;
 
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -394,13 +395,19 @@ public final class Coordinator implements Coordination, AutoCloseable {
         }
         final Jobs jobs = replica.jobs();
         leases.renew(renew.running(), jobs, clock.nanoTime());
-        return new Answer.Renewed(renew.running().stream().filter(id -> isUnwanted(id, jobs)).toList());
+        final List<AttemptId> unwanted = new ArrayList<>();
+        for (final AttemptId id : renew.running()) { // no lambda, as in Leases.renew
+            if (isUnwanted(id, jobs)) {
+                unwanted.add(id);
+            }
+        }
+        return new Answer.Renewed(List.copyOf(unwanted));
     }
 
     /** Only what this replica has seen end. It may lag, and must not stop what it has not yet seen begin. */
     private static boolean isUnwanted(AttemptId id, Jobs jobs) {
-        final Optional<JobState> found = jobs.find(id.job()).filter(job -> job.knows(id));
-        if (found.isEmpty()) {
+        final Optional<JobState> found = jobs.find(id.job());
+        if (found.isEmpty() || !found.get().knows(id)) {
             return false;
         }
         final Task task = found.get().task(id);

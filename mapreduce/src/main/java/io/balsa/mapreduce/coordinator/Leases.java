@@ -6,6 +6,7 @@ import java.util.HashMap;
 import java.util.Iterator;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.TreeMap;
 import java.util.concurrent.TimeUnit;
@@ -74,11 +75,16 @@ final class Leases {
         return overdue;
     }
 
-    /** The worker of these lives. */
+    /**
+     * Extends the leases of attempts whose worker lives. A renewal uses no lambda: it first runs beside a task, and a
+     * lambda whose first use meets a full heap can fail for the rest of the JVM's life.
+     */
     synchronized void renew(List<AttemptId> running, Jobs jobs, long nowNs) {
         for (final AttemptId id : running) {
-            if (jobs.find(id.job()).filter(job -> job.submit().flags().fixedLease()).isEmpty()) {
-                leases.computeIfPresent(id, (same, lease) -> new Lease(lease.startNs, nowNs + leaseNs));
+            final Optional<JobState> job = jobs.find(id.job());
+            final Lease lease = leases.get(id);
+            if (lease != null && (job.isEmpty() || !job.get().submit().flags().fixedLease())) {
+                leases.put(id, new Lease(lease.startNs, nowNs + leaseNs));
             }
         }
     }
@@ -98,7 +104,9 @@ final class Leases {
     private void shiftAfterPause(long nowNs) {
         final long gapNs = nowNs - lookedNs;
         if (looked && gapNs > pauseNs) {
-            leases.replaceAll((id, lease) -> new Lease(lease.startNs, lease.deadlineNs + gapNs));
+            for (final Map.Entry<AttemptId, Lease> entry : leases.entrySet()) { // no lambda, as in renew
+                entry.setValue(new Lease(entry.getValue().startNs, entry.getValue().deadlineNs + gapNs));
+            }
         }
         lookedNs = nowNs;
         looked = true;

@@ -16,6 +16,7 @@ import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.locks.LockSupport;
+import java.util.function.Consumer;
 import java.util.stream.IntStream;
 
 import io.balsa.mapreduce.TaskThreads;
@@ -82,6 +83,8 @@ public final class Worker implements AutoCloseable {
 
     /** Oldest first. The watch's own. */
     private final List<CompletableFuture<Answer>> renewals = new ArrayList<>();
+    /** Is made before any task runs, since a lambda whose first use meets a full heap can fail for good. */
+    private final Consumer<Answer> onRenewed = this::stopUnwanted;
     /** The watch's own. */
     private final List<Vacancy> vacancies = new ArrayList<>();
 
@@ -320,11 +323,16 @@ public final class Worker implements AutoCloseable {
         }
         final CompletableFuture<Answer> renewal = coordination.ask(new Request.Renew(id, List.copyOf(alive), name));
         renewals.add(renewal);
-        final CompletableFuture<?> unused = renewal.thenAccept(answer -> {
-            if (answer instanceof Answer.Renewed(List<AttemptId> stop)) {
-                stop.forEach(this::stop);
+        // Where nobody has heard it, the next renewal follows soon.
+        final CompletableFuture<?> unused = renewal.thenAccept(onRenewed);
+    }
+
+    private void stopUnwanted(Answer answer) {
+        if (answer instanceof Answer.Renewed renewed) {
+            for (final AttemptId unwanted : renewed.stop()) {
+                stop(unwanted);
             }
-        }); // where nobody has heard it, the next word is on its way soon
+        }
     }
 
     private void giveUpRenewals() {
