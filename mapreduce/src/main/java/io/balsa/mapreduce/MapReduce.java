@@ -14,6 +14,7 @@ import io.balsa.mapreduce.wire.Ended;
 import io.balsa.mapreduce.wire.JobStatus;
 import io.balsa.mapreduce.worker.Capacity;
 import io.balsa.mapreduce.worker.LocalRun;
+import io.balsa.raft.shared.ThreadGuard;
 
 /** Runs jobs in this process. Each call returns when the job has ended; any number may run at the same time. */
 public final class MapReduce {
@@ -44,6 +45,8 @@ public final class MapReduce {
         try (HeldJars jars = job.holdJars()) {
             final JobSpec spec = job.spec(jars.paths()).requireLocal();
             return run(spec, TaskThreads.platform(Capacity.ofThisProcess().slots(spec.taskMemory())), watch);
+        } catch (IllegalArgumentException e) {
+            throw unlessFullHeap(e);
         }
     }
 
@@ -57,6 +60,8 @@ public final class MapReduce {
         throws JobFailedException, InterruptedException {
         try (HeldJars jars = job.holdJars()) {
             return run(job.spec(jars.paths()).requireLocal(), threads, watch);
+        } catch (IllegalArgumentException e) {
+            throw unlessFullHeap(e);
         }
     }
 
@@ -88,6 +93,8 @@ public final class MapReduce {
             final Capacity capacity = Capacity.ofThisProcess();
             // Each thread has a table, so a single one could fill up with keys that fit into two.
             return new MemoryRun(spec, capacity.slotsWithin(capacity.slots(spec.taskMemory()))).run(output);
+        } catch (IllegalArgumentException e) {
+            throw unlessFullHeap(e);
         }
     }
 
@@ -102,7 +109,17 @@ public final class MapReduce {
     public static JobResult runSequentially(Job job) throws JobFailedException {
         try (HeldJars jars = job.holdJars(); ContextLoader context = new ContextLoader(jars.loader())) {
             return new SequentialRun(withReduces(job, jars)).run();
+        } catch (IllegalArgumentException e) {
+            throw unlessFullHeap(e);
         }
+    }
+
+    /** Returns {@code thrown}, or throws the error that it hides, for which the caller must not blame the job. */
+    static IllegalArgumentException unlessFullHeap(IllegalArgumentException thrown) {
+        if (ThreadGuard.unmask(thrown) instanceof OutOfMemoryError error) {
+            throw error;
+        }
+        return thrown;
     }
 
     /** The outputs of a map-only job are those of its map tasks, which only {@link #run(Job)} has. */

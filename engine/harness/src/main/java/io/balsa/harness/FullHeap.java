@@ -1,5 +1,7 @@
 package io.balsa.harness;
 
+import java.io.Closeable;
+import java.io.IOException;
 import java.util.concurrent.locks.LockSupport;
 
 /**
@@ -30,6 +32,21 @@ public final class FullHeap {
 
     public static synchronized void free() {
         held = null;
+    }
+
+    /** Returns what a {@code try} with resources throws when its block and its close both find the heap full. */
+    @SuppressWarnings("try") // the resource is only to be closed
+    public static IllegalArgumentException hiddenByClose() {
+        final OutOfMemoryError shared = new OutOfMemoryError("Java heap space");
+        try (Closeable resource = () -> {
+            throw shared;
+        }) {
+            throw shared;
+        } catch (IllegalArgumentException e) {
+            return e;
+        } catch (IOException e) {
+            throw new AssertionError(e);
+        }
     }
 
     /** Makes one thread run out of heap at a chosen place, so that the allocations of its handlers fail too. */

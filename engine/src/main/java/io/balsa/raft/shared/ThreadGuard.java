@@ -22,10 +22,12 @@ public final class ThreadGuard implements Runnable {
     private static final int MAX_DEPTH = 16;
     /** How the JVM's messages begin. A literal would be allocated at its first use. */
     private static final String[] FULL_HEAP = {"Java heap space", "GC overhead limit"};
+    /** The message with which {@code addSuppressed} refuses its own exception, in an array for the same reason. */
+    private static final String[] SELF_SUPPRESSION = {"Self-suppression not permitted"};
 
     static {
         // The JVM allocates when it first resolves a class, so the paths of a failure run once beforehand.
-        final boolean unused = isFullHeap(new IllegalStateException(new OutOfMemoryError("")));
+        final boolean unused = isFullHeap(unmask(new IllegalArgumentException(new OutOfMemoryError(""))));
         insist(ThreadGuard::pause, 0L);
     }
 
@@ -60,7 +62,7 @@ public final class ThreadGuard implements Runnable {
                 return;
             } catch (Throwable e) {
                 if (!resumes || !isFullHeap(e)) {
-                    insist(report, e);
+                    insist(report, unmask(e));
                     return;
                 }
             }
@@ -105,6 +107,17 @@ public final class ThreadGuard implements Runnable {
             cause = cause.getCause();
         }
         return null;
+    }
+
+    /**
+     * Returns the {@link OutOfMemoryError} that a {@code try} with resources has hidden, or else {@code thrown}. In a
+     * full heap the JVM throws one shared instance. Where both the block and a close throw it, the statement ends with
+     * an {@link IllegalArgumentException}, since an exception cannot suppress itself.
+     */
+    public static Throwable unmask(Throwable thrown) {
+        return thrown.getClass() == IllegalArgumentException.class
+            && thrown.getCause() instanceof OutOfMemoryError error
+            && SELF_SUPPRESSION[0].equals(thrown.getMessage()) ? error : thrown;
     }
 
     /** Pauses, and returns the length of the next pause. */

@@ -15,6 +15,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.stream.LongStream;
 
+import io.balsa.harness.FullHeap;
 import io.balsa.raft.internal.apply.Applier;
 import io.balsa.raft.internal.snapshot.Snapshots;
 import io.balsa.raft.internal.status.NodeEvents;
@@ -165,6 +166,8 @@ class SnapshotsTest {
         ledger(1).thrownByView = new OutOfMemoryError("Java heap space");
         assertEquals("no snapshot was taken: this process is out of memory; give it more heap (-Xmx)",
             refusal(group, 1));
+        ledger(1).thrownByView = FullHeap.hiddenByClose();
+        assertTrue(refusal(group, 1).endsWith("(-Xmx)"));
         ledger(1).thrownByView = new OutOfMemoryError("Cannot reserve 8 bytes of direct buffer memory");
         assertTrue(refusal(group, 1).contains("-XX:MaxDirectMemorySize"));
         commits(group, node, 20);
@@ -332,6 +335,10 @@ class SnapshotsTest {
         group.restarts(1, tooLarge);
         group.runsFor(10);
         assertTrue(group.failureOf(1).endsWith("(-Xmx)"), "a start has no old state to blame: " + group.failureOf(1));
+        tooLarge.thrownByRestore = FullHeap.hiddenByClose();
+        group.restarts(1, tooLarge);
+        group.runsFor(10);
+        assertTrue(group.failureOf(1).contains("does not fit into memory"), group.failureOf(1));
         group.snapshots(1).damageNewest();
         group.restarts(1, new Ledger(0));
         group.runsFor(10);

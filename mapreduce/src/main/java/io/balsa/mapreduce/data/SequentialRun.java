@@ -41,6 +41,7 @@ import io.balsa.mapreduce.task.SkippedRecord;
 import io.balsa.mapreduce.task.Split;
 import io.balsa.mapreduce.task.TaskControl;
 import io.balsa.mapreduce.task.TaskException;
+import io.balsa.raft.shared.ThreadGuard;
 
 /**
  * A job as the paper's introduction tells it, with nothing of what makes it fast: the reference that all other ways to
@@ -114,7 +115,7 @@ public final class SequentialRun {
                 mapper.map(record, output);
                 output.keep();
             } catch (final Exception e) {
-                if (skipped.size() >= spec.maxSkipped()) {
+                if (skipped.size() >= spec.maxSkipped() || ThreadGuard.unmask(e) instanceof OutOfMemoryError) {
                     throw e;
                 }
                 skipped.add(new SkippedRecord(whole.file(), record.position(), Reason.of(e)));

@@ -94,7 +94,7 @@ public final class OffLoop {
                     result = task.call();
                     addFinished(this);
                 } catch (Exception e) {
-                    fail(e);
+                    fail(ThreadGuard.unmask(e));
                 }
             }
 

@@ -5,6 +5,7 @@ import java.io.UncheckedIOException;
 import java.nio.file.FileSystemException;
 import java.nio.file.NoSuchFileException;
 
+import io.balsa.raft.shared.ThreadGuard;
 import io.balsa.raft.spi.Causes;
 
 /** What an exception says, in one line. */
@@ -15,6 +16,10 @@ public final class Reason {
     }
 
     public static String of(Throwable thrown) {
+        return describe(ThreadGuard.unmask(thrown));
+    }
+
+    private static String describe(Throwable thrown) {
         if (thrown instanceof NoSuchFileException missing) {
             return "no file " + missing.getFile();
         }

@@ -16,6 +16,7 @@ import io.balsa.mapreduce.task.TaskAborted;
 import io.balsa.mapreduce.task.TaskControl;
 import io.balsa.mapreduce.task.TaskFailed;
 import io.balsa.mapreduce.task.Trace;
+import io.balsa.raft.shared.ThreadGuard;
 
 /** What the job's code may ask for while a task runs, and how the task learns that it is to stop. */
 public final class TaskScope implements TaskContext {
@@ -122,8 +123,9 @@ public final class TaskScope implements TaskContext {
      * @param place a line about where in the input that was; may be empty
      */
     public Ending ending(String where, String place, Throwable thrown) {
-        return thrown instanceof Ending ending ? ending : new Ending(new TaskFailed(
-            name + ": " + where + ": " + Reason.of(thrown), place + Trace.of(thrown), thrown));
+        final Throwable cause = ThreadGuard.unmask(thrown); // a full heap must not pass for a record to skip
+        return cause instanceof Ending ending ? ending : new Ending(new TaskFailed(
+            name + ": " + where + ": " + Reason.of(cause), place + Trace.of(cause), cause));
     }
 
     /** A failure that the engine did not expect: where in the code it was is what helps. */
