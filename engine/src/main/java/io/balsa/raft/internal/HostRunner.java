@@ -26,6 +26,7 @@ import io.balsa.raft.internal.thread.LoopIdle;
 import io.balsa.raft.internal.thread.NodeLog;
 import io.balsa.raft.internal.thread.NodeThread;
 import io.balsa.raft.internal.thread.Stop;
+import io.balsa.raft.internal.thread.WatcherSleep;
 import io.balsa.raft.shared.HeapReserve;
 import io.balsa.raft.shared.ThreadGuard;
 import io.balsa.raft.spi.GroupId;
@@ -73,6 +74,7 @@ public final class HostRunner {
     private final WriteSlots snapshotWrites = new WriteSlots(this::nowNs);
     private final SilentHosts silentHosts;
     private final Thread watcher;
+    private final WatcherSleep watcherSleep = new WatcherSleep();
     private final long startedNs = System.nanoTime();
     /**
      * Holds the number of the loop's visit. The thread that resets it to {@code NO_VISIT} decides who runs the loop.
@@ -87,6 +89,8 @@ public final class HostRunner {
     private long visitCount;
     /** The member of {@code visitOnLoop}, or of the last such visit; null while the loop rests. */
     private volatile @Nullable PooledNodeRunner<?> memberOnLoop;
+    /** The number of the latest visit on the loop that called a state machine. Heartbeats alone leave it as it is. */
+    private volatile long visitWithCalls = NO_VISIT;
     private volatile boolean watcherRests;
     private volatile boolean visitsAllBesideLoop;
     /** Set when {@code stop} is first called; {@code running} stays true until the members were stopped. */
@@ -284,7 +288,11 @@ public final class HostRunner {
             wakeWatcher();
             visit = ++visitCount;
             visitOnLoop.setRelease(visit);
+            final long batch = member.parts.loopOwner.latestBatch();
             member.visit();
+            if (member.parts.loopOwner.latestBatch() != batch) {
+                visitWithCalls = visit;
+            }
             return visitOnLoop.compareAndSet(visit, NO_VISIT);
         }
     }
@@ -426,11 +434,13 @@ public final class HostRunner {
     }
 
     private void awaitPoll(long latestNs) {
-        watcherRests = true; // A visit that the reads below miss sees this flag, and unparks the watcher.
-        if (memberOnLoop == null && besideLoop.isEmpty() && !visitsAllBesideLoop && !loopHasEnded) {
-            LockSupport.parkNanos(this, latestNs - nowNs());
+        if (watcherSleep.isAllowed(visitWithCalls, nowNs())) {
+            watcherRests = true; // A visit that the reads below miss sees this flag, and unparks the watcher.
+            if (memberOnLoop == null && besideLoop.isEmpty() && !visitsAllBesideLoop && !loopHasEnded) {
+                LockSupport.parkNanos(this, latestNs - nowNs());
+            }
+            watcherRests = false;
         }
-        watcherRests = false;
         final long pollNs = nowNs() + WATCH_NS;
         for (long leftNs = WATCH_NS; leftNs > 0; leftNs = pollNs - nowNs()) { // a late unpark ends one park early
             LockSupport.parkNanos(this, leftNs);

@@ -20,6 +20,7 @@ import io.balsa.raft.internal.thread.LoopOwner;
 import io.balsa.raft.internal.thread.NodeThread;
 import io.balsa.raft.internal.thread.OffLoopVotes;
 import io.balsa.raft.internal.thread.SideTask;
+import io.balsa.raft.internal.thread.WatcherSleep;
 import io.balsa.raft.shared.ThreadGuard;
 import io.balsa.raft.spi.StateMachine;
 import io.balsa.raft.spi.Storage;
@@ -51,6 +52,7 @@ public final class SingleRunner<R extends @Nullable Object> extends NodeRunner<R
     /** The least time that a call of the state machine or a force lasts before the watcher takes the loop. */
     private final long takeOverNs;
     private final LoopIdle idle;
+    private final WatcherSleep watcherSleep = new WatcherSleep();
     private final FutureThreads futures;
     private volatile NodeThread first;
     private volatile NodeThread second;
@@ -185,7 +187,7 @@ public final class SingleRunner<R extends @Nullable Object> extends NodeRunner<R
         int polls = 0;
         while (!ended) {
             Thread.interrupted(); // A factory's thread may have its interrupt flag set, which ends each sleep.
-            if (!loop.isInUserCode()) {
+            if (watcherSleep.isAllowed(parts.loopOwner.latestBatch(), System.nanoTime()) && !loop.isInUserCode()) {
                 parts.loopOwner.awaitCall(REST_NS);
             }
             LockSupport.parkNanos(this, takeOverNs / 2);

@@ -17,8 +17,8 @@ import org.jspecify.annotations.Nullable;
  * </pre>
  *
  * <p>Each step publishes what was written before it, hence the loop's state needs no lock, and what one call wrote the
- * next one sees, whatever threads make them. Calls come in batches: a call costs one compare-and-set, and waking the
- * watcher is paid once for the batch.
+ * next one sees, whatever threads make them. Calls come in batches: a call costs one compare-and-set, and a batch
+ * wakes the watcher only after {@linkplain WatcherSleep an idle time}.
  *
  * <p>The <i>owner</i> is the thread that runs the node's loop at present. The <i>watcher</i> is a second thread, which
  * polls for slow calls.
@@ -34,18 +34,19 @@ public final class LoopOwner {
     private long calls;
     private volatile @Nullable Thread parkedWatcher;
     private volatile boolean watched;
-    private volatile boolean inBatch;
+    /** The number of the latest batch, counted from 1. It is negated once that batch has ended. */
+    private volatile long batch;
     /** Counts the watcher's polls. Only the watcher writes it. */
     private volatile int polls;
 
     // ---- the thread that calls the state machine -------------------------------------------------------------------
 
     /**
-     * Announces a batch of calls, and wakes the watcher, which then polls until {@link #endBatch}. Only the owner calls
-     * it.
+     * Announces a batch of calls, and wakes the watcher, which then polls at least until {@link #endBatch}. Only the
+     * owner calls it.
      */
     public void beginBatch() {
-        inBatch = true; // a full fence: the watcher sets parkedWatcher, and then reads this
+        batch = latestBatch() + 1; // a full fence: the watcher sets parkedWatcher, and then reads this
         final Thread watching = parkedWatcher;
         if (watching != null) {
             parkedWatcher = null;
@@ -81,7 +82,12 @@ public final class LoopOwner {
 
     /** Ends the batch, even one that a former owner began, so that the watcher may sleep. */
     public void endBatch() {
-        inBatch = false;
+        batch = -latestBatch();
+    }
+
+    /** Returns the number of the latest batch, or 0 before the first. Any thread may call it. */
+    public long latestBatch() {
+        return Math.abs(batch);
     }
 
     /** Returns how often {@link #call} was called. The owner learns from it, without a clock, that time has passed. */
@@ -129,7 +135,7 @@ public final class LoopOwner {
      */
     public void awaitCall(long timeoutNs) {
         parkedWatcher = Thread.currentThread();
-        if (!inBatch) {
+        if (batch <= 0) {
             LockSupport.parkNanos(this, timeoutNs);
         }
         parkedWatcher = null;

@@ -7,7 +7,8 @@
  *
  * <h2>Waking</h2>
  * The loop wakes the log thread once in a cycle, after its messages have left, and after a sleep it reads only the
- * sockets that hold datagrams. While commands are short, {@code Wakeups} wakes their callers once for a run of entries.
+ * sockets that hold datagrams. {@code WatcherSleep} keeps the watcher awake between paced calls, so that none wakes it.
+ * While commands are short, {@code Wakeups} wakes their callers once for a run of entries.
  * {@code Alarm} spares callers on virtual threads a timer for each command. Under load the loop wakes only the first of
  * them in a run, and that caller wakes the rest through a {@code Relay}. {@code RelayGuard} does so if it is late.
  */
