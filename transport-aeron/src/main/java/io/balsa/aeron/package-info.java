@@ -65,7 +65,7 @@
  * <p><b>Threads.</b> None. The driver runs in invoker mode with its executor off; the thread that calls
  * {@link io.balsa.aeron.AeronTransport#doWork} is sender, receiver and conductor in turn. On few cores a wake-up costs
  * more than all of Aeron's work. Nothing here may block, so names are looked up before the loop starts, and later on
- * short-lived threads.
+ * short-lived threads. After a sleep, a {@code ShortTurn} serves what has woken the loop before Aeron's timers.
  *
  * <p><b>Addresses.</b> A peer's publications are opened when it is located, and closed when it is forgotten. They are
  * reopened when its address changes, and the frames on their way are lost. Its name is looked up again while it is
@@ -110,6 +110,8 @@
  * {@code NetworkPublication} <td>the driver calls them on the loop
  * <tr><td>{@code Backlogs} <td>the package-private {@code NetworkPublication.send}, if it is there <td>it may be called
  * between two turns
+ * <tr><td>{@code ShortTurn} <td>{@code DataTransportPoller}, by its package-private getter, if that is there <td>it may
+ * be called between two turns, and a subscriber can read its frames at once
  * <tr><td>{@code RunCuts} <td>the frames on the wire <td>a datagram holds one control frame, or adjacent frames of a
  * term; padding travels as its header
  * <tr><td>{@code SocketBell} <td>{@code FeedbackDelayGenerator} <td>a retry's delay is asked for with each NAK

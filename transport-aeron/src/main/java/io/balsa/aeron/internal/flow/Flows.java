@@ -57,7 +57,7 @@ public final class Flows {
         driver.congestControlSupplier(
             (registrationId, channel, streamId, sessionId, term, mtu, control, source, clock, context, counters) -> {
                 final ReceiveFlow flow = new ReceiveFlow(this, sessionId, streamId, control,
-                    isOnThisHost.test(control.getAddress()), allocator.image(registrationId, term),
+                    isOnThisHost.test(control.getAddress()), allocator.image(registrationId, term), term,
                     Configuration.receiverWindowLength(term, context.initialWindowLength()),
                     context.receiverCachedNanoClock().nanoTime());
                 receiving.put(Hashing.compoundKey(sessionId, streamId), flow);

@@ -9,7 +9,7 @@ import org.junit.jupiter.api.Test;
 
 /** Checks when a report that is otherwise due waits for an answer. */
 class AnswerWaitTest {
-    private final ReceiveFlow flow = new ReceiveFlow(null, 0, 0, null, false, null, 0, 0);
+    private final ReceiveFlow flow = new ReceiveFlow(null, 0, 0, null, false, null, 0, 0, 0);
 
     @BeforeEach
     void receiveAfterAPromptAnswer() {

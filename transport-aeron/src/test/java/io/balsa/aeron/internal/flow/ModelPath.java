@@ -51,7 +51,7 @@ final class ModelPath {
     final class Sender {
         final RoundTrip roundTrip = new RoundTrip(nowNs);
         final LossRepair repair;
-        private final ReceiveFlow receiver = new ReceiveFlow(null, 0, 0, null, false, null, 0, nowNs);
+        private final ReceiveFlow receiver = new ReceiveFlow(null, 0, 0, null, false, null, 0, 0, nowNs);
         private final BitSet arrived = new BitSet();
         /** Which datagrams are lost on purpose, by their numbers. */
         LongPredicate loses = number -> false;

@@ -29,13 +29,13 @@ final class NakPaceTest {
 
     @Test
     void aReceiverPacesItsNaksToAnOlderSenderOnAnotherHost() {
-        final ReceiveFlow flow = new ReceiveFlow(null, 0, 0, null, false, null, WINDOW, 0);
+        final ReceiveFlow flow = new ReceiveFlow(null, 0, 0, null, false, null, 0, WINDOW, 0);
         assertEquals(5, passed(nowNs -> flow.tryAcquireNak(WINDOW, nowNs)));
     }
 
     @Test
     void onOneHostEveryNakLeaves() {
-        final ReceiveFlow flow = new ReceiveFlow(null, 0, 0, null, true, null, WINDOW, 0);
+        final ReceiveFlow flow = new ReceiveFlow(null, 0, 0, null, true, null, 0, WINDOW, 0);
         assertEquals(REPEATS, passed(nowNs -> flow.tryAcquireNak(WINDOW, nowNs)));
     }
 }
