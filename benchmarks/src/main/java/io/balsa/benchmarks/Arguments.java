@@ -22,7 +22,10 @@ import org.openjdk.jmh.runner.options.TimeValue;
 record Arguments(boolean quick, List<String> words, CommandLineOptions given) {
     static final String USAGE = "jmh [--quick] [--json FILE] [JMH's options, which -h lists] [REGEX ...]";
 
-    private static final String QUICK_BENCHMARKS = "\\.(Commit|Read)(Latency|Throughput)\\.|" + JmhReport.FLOOR;
+    private static final String QUICK_BENCHMARKS =
+        "\\.(CommitLatency\\.(offer|submit)|CommitThroughput\\.(commits|submit)|" + JmhReport.FLOOR + ")$";
+    /** Three nodes and their callers leave the JIT compiler little of two cores, so that it needs this long. */
+    private static final int WARM_UP_ITERATIONS = 25;
 
     static Arguments parse(List<String> args) throws CommandLineOptionException {
         boolean quick = false;
@@ -57,9 +60,9 @@ record Arguments(boolean quick, List<String> words, CommandLineOptions given) {
     Options options() {
         final ChainedOptionsBuilder options = new OptionsBuilder().parent(given)
             .forks(given.getForkCount().orElse(quick ? 1 : 3))
-            .warmupIterations(given.getWarmupIterations().orElse(quick ? 4 : 5))
+            .warmupIterations(given.getWarmupIterations().orElse(WARM_UP_ITERATIONS))
             .warmupTime(given.getWarmupTime().orElse(TimeValue.seconds(2)))
-            .measurementIterations(given.getMeasurementIterations().orElse(3))
+            .measurementIterations(given.getMeasurementIterations().orElse(quick ? 5 : 3))
             .measurementTime(given.getMeasurementTime().orElse(TimeValue.seconds(quick ? 1 : 3)))
             .shouldFailOnError(given.shouldFailOnError().orElse(true))
             .jvmArgsAppend(jvmFlags());

@@ -16,6 +16,7 @@ import io.balsa.harness.report.Spread;
 import io.balsa.harness.report.Table;
 import org.openjdk.jmh.annotations.Mode;
 import org.openjdk.jmh.infra.BenchmarkParams;
+import org.openjdk.jmh.infra.IterationParams;
 import org.openjdk.jmh.results.IterationResult;
 import org.openjdk.jmh.results.Result;
 import org.openjdk.jmh.results.RunResult;
@@ -50,6 +51,16 @@ final class JmhReport {
             .print(out, results);
         out.println();
         out.println("The disk's floor is the p50 of " + FLOOR + ". Allocation covers all threads of the JVM.");
+        results.stream().map(result -> method(result.getParams())).distinct().forEach(out::println);
+    }
+
+    private static String method(BenchmarkParams params) {
+        return "Each JVM warmed up for " + iterations(params.getWarmup()) + ", and was measured for "
+            + iterations(params.getMeasurement()) + ".";
+    }
+
+    private static String iterations(IterationParams params) {
+        return params.getCount() + " x " + params.getTime();
     }
 
     private static String name(RunResult result) {

@@ -19,12 +19,16 @@
  * RoundTrip          one frame there and back                           beside UdpFloor: a plain socket, spinning
  *
  * default               without --quick       with --quick                                  JMH's option
- * benchmarks            all                   commits, reads, the floor of three files      REGEX
+ * benchmarks            all                   offer, submit, the floor of three files       REGEX
  * parameters            all                   bytes 64, outstanding 1024                    -p
  * JVMs for each row     3                     1                                             -f
- * warm-up               5 x 2 s               4 x 2 s                                       -wi, -w
- * measurement           3 x 3 s               3 x 1 s                                       -i, -r
+ * warm-up               25 x 2 s              25 x 2 s                                      -wi, -w
+ * measurement           3 x 3 s               5 x 1 s                                       -i, -r
  * </pre>
+ *
+ * <p>On two cores a typed call reaches its speed only after most of that warm-up. So a row takes a minute in each JVM:
+ * {@code --quick} takes five minutes, and a run of all benchmarks several hours. Name those that you need, as in
+ * {@code jmh --quick ReadLatency}.
  *
  * <p>Every option of JMH is passed on. With {@code -v}, {@code -o} or {@code -prof}, JMH's own output precedes the
  * table. {@code --json FILE} writes JMH's results to a file. Maven runs the same program:

@@ -7,9 +7,12 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import java.util.List;
 
 import org.junit.jupiter.api.Test;
+import org.openjdk.jmh.runner.BenchmarkList;
+import org.openjdk.jmh.runner.format.OutputFormatFactory;
 import org.openjdk.jmh.runner.options.CommandLineOptionException;
 import org.openjdk.jmh.runner.options.Options;
 import org.openjdk.jmh.runner.options.TimeValue;
+import org.openjdk.jmh.runner.options.VerboseMode;
 
 final class ArgumentsTest {
     @Test
@@ -20,6 +23,19 @@ final class ArgumentsTest {
         assertEquals(List.of("1024"), List.copyOf(quick.getParameter("outstanding").get()));
         assertEquals(1, quick.getProfilers().size());
         assertFalse(options().getParameter("bytes").hasValue());
+    }
+
+    @Test
+    void aQuickRunHasFewerBenchmarksAndTheWholeWarmUp() throws CommandLineOptionException {
+        final Options quick = options("--quick");
+        final List<String> chosen = BenchmarkList.defaultList()
+            .find(OutputFormatFactory.createFormatInstance(System.out, VerboseMode.SILENT), quick.getIncludes(),
+                List.of())
+            .stream().map(benchmark -> benchmark.getUsername().replace("io.balsa.benchmarks.", "")).sorted().toList();
+        assertEquals(List.of("CommitLatency.offer", "CommitLatency.submit", "CommitThroughput.commits",
+            "CommitThroughput.submit", JmhReport.FLOOR), chosen);
+        assertEquals(options().getWarmupIterations().get(), quick.getWarmupIterations().get());
+        assertEquals(options().getWarmupTime().get(), quick.getWarmupTime().get());
     }
 
     @Test

@@ -70,6 +70,7 @@ final class MainTest {
             rows.stream().map(row -> "io.balsa.benchmarks." + row.split(" ", -1)[1]).collect(Collectors.toSet()));
         assertRow(rows, "CommitLatency.offer \\| RaftNode.offer \\| bytes 64 \\| \\*\\*.* x its time \\| [\\d,]+");
         assertRow(rows, "CommitThroughput.submit \\| TypedNode.submit.* outstanding 16 .* x its rate \\| [1-9][\\d,]+");
+        assertTrue(out.toString(UTF_8).contains("warmed up for 0 x 2 s, and was measured for 1 x 20 ms."));
         assertTrue(Files.readString(json).contains("gc.alloc.rate.norm"));
         try (Stream<Path> left = Files.list(scratch)) {
             assertEquals(List.of(), left.toList());
