@@ -19,7 +19,9 @@ import org.jspecify.annotations.Nullable;
  * <p>A command of a later {@linkplain io.balsa.raft.spi.Versioned#versionOf version} than the group's ends the stream,
  * once the commands before it are applied. It is {@code NOT_UPGRADED}, and those behind it are {@code STOPPED}.
  *
- * <p>A stream that has been idle for a second releases its session. Its next command takes one more round trip.
+ * <p>Reuse one stream for many commands. Each open stream costs a little in every cycle of the loop, and may hold two
+ * copies of each command in its window. A stream that has been idle for a second releases its session. Its next command
+ * takes one more round trip.
  *
  * @param <C> the commands
  * @param <R> the replies
@@ -32,6 +34,9 @@ public interface CommandStream<C, R extends @Nullable Object> extends AutoClosea
      * at first, and 1,024 or 16 MiB at most. A call from the state machine or a completion never blocks, and may use
      * all 1,024 slots. A call with a timeout below 200 ms may use them too, unless an answer was late in the last
      * seconds.
+     *
+     * <p>The window also holds at most a sixteenth of {@link SessionLimits#replies}, and about 4 MiB of replies,
+     * estimated from the latest ones. Its commands do not count against {@code maxPending} and {@code proposalBytes}.
      *
      * <ul>
      * <li>{@code Applied}: the command and all before it are applied.

@@ -19,7 +19,8 @@ import org.jspecify.annotations.Nullable;
  *  STALE          some time ago                   any member     nothing
  * </pre>
  *
- * <p>{@link RaftNode#age} tells how old the state of a member may be, by the monotonic clock alone.
+ * <p>{@link RaftNode#age} tells how old the state of a member may be, by the monotonic clock alone. A removed member
+ * refuses reads at once, as it does commands.
  */
 @NullMarked
 public final class Reading {
@@ -37,6 +38,10 @@ public final class Reading {
     /**
      * Shows whatever this member has applied, also where it is cut off from the others. After a start it waits for the
      * state of the last clean stop, or of the newest snapshot if that is newer.
+     *
+     * <p>So after a clean restart it shows all that the member knew to be committed. After a crash it can show an older
+     * state until the member hears from a leader. That is the state of its newest snapshot or, with {@code FORCED}
+     * durability, of its last clean stop if that is newer.
      */
     public static final Reading STALE = new Reading(Long.MAX_VALUE, "STALE");
 

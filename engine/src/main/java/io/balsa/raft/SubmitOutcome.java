@@ -64,7 +64,10 @@ public sealed interface SubmitOutcome<R extends @Nullable Object> {
 
     /** Says why a command was rejected without being sent. */
     enum Reason {
-        /** The time ran out before a leader took the command, this member was removed, or the states differ. */
+        /**
+         * The time ran out before a leader took the command, this member was removed, or the states differ. A very
+         * short timeout can end so even while the group has a leader.
+         */
         NO_LEADER("this member reached no leader in time, still catches up, or was removed, or the members' states"
             + " differ; its status() says which"),
         /**
@@ -114,6 +117,10 @@ public sealed interface SubmitOutcome<R extends @Nullable Object> {
          * The reply is unavailable: the session has moved past this sequence, the member has dropped the reply to keep
          * within {@link SessionLimits#replyBytes}, or the codec failed to write or read it. A command that is
          * {@linkplain RaftConfig#passedOver() passed over} also ends with this cause.
+         *
+         * <p>The metric {@code raft_replies_dropped_total} counts the dropped replies. A member logs each entry that it
+         * passes over. It also logs the first reply that it cannot encode, the first that it cannot decode, and the
+         * first that is too long for a client port.
          */
         REPLY_GONE("its reply is discarded or unreadable here; read the state");
 

@@ -246,6 +246,11 @@ public final class BalsaNode {
      * Set it on every member, and only if no member has applied the entry. Each call adds to the entries that are
      * skipped. The call may be removed once every member's log begins after the entry.
      *
+     * <p>The state, in memory or on disk, and the feed then lack the command, and each member logs a warning. The
+     * command's session has used up the sequence number, so its caller and each retry get {@code Unknown(REPLY_GONE)}.
+     * A caller of {@code propose} that still waits gets {@code Indeterminate(TIMEOUT)} at once. An entry at that index
+     * with another term, or without a command, is treated as usual.
+     *
      * @throws IllegalArgumentException when the index or the term is below 1
      * @see RaftConfig#passedOver()
      */
@@ -338,7 +343,8 @@ public final class BalsaNode {
 
     /**
      * Opens the directory and the ports, and starts the member. The member takes part when this returns. Closing the
-     * node releases the directory, and the ports unless they are a host's.
+     * node releases the directory, and the ports unless they are a host's. A start that fails frees its threads, files
+     * and ports, so it can be retried.
      *
      * <p>The JVM's first start of a state machine with sessions also warms up the engine's code, on a second thread.
      * {@code -Dbalsa.warmUp=false} turns that off.

@@ -133,7 +133,8 @@ public interface StateMachine<R extends @Nullable Object> {
 
     /**
      * Returns this state machine if it implements {@link Versioned}, and otherwise empty. A wrapper must forward this
-     * call to the state machine that it wraps.
+     * call to the state machine that it wraps, or the group takes it for version 0. A typed machine behind a wrapper
+     * that fails to do so stops its member at the first command, snapshot or restore.
      */
     default Optional<Versioned> versioned() {
         return this instanceof Versioned versioned ? Optional.of(versioned) : Optional.empty();

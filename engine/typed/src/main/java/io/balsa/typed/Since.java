@@ -18,11 +18,16 @@ import java.lang.annotation.Target;
  * <ul>
  * <li>a command that uses the addition is rejected as {@code NOT_UPGRADED};
  * <li>a state that uses it fails its snapshot with a warning, so that the former release can still start. Leave a
- * marked component of the state null until {@code onVersion} reaches its version;
+ * marked component of the state null until {@code onVersion} reaches its version. A rescue stores the state anyway;
  * <li>a reply that uses it is delivered, and the member warns once.
  * </ul>
  *
- * <p>A state machine refuses to start with a mark above its {@code newestVersion}.
+ * <p>A member refuses to start with a mark above its {@code newestVersion}, or without {@code Versioned}. Until the
+ * group has that version, commands whose types have marks are decoded once more, on the caller's thread.
+ *
+ * <p>Jackson's {@code @JsonInclude} can make {@link RecordCodec#encode} write the name of an unused component, which
+ * stops the former release. A {@link TypedNode} removes such names from level 4 on. Below that level, and with
+ * {@link TypedNode#stateMachine}, keep the annotation off marked components and their records.
  */
 @Documented
 @Retention(RetentionPolicy.RUNTIME)
