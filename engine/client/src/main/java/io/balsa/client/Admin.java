@@ -27,6 +27,7 @@ import org.jspecify.annotations.NullMarked;
 /**
  * Administers a group through its members' {@link ClientPort}s; see {@link BalsaClient#admin}. Backups need the right
  * {@code backup}, all other calls the right {@code admin}. An address is {@code host:port} of a member's client port.
+ * Of a DNS name with several addresses, a call for one member takes the first.
  *
  * <p>Any thread may call it. Each call waits, and throws {@link AdminException} when the ports refuse or the time runs
  * out. Calls that may take long give up sooner, once their member is silent or the group is without a leader for 30 s.

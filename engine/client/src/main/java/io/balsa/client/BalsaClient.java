@@ -46,6 +46,10 @@ import org.jspecify.annotations.Nullable;
  * <p>The client keeps the cluster id of the first member that knows a leader or shows state. It refuses a group with
  * another id, such as a restored one or a later generation.
  *
+ * <p>An exception from the client's codec for a command, a question or an answer reaches the caller unchanged.
+ * Questions, answers and replies are read by {@link Codec#decodeStrictly}, so {@code Codec.LONG} takes exactly 8 bytes,
+ * and {@code Codec.STRING} well-formed UTF-8.
+ *
  * <p>An error such as a full heap can stop the client. It logs the reason, and its calls fail with it as
  * {@code CLOSED}. Commands under way are {@code Unknown}, and later ones are rejected as {@code STOPPED}.
  */
@@ -79,7 +83,17 @@ public final class BalsaClient implements AutoCloseable {
     }
 
     /**
-     * Returns a builder for a client.
+     * Returns a builder for a client. The client asks these ports:
+     *
+     * <ul>
+     * <li>Those in {@code addresses}, until it is closed.
+     * <li>Every address of a DNS name, up to 128, until the name's addresses change. Of IPv4 and IPv6 it takes the
+     * family that answers. A failover resolves the name again, through the JVM's cache.
+     * <li>Up to 63 ports that the members advertise, until the leader no longer lists them. It learns them with its
+     * first answer, and any change with the next answer.
+     * <li>The last 128 ports that its {@linkplain #group other groups} have learned. Those that answer for the group
+     * become its own ports.
+     * </ul>
      *
      * @param addresses {@code host:port} of the members' client ports; one is enough where the members advertise them
      * @throws IllegalArgumentException when {@code addresses} is empty, or an address is malformed
@@ -182,11 +196,12 @@ public final class BalsaClient implements AutoCloseable {
 
     /**
      * Returns a client of the group {@code name} that shares this client's key, socket, buffers and threads. It looks
-     * for its group at the given ports, and then at those that the other groups have learned.
+     * for its group at the given ports, and then at those that the other groups have learned. Ports are learned only
+     * from answers. So until another group has answered, a group on none of the given hosts is {@code NOT_SERVED}.
      *
      * <p>Calls with one name return the same client until that is closed. Closing it leaves the other groups'
      * clients open; closing the client that {@link Builder#open} returned closes them all. That original client is
-     * never the result, even for the name of its own group.
+     * never the result, even for the name of its own group. If the shared socket has failed, close and open them all.
      *
      * @throws ClientException when they are all closed
      */
@@ -199,6 +214,12 @@ public final class BalsaClient implements AutoCloseable {
      * that a port cannot decode or that its check refuses ends the stream, and so does the loss of the right
      * {@code submit}.
      *
+     * <p>After such a refusal the unanswered commands are {@code Unknown}. Those before the refused one may yet be
+     * applied, even after a read or the commands of a new stream; where that does harm, use {@link #submit}. The
+     * stream's {@code failureCause()} is a {@link ClientException} if a port's refusal or this client has ended it.
+     *
+     * @param replies must not block. A reply that it cannot read is {@code REPLY_GONE}, and the client logs the first
+     *     such reply of each stream
      * @param timeout how long the group may take to give the stream its session
      * @throws ClientException when the time runs out, the ports refuse, or the group lacks its upgrade
      */
@@ -243,6 +264,9 @@ public final class BalsaClient implements AutoCloseable {
      * member. Once a member may have accepted a copy, every failure is {@code Unknown}. A session that has expired is
      * reported as {@code SESSION_EXPIRED}, and the client opens none in its place. An interrupt is an outcome:
      * {@code Rejected} if the thread's flag was set before the call, and otherwise {@code Unknown}.
+     *
+     * <p>Bound the retries. While a port is slow or silent, even a permanent refusal, such as that of a command that is
+     * too large, can end as {@code Unknown(STOPPED)}. The client logs the reason for the first such call.
      *
      * @throws ClientException when the key lacks the right {@code submit}, or the ports offer no sessions, cannot
      *                         decode the command or refuse it by their check. This call then has no effect, as one that
@@ -331,7 +355,9 @@ public final class BalsaClient implements AutoCloseable {
     /**
      * Waits until the state has an answer to a query, such as the events after a cursor. The ports must serve the query
      * by {@code answerLater}. The wait goes on across failovers, and later queries of this client see at least the
-     * command that caused the answer.
+     * command that caused the answer. Waiting queries do not count against the client's window of queries in flight.
+     *
+     * <p>This call fails as {@code NOT_SERVED} for an ordinary query, and so does {@link #query} for a waiting one.
      *
      * @param reading how fresh the state must be when the wait begins at a member
      * @return null once {@code timeout} has passed without an answer, and where the service answers null
@@ -381,6 +407,7 @@ public final class BalsaClient implements AutoCloseable {
      * is empty. The result is {@link Feed.Gone} only if every member that answers reports it.
      *
      * @param maxBytes how much of the log one batch covers, up to 1 MiB; a longer command comes alone
+     * @param timeout on a slow link, choose one in which the longest command can be transferred
      * @throws ClientException when the ports refuse, or none has answered two seconds after {@code timeout}
      * @throws IllegalArgumentException when {@code maxBytes} is below 1
      */

@@ -228,6 +228,10 @@ public final class ClientPort implements AutoCloseable {
          * Serves a node's group, and answers a long query while commands go on. Clients ask it like any other query.
          * What either function throws reaches the client as one line.
          *
+         * <p>The {@code Reading} and the answer's index refer to the moment of {@code take}. The port's groups take
+         * turns in the pool. Until it is computed, a query retains the value from {@code take}, and counts against the
+         * port's limit on queries. If its caller gives up before its turn, it is dropped.
+         *
          * @param take gets the name of the client's key, or {@code "loopback"} at a port without keys, and the
          *     question. It runs between two commands, and quickly returns a value that later commands leave unchanged
          * @param compute gets that value and the question. It and the codec of answers run on the port's pool, which
@@ -258,11 +262,21 @@ public final class ClientPort implements AutoCloseable {
          *
          * <p>The function returns a completed future if the state has an answer. Otherwise it returns a new one, which
          * the service keeps outside the replicated state and completes later, usually in {@code apply}. Completing it
-         * encodes the answer, and failing it fails the query. An answer can be lost, so events must stay in the state.
+         * encodes the answer, so bound its size. Failing it fails the query. An answer can be lost, so events must stay
+         * in the state.
          *
-         * <p>The port cancels the future, on any thread, when the caller leaves, when the member stops, is cut off or
-         * restores a snapshot, and at the latest after 10 s. The service should then forget it. A client that still
-         * waits asks again by itself.
+         * <p>The port cancels the future, on any thread, in these cases. The service should then forget it.
+         *
+         * <ul>
+         * <li>The caller times out or cancels, or its client closes or is silent for four election timeouts.
+         * <li>The port closes, or its member stops, restores a snapshot or loses contact with a leader. The client then
+         * asks another member.
+         * <li>The query has waited for 16 election timeouts, or for 10 s if that is shorter. The client then retries.
+         * </ul>
+         *
+         * <p>Return the future that you keep, since a cancellation does not propagate back through {@code thenApply}.
+         * Give each call its own: the end of one wait would cancel a shared future, and a cancelled one fails later
+         * calls.
          *
          * @param function gets the name of the client's key, or {@code "loopback"} at a port without keys, and the
          *     question. It runs between two commands, and must leave the replicated state unchanged
