@@ -99,7 +99,7 @@ class PageTest {
         assertTrue(Integer.parseInt(browser.evaluate("document.querySelectorAll('.lane:has(span)').length")) >= 2);
 
         nodes.removeFirst().close();
-        await("#verdict", "No leader: writes are refused");
+        await("#verdict", "No leader: writes and linearizable reads are refused");
         await("#detail", "Lost: node 0, node 1");
         await("#node-1 .state.bad", "Lost");
         await("#events", "Knows no leader");

@@ -64,7 +64,7 @@ function showSummary(best, rows) {
   const lost = rows.filter(row => row.lost).map(row => `node ${row.member.id}`);
   const losses = lost.length ? ` Lost: ${lost.join(', ')}.` : '';
   if (best.leader == null) {
-    showVerdict('bad', 'No leader: writes are refused',
+    showVerdict('bad', 'No leader: writes and linearizable reads are refused',
       `An election needs ${majority} of ${voters.length} voters.${losses}`);
   } else if (leader?.diskIsFull) {
     showVerdict('bad', 'The leader’s disk is full: writes are refused', describe(troubled));
