@@ -23,8 +23,8 @@ public interface Codec<T> {
 
     /**
      * Returns the bytes of a value, in an array that the caller may keep. So copy an array that may change later, such
-     * as that of a reused buffer. A codec of {@code byte[]} may return its argument: sessions and client ports copy the
-     * array only if the reply is that very array.
+     * as that of a reused buffer. A codec of {@code byte[]} may return its argument, since sessions and client ports
+     * copy an array that is the reply itself. They keep any other array without a copy.
      */
     byte[] encode(T value);
 

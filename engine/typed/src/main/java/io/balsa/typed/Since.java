@@ -22,8 +22,9 @@ import java.lang.annotation.Target;
  * <li>a reply that uses it is delivered, and the member warns once.
  * </ul>
  *
- * <p>A member refuses to start with a mark above its {@code newestVersion}, or without {@code Versioned}. Until the
- * group has that version, commands whose types have marks are decoded once more, on the caller's thread.
+ * <p>A state machine with marks must implement {@code Versioned}, with a {@code newestVersion} of at least its highest
+ * mark. Otherwise its member refuses to start. Until the group has that {@code newestVersion}, commands whose types
+ * have marks are decoded once more, on the caller's thread.
  *
  * <p>Jackson's {@code @JsonInclude} can make {@link RecordCodec#encode} write the name of an unused component, which
  * stops the former release. A {@link TypedNode} removes such names from level 4 on. Below that level, and with
