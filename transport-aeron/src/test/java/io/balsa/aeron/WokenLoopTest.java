@@ -16,13 +16,14 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 /**
  * Checks the first turns after a sleep. A thread that loses its core after the sleep rightly takes a full turn, so each
- * test holds for both kinds, and repeats its case until it has seen a short one.
+ * test holds for both kinds, and repeats its case to meet short ones.
  */
 @Tag("system")
 class WokenLoopTest {
     private static final int ROUNDS = 60;
     /** After this long, Aeron owes the sender a status message. */
     private static final long PAUSE_NS = 250_000_000;
+    private static final long WAIT_NS = 1_000_000;
 
     @TempDir
     private Path directory;
@@ -68,9 +69,9 @@ class WokenLoopTest {
             pair.relay.replies = 0;
             for (int round = 0; round < ROUNDS; round++) {
                 send(pair, 0, Transport.APPEND);
-                assertEquals(1, wakeAndPoll(pair, 1));
+                awaitFrame(pair, 1);
                 send(pair, 1, Transport.CONTROL);
-                assertEquals(1, wakeAndPoll(pair, 0));
+                awaitFrame(pair, 0);
                 assertEquals(0, pair.nodes.getFirst().undeliveredBytes(1, Transport.APPEND), "round " + round);
                 pair.turn();
                 pair.turn();
@@ -84,6 +85,8 @@ class WokenLoopTest {
         try (RelayedPair pair = new RelayedPair(directory, false)) {
             for (int round = 0; round < ROUNDS; round++) {
                 converse(pair);
+                ringAndTurn(pair, pair.nodes.getLast()); // the last round's gap makes the bell skip one wait
+                pair.turn();
                 final Relay.Delivery sound = pair.relay.delivery;
                 pair.relay.delivery = (socket, datagrams, to) -> {};
                 send(pair, 0, Transport.APPEND);
@@ -93,7 +96,7 @@ class WokenLoopTest {
 
                 assertEquals(0, wakeAndPoll(pair, 1));
                 send(pair, 1, Transport.CONTROL);
-                assertEquals(1, wakeAndPoll(pair, 0));
+                awaitFrame(pair, 0);
                 assertEquals(undelivered, pair.nodes.getFirst().undeliveredBytes(1, Transport.APPEND));
                 pair.next();
                 pair.next();
@@ -116,10 +119,15 @@ class WokenLoopTest {
         pair.relay.turn();
     }
 
+    /** One turn reads one datagram, and a heartbeat may lie before the frame. */
+    private static void awaitFrame(RelayedPair pair, int id) {
+        Poll.await("member " + id + " has a frame", () -> wakeAndPoll(pair, id) > 0);
+    }
+
     /** Lets a member wait for a datagram and take one turn, and returns how many frames it then has. */
     private static int wakeAndPoll(RelayedPair pair, int id) {
         final AeronTransport member = pair.nodes.get(id);
-        member.bell().orElseThrow().await(PAUSE_NS);
+        member.bell().orElseThrow().await(WAIT_NS);
         member.doWork();
         pair.relay.turn();
         return member.poll((buffer, offset, length) -> {}, Integer.MAX_VALUE);

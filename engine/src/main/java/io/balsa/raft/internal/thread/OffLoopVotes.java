@@ -99,12 +99,12 @@ public final class OffLoopVotes implements VoteStore, AutoCloseable {
         LockSupport.unpark(writer);
         while (asked) {
             Thread.interrupted(); // A factory's thread may have its interrupt flag set, which ends each sleep.
-            transport.doWork();
+            final int work = transport.doWork();
             whileWaiting.run();
-            if (bell.isPresent()) {
-                bell.get().await(MAX_SLEEP_NS);
-            } else {
+            if (bell.isEmpty()) {
                 LockSupport.parkNanos(this, SHORT_PARK_NS);
+            } else if (work == 0) { // a transport that has worked may have left its timers to the next call
+                bell.get().await(MAX_SLEEP_NS);
             }
         }
         if (failure != null) {

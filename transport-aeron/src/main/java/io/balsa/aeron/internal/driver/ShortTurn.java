@@ -11,8 +11,8 @@ import org.agrona.ErrorHandler;
  * no sleep, so its first turn afterwards sends overdue status messages and heartbeats, with cold caches. A commit would
  * wait for that three times.
  *
- * <p>After a ring, a short turn does nothing. After a datagram, it only reads the listening sockets. Each short turn is
- * followed by a full one, so the timers are late by one more cycle of the loop at most.
+ * <p>After a ring, a short turn only sets the driver's clocks. After a datagram, it also reads the listening sockets.
+ * Each short turn is followed by a full one, so the timers are late by one more cycle of the loop at most.
  */
 final class ShortTurn {
     private final MediaDriver.Context driver;

@@ -6,7 +6,7 @@ package io.balsa.aeron.internal.flow;
  * allows. A gap or an unfinished frame ends the wait, since the answer then depends on the report.
  */
 final class AnswerWait {
-    /** With the datagrams of two more turns of the driver, these still fit into {@link Report#SPAN}. */
+    /** With the datagrams of a short turn and two full ones, these still fit into {@link Report#SPAN}. */
     static final int MAX_DATAGRAMS = 96;
     private static final long PROMPT_NS = Report.INTERVAL_NS * 3 / 4;
 
