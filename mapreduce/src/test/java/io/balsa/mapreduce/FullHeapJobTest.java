@@ -6,6 +6,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.Objects;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.locks.LockSupport;
 import java.util.stream.Stream;
@@ -85,7 +86,7 @@ public final class FullHeapJobTest {
             final Path dir = Path.of(arguments[0]);
             run(dir, "before");
             Greedy.FILLS.set(true);
-            final String why = assertThrows(Throwable.class, () -> {
+            final Throwable thrown = assertThrows(Throwable.class, () -> {
                 try {
                     run(dir, "full");
                 } finally {
@@ -93,8 +94,11 @@ public final class FullHeapJobTest {
                         LockSupport.parkNanos(1_000_000); // Poll would allocate
                     }
                 }
-            }).toString();
-            assertTrue(why.contains("heap"), why);
+            });
+            if (thrown instanceof IllegalArgumentException || Stream.iterate(thrown, Objects::nonNull,
+                Throwable::getCause).noneMatch(cause -> cause.toString().contains("heap"))) {
+                throw new AssertionError("the failure does not name the heap", thrown);
+            }
             assertEquals(1, run(dir, "after").outputs().size());
         }
 

@@ -26,6 +26,13 @@ public final class HiddenFullHeapTest {
     }
 
     @Test
+    void aMapperThatWrapsItSkipsNoRecordEither() throws IOException {
+        final Job job = job().mapper(Wrapping.class).skipRecords(1);
+        assertThrows(JobFailedException.class, () -> MapReduce.run(job.output(dir.resolve("a"))));
+        assertThrows(JobFailedException.class, () -> MapReduce.runSequentially(job.output(dir.resolve("b"))));
+    }
+
+    @Test
     void theCallerGetsTheErrorAndNotTheTypeOfAnInvalidJob() {
         final IllegalArgumentException invalid = new InvalidJobException("no input");
         assertEquals(invalid, MapReduce.unlessFullHeap(invalid));
@@ -47,6 +54,14 @@ public final class HiddenFullHeapTest {
         @Override
         public void map(InputRecord record, MapOutput<String, Long> output) {
             throw FullHeap.hiddenByClose();
+        }
+    }
+
+    /** Wraps the error, as many parsers do. */
+    public static final class Wrapping implements Mapper<String, Long> {
+        @Override
+        public void map(InputRecord record, MapOutput<String, Long> output) {
+            throw new IllegalStateException("cannot parse", new OutOfMemoryError("Java heap space"));
         }
     }
 }

@@ -28,6 +28,7 @@ import io.balsa.raft.RaftHost;
 import io.balsa.raft.RaftNode;
 import io.balsa.raft.WarmUp;
 import io.balsa.raft.shared.Refusals;
+import io.balsa.raft.shared.ThreadGuard;
 import io.balsa.raft.spi.Causes;
 import io.balsa.raft.spi.Durability;
 import io.balsa.raft.spi.GroupId;
@@ -442,11 +443,11 @@ public final class BalsaNode {
     private OpenNode open(Optional<OnDisk> state) {
         try {
             return Threads.uninterrupted(() -> openAll(state));
-        } catch (OutOfMemoryError e) {
-            GuardedLogger.flush();
-            throw OpenNode.withoutMemory(groupName + "-" + id, e);
         } catch (RuntimeException | Error e) {
             GuardedLogger.flush(); // the program may exit now, and java.util.logging drops its handlers then
+            if (ThreadGuard.unmask(e) instanceof OutOfMemoryError error) {
+                throw OpenNode.withoutMemory(groupName + "-" + id, error);
+            }
             throw e;
         }
     }

@@ -13,6 +13,7 @@ import io.balsa.mmap.WriterChoice;
 import io.balsa.raft.RaftConfig;
 import io.balsa.raft.RaftHost;
 import io.balsa.raft.RaftNode;
+import io.balsa.raft.shared.ThreadGuard;
 import io.balsa.raft.spi.BufferGrowth;
 import io.balsa.raft.spi.GuardedLogger;
 import io.balsa.raft.spi.RaftException;
@@ -110,11 +111,11 @@ public final class OpenNode implements AutoCloseable {
         try {
             node = host.isPresent() ? host.get().start(config, followsSnapshotLength, storage, members(), machine)
                 : RaftNode.start(config, storage, transport, machine, loopThread);
-        } catch (OutOfMemoryError e) {
-            GuardedLogger.flush();
-            throw withoutMemory(name, e);
         } catch (RuntimeException | Error e) {
             GuardedLogger.flush(); // the program may exit now
+            if (ThreadGuard.unmask(e) instanceof OutOfMemoryError error) {
+                throw withoutMemory(name, error);
+            }
             throw e;
         }
         final WriterChoice choice = storage.writerChoice();

@@ -22,7 +22,7 @@ public final class ThreadGuard implements Runnable {
     private static final int MAX_DEPTH = 16;
     /** How the JVM's messages begin. A literal would be allocated at its first use. */
     private static final String[] FULL_HEAP = {"Java heap space", "GC overhead limit"};
-    /** The message with which {@code addSuppressed} refuses its own exception, in an array for the same reason. */
+    /** How {@code addSuppressed} refuses its own exception. A literal would be allocated at its first use. */
     private static final String[] SELF_SUPPRESSION = {"Self-suppression not permitted"};
 
     static {

@@ -11,6 +11,7 @@ import java.util.stream.Stream;
 
 import com.fasterxml.jackson.databind.JavaType;
 import io.balsa.raft.shared.StoredValues;
+import io.balsa.raft.shared.ThreadGuard;
 import io.balsa.raft.spi.Codec;
 import io.balsa.raft.spi.GuardedLogger;
 import io.balsa.raft.spi.Levels;
@@ -203,6 +204,9 @@ class EncodedMachine<C, R, S> implements StateMachine<R>, StoredValues.Source {
                 }
                 write(state, isExact, out);
             } catch (IllegalArgumentException e) { // the node goes on, and its log keeps what the snapshot would lose
+                if (ThreadGuard.unmask(e) instanceof OutOfMemoryError error) {
+                    throw error;
+                }
                 throw new StorageException("the state of " + machine.getClass().getName() + " cannot be stored: "
                     + e.getMessage(), e);
             }

@@ -18,6 +18,7 @@ import io.balsa.mapreduce.InvalidJobException;
 import io.balsa.mapreduce.wire.CoordinatorUnavailable;
 import io.balsa.mapreduce.worker.Carriers;
 import io.balsa.node.ExitStatus;
+import io.balsa.raft.shared.ThreadGuard;
 import io.balsa.raft.spi.RaftException;
 import picocli.CommandLine;
 import picocli.CommandLine.Command;
@@ -80,6 +81,9 @@ public final class Main implements Runnable {
     }
 
     private static int statusOf(Exception failure) throws Exception {
+        if (ThreadGuard.unmask(failure) instanceof OutOfMemoryError error) {
+            throw error;
+        }
         final int status = switch (failure) {
             case InvalidJobException mistake -> ExitStatus.USAGE;
             case UsageException mistake -> ExitStatus.USAGE;

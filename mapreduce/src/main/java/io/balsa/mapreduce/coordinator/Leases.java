@@ -57,7 +57,12 @@ final class Leases {
 
     /** An attempt is handed out now, or was before and its worker is told again. */
     synchronized void begin(AttemptId id, long nowNs) {
-        leases.computeIfAbsent(id, unseen -> new Lease(nowNs, nowNs + leaseNs));
+        leaseOf(id, nowNs);
+    }
+
+    /** Returns the attempt's lease, which begins now if it has none. */
+    private Lease leaseOf(AttemptId id, long nowNs) {
+        return leases.computeIfAbsent(id, unseen -> new Lease(nowNs, nowNs + leaseNs));
     }
 
     /** Looks at all attempts under way; to be called often. @return those whose lease has run out */
@@ -116,7 +121,7 @@ final class Leases {
         for (final Iterator<Map.Entry<AttemptId, Lease>> all = leases.entrySet().iterator(); all.hasNext();) {
             final Map.Entry<AttemptId, Lease> entry = all.next();
             final AttemptId id = entry.getKey();
-            final JobState job = jobs.find(id.job()).filter(JobState::isRunning).orElse(null);
+            final JobState job = runningJob(jobs, id.job());
             // An attempt beyond the last one issued is newer than what we look at.
             if (job == null
                 || (id.attempt() <= job.task(id).issued() && job.task(id).running(id.attempt()).isEmpty())) {
@@ -128,15 +133,20 @@ final class Leases {
                 }
             }
         }
-        durations.keySet().removeIf(phase -> jobs.find(phase.job).filter(JobState::isRunning).isEmpty());
+        durations.keySet().removeIf(phase -> runningJob(jobs, phase.job) == null);
+    }
+
+    /** Returns the job, or null unless it runs. It uses no lambda, for the reason given at {@link #renew}. */
+    private static JobState runningJob(Jobs jobs, long id) {
+        final JobState job = jobs.find(id).orElse(null);
+        return job != null && job.isRunning() ? job : null;
     }
 
     private void lookAt(JobState job, TaskKind kind, long nowNs, List<AttemptId> overdue) {
         for (final int number : job.tasks(kind).running()) {
             for (final Attempt attempt : job.tasks(kind).get(number).running()) {
                 final AttemptId id = new AttemptId(job.id(), kind, number, attempt.number());
-                final Lease lease = leases.computeIfAbsent(id, unseen -> new Lease(nowNs, nowNs + leaseNs));
-                if (nowNs - lease.deadlineNs >= 0) {
+                if (nowNs - leaseOf(id, nowNs).deadlineNs >= 0) {
                     overdue.add(id);
                 }
             }

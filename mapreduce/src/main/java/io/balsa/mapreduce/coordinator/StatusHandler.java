@@ -182,7 +182,9 @@ final class StatusHandler {
         final Set<Claimant> slots = new HashSet<>();
         for (final TaskKind kind : TaskKind.values()) {
             for (final int number : job.tasks(kind).running()) {
-                job.tasks(kind).get(number).running().forEach(attempt -> slots.add(attempt.claimant()));
+                for (final Attempt attempt : job.tasks(kind).get(number).running()) { // no lambda, see Leases.renew
+                    slots.add(attempt.claimant());
+                }
             }
         }
         return job.isRunning() ? slots.size() : 0;

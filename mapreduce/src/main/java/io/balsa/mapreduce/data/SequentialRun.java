@@ -115,7 +115,7 @@ public final class SequentialRun {
                 mapper.map(record, output);
                 output.keep();
             } catch (final Exception e) {
-                if (skipped.size() >= spec.maxSkipped() || ThreadGuard.unmask(e) instanceof OutOfMemoryError) {
+                if (skipped.size() >= spec.maxSkipped() || ThreadGuard.isFullHeap(e)) {
                     throw e;
                 }
                 skipped.add(new SkippedRecord(whole.file(), record.position(), Reason.of(e)));

@@ -323,7 +323,7 @@ public final class Worker implements AutoCloseable {
         }
         final CompletableFuture<Answer> renewal = coordination.ask(new Request.Renew(id, List.copyOf(alive), name));
         renewals.add(renewal);
-        // Where nobody has heard it, the next renewal follows soon.
+        // If no coordinator answers, the next renewal follows soon.
         final CompletableFuture<?> unused = renewal.thenAccept(onRenewed);
     }
 

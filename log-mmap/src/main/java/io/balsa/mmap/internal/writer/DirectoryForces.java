@@ -38,7 +38,8 @@ public final class DirectoryForces {
         }
         try {
             forceOrFail(directory);
-        } catch (OutOfMemoryError e) { // it may stand in for the exception of a failed force
+        } catch (OutOfMemoryError | IllegalArgumentException e) {
+            // Either may stand in for the exception of a failed force; ThreadGuard.unmask explains the second.
             progress.poison(withoutMemory, e);
             failure = e;
             throw e;

@@ -23,6 +23,7 @@ import io.balsa.mapreduce.task.MapInput;
 import io.balsa.mapreduce.task.SkippedRecord;
 import io.balsa.mapreduce.task.Split;
 import io.balsa.mapreduce.task.TaskControl;
+import io.balsa.raft.shared.ThreadGuard;
 
 /** Gives the records of a split to the job's mapper, and lets what it throws be the end, or leaves the record out. */
 public final class Mapping {
@@ -116,8 +117,9 @@ public final class Mapping {
                 try {
                     map(mapper, record, staged);
                 } catch (final Ending e) {
-                    // Only what the mapper threw has a cause: that the task is told to stop is no fault of the record.
-                    if (!(e.end().getCause() instanceof Exception) || !maySkip()) {
+                    // Only what the mapper threw has a cause. A stop or a full heap is no fault of the record.
+                    if (!(e.end().getCause() instanceof Exception thrown) || ThreadGuard.isFullHeap(thrown)
+                        || !maySkip()) {
                         throw e;
                     }
                     staged.forget();

@@ -123,7 +123,7 @@ public final class TaskScope implements TaskContext {
      * @param place a line about where in the input that was; may be empty
      */
     public Ending ending(String where, String place, Throwable thrown) {
-        final Throwable cause = ThreadGuard.unmask(thrown); // a full heap must not pass for a record to skip
+        final Throwable cause = ThreadGuard.unmask(thrown);
         return cause instanceof Ending ending ? ending : new Ending(new TaskFailed(
             name + ": " + where + ": " + Reason.of(cause), place + Trace.of(cause), cause));
     }
