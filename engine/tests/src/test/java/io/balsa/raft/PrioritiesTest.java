@@ -61,6 +61,11 @@ class PrioritiesTest {
         assertEquals(term, group.agent(id).status().term());
     }
 
+    private void assertCommitsAt(int id) {
+        final AgentGroup.Answers answers = AgentGroup.offer(group.agent(id), 1, 8);
+        group.runsUntil(() -> answers.committed == 1, "a commit at node " + id);
+    }
+
     @Test
     void theHighestVoterLeadsAfterItsWaitAndTermsThenRest() {
         final long term = group.agent(1).status().term();
@@ -89,6 +94,31 @@ class PrioritiesTest {
         assertKeepsTheLead(2);
         group.network.heal();
         assertWaited(WAIT_MS, millisUntilItLeads(1));
+    }
+
+    /** Plays the layout of docs/members.md: nodes 1 and 2 are at the main sites, and node 3 is at the third. */
+    @Test
+    void aThirdSiteAtPriorityZeroServesUntilItHandsOverToTheOtherMainSite() {
+        prefer(Map.of(1, 1, 2, 1));
+        final long term = group.agent(1).status().term();
+        // Cut links give no crash hint. Node 2 misses the last commit, so only node 3 can win.
+        group.network.cut(1, 2);
+        assertCommitsAt(1);
+        group.network.cut(1, 3);
+        group.runsUntil(() -> leads(3), "the third site wins");
+        final long electedMs = group.elapsedMs();
+        assertEquals(term + 1, group.agent(3).status().term());
+
+        while (group.elapsedMs() - electedMs < WAIT_MS - TIMEOUT_MS) {
+            assertCommitsAt(3);
+            assertTrue(leads(3));
+            group.runsFor(1);
+        }
+        group.runsUntil(() -> leads(2), "the other main site leads");
+        assertWaited(WAIT_MS, group.elapsedMs() - electedMs);
+        assertEquals(term + 2, group.agent(2).status().term());
+        assertCommitsAt(2);
+        assertKeepsTheLead(2);
     }
 
     @Test
