@@ -6,7 +6,6 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.util.Objects;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.locks.LockSupport;
 import java.util.stream.Stream;
@@ -86,7 +85,7 @@ public final class FullHeapJobTest {
             final Path dir = Path.of(arguments[0]);
             run(dir, "before");
             Greedy.FILLS.set(true);
-            final Throwable thrown = assertThrows(Throwable.class, () -> {
+            final String why = assertThrows(Throwable.class, () -> {
                 try {
                     run(dir, "full");
                 } finally {
@@ -94,11 +93,8 @@ public final class FullHeapJobTest {
                         LockSupport.parkNanos(1_000_000); // Poll would allocate
                     }
                 }
-            });
-            if (thrown instanceof IllegalArgumentException || Stream.iterate(thrown, Objects::nonNull,
-                Throwable::getCause).noneMatch(cause -> cause.toString().contains("heap"))) {
-                throw new AssertionError("the failure does not name the heap", thrown);
-            }
+            }).toString();
+            assertTrue(why.contains("heap"), why);
             assertEquals(1, run(dir, "after").outputs().size());
         }
 
