@@ -16,6 +16,7 @@ import java.nio.file.Path;
 import java.nio.file.attribute.PosixFilePermissions;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
@@ -40,6 +41,7 @@ import org.junit.jupiter.api.condition.OS;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Start, stop, and what goes wrong in between. */
 @Tag("system")
@@ -314,10 +316,11 @@ class LifecycleTest {
         }
     }
 
-    @Test
-    void aJvmWithoutTheFlagIsToldWhichOne() throws Exception {
+    @ParameterizedTest
+    @ValueSource(strings = {"member", "client", "port"})
+    void aJvmWithoutTheFlagIsToldWhichOne(String role) throws Exception {
         final String output =
-            Jvm.withoutFlags(WithoutFlag.class, "-Xshare:auto").with(directory).run().expect(0).output();
+            Jvm.withoutFlags(WithoutFlag.class, "-Xshare:auto").with(directory, role).run().expect(0).output();
         assertEquals("Aeron needs access to JVM internals; start java with --add-opens "
             + "java.base/jdk.internal.misc=ALL-UNNAMED", output.strip());
     }
@@ -328,8 +331,13 @@ class LifecycleTest {
         }
 
         public static void main(String[] args) {
+            final Path base = Path.of(args[0]);
             try {
-                AeronTransport.open(Loopback.config(0, Loopback.members(1), Path.of(args[0])));
+                switch (args[1]) {
+                    case "member" -> AeronTransport.open(Loopback.config(0, Loopback.members(1), base));
+                    case "client" -> RequestLink.openAsClient("127.0.0.1", base, Optional.of(ClientKey.generate()));
+                    default -> RequestLink.open("127.0.0.1", RequestLink.ANY_PORT, base, RequestHandler.NONE);
+                }
             } catch (TransportException e) {
                 System.out.println(e.getMessage());
             }

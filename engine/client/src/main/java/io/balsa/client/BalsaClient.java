@@ -153,7 +153,7 @@ public final class BalsaClient implements AutoCloseable {
         /**
          * Opens the client's socket. The members are first contacted when the client makes a request.
          *
-         * @throws TransportException when this host has no room for the buffers
+         * @throws TransportException when this host has no room for the buffers, or the JVM lacks a flag
          */
         public BalsaClient open() {
             final RequestLink link = RequestLink.openAsClient(ownHost(), bufferDirectory, key);

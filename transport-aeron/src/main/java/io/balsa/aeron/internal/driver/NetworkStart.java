@@ -7,6 +7,7 @@ import java.util.function.Supplier;
 import io.balsa.raft.shared.FileFailures;
 import io.balsa.raft.spi.Threads;
 import io.balsa.raft.spi.TransportException;
+import org.agrona.concurrent.UnsafeBuffer;
 
 /**
  * Opens a transport or link, and names a failure of the process as such. An interrupt or a lack of descriptors can end
@@ -16,8 +17,12 @@ public final class NetworkStart {
     private NetworkStart() {
     }
 
-    /** Runs {@code open}, which frees its parts if it fails. The caller's interrupt flag is kept. */
+    /**
+     * Checks the JVM's flags and runs {@code open}, which frees its parts if it fails. The caller's interrupt flag is
+     * kept.
+     */
     public static <T> T run(String address, Supplier<T> open) {
+        requireAccessToMemory();
         return Threads.uninterrupted(() -> {
             try {
                 return open.get();
@@ -34,6 +39,15 @@ public final class NetworkStart {
                 throw e;
             }
         });
+    }
+
+    private static void requireAccessToMemory() {
+        try {
+            new UnsafeBuffer(new byte[Long.BYTES]).putLong(0, 1);
+        } catch (LinkageError e) {
+            throw new TransportException("Aeron needs access to JVM internals; start java with "
+                + "--add-opens java.base/jdk.internal.misc=ALL-UNNAMED", e);
+        }
     }
 
     /** The driver passes its failures to its client as text alone. */
