@@ -124,6 +124,7 @@ final class GroupCommandTest {
         assertEnds(ExitStatus.USAGE, "no other member can lead", remote("leader move"));
         assertEnds(ExitStatus.USAGE, "node 7 is no member", remote("member move 7 " + peer));
         assertEnds(ExitStatus.USAGE, "0 to 255", remote("priority 0=256"));
+        assertEnds(ExitStatus.USAGE, "'0=1 0=2' repeats an id", remote("priority 0=1 0=2"));
         assertEnds(ExitStatus.USAGE, "lacks the right admin", remote("status").replace("@operator", "@reader"));
         assertEnds(ExitStatus.USAGE, "lacks the right admin", remote("version 1").replace("@operator", "@reader"));
         assertEnds(ExitStatus.USAGE, "node 0 knows version 0 only", remote("version 1"));

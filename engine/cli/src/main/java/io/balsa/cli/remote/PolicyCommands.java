@@ -1,12 +1,16 @@
 package io.balsa.cli.remote;
 
 import java.time.Duration;
+import java.util.List;
 import java.util.Map;
 
+import io.balsa.cli.UsageException;
 import io.balsa.raft.spi.Membership;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Parameters;
+import picocli.CommandLine.Spec;
 
 /** Shows or sets the priorities and the lease of an embedded group. */
 final class PolicyCommands {
@@ -17,6 +21,9 @@ final class PolicyCommands {
         description = "Says which members should lead, and prints each member's priority. Without arguments it only "
             + "prints.")
     static final class Priority implements Runnable {
+        @Spec
+        private CommandSpec spec;
+
         @Mixin
         private PortOptions options;
 
@@ -25,6 +32,10 @@ final class PolicyCommands {
 
         @Override
         public void run() {
+            final List<String> pairs = spec.positionalParameters().getFirst().originalStringValues();
+            if (priorities != null && priorities.size() < pairs.size()) { // the parser keeps an id's last value
+                throw new UsageException("'" + String.join(" ", pairs) + "' repeats an id; name each member once");
+            }
             final Membership after = options.administer(admin -> priorities == null
                 ? admin.leaderStatus(options.timeout()).members().membership()
                 : RemoteGroup.membersAfter(admin.setPriorities(priorities, options.timeout())));
