@@ -148,13 +148,23 @@ final class StorableTypes {
                 + " TreePMap, TreePSet or TreePVector");
         }
         if (!raw.isEnum() && !raw.isRecord() && !(raw.isInterface() && raw.isSealed())) {
-            throw new IllegalArgumentException(place + ": " + type.toCanonical() + " cannot be stored; use records,"
-                + " sealed interfaces of records, or the types that RecordCodec lists" + kotlinAdvice(raw));
+            throw new IllegalArgumentException(place + ": " + type.toCanonical() + " cannot be stored; "
+                + adviceFor(raw));
         }
         isAnnotated |= doubts.addAll(JsonAnnotations.on(raw));
         final Shape shape = raw.isEnum() ? new EnumShape(raw) : raw.isRecord() ? record(type) : choice(type, place);
         latestMark = latestMark.orLater(shape.latestMark());
         return shape;
+    }
+
+    private static String adviceFor(Class<?> refused) {
+        if (Map.class.isAssignableFrom(refused)) {
+            return "declare a Map or SortedMap";
+        }
+        if (Collection.class.isAssignableFrom(refused)) {
+            return "declare a List, Set, SortedSet or Deque";
+        }
+        return "use records, sealed interfaces of records, or the types that RecordCodec lists" + kotlinAdvice(refused);
     }
 
     private Shape record(JavaType type) {

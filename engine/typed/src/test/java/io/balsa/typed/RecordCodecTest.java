@@ -9,6 +9,8 @@ import java.time.Duration;
 import java.time.Instant;
 import java.time.LocalDateTime;
 import java.util.Arrays;
+import java.util.HashMap;
+import java.util.HashSet;
 import java.util.HexFormat;
 import java.util.LinkedHashSet;
 import java.util.List;
@@ -75,6 +77,12 @@ class RecordCodecTest {
     static final class DataClass implements KotlinCommand {}
 
     record Loose(List<Object> things) {
+    }
+
+    record WithHashMap(HashMap<String, Long> sums) {
+    }
+
+    record WithHashSet(HashSet<String> names) {
     }
 
     record Keyed(SortedMap<Derived, String> names) {
@@ -156,6 +164,12 @@ class RecordCodecTest {
         assertTrue(refusal(() -> RecordCodec.of(Loose.class)).startsWith("Loose.things: java.lang.Object cannot"));
         assertTrue(refusal(() -> RecordCodec.of(Keyed.class)).matches("Keyed.names: .* has no natural order.*"));
         assertTrue(refusal(() -> RecordCodec.of(Twins.class)).contains("stored under one name"));
+    }
+
+    @Test
+    void theRefusalOfACollectionNamesTheTypesToDeclare() {
+        assertTrue(refusal(() -> RecordCodec.of(WithHashMap.class)).endsWith("declare a Map or SortedMap"));
+        assertTrue(refusal(() -> RecordCodec.of(WithHashSet.class)).endsWith("a List, Set, SortedSet or Deque"));
     }
 
     @Test
