@@ -41,9 +41,10 @@ record NodeDirectory(Path path, int nodeId, long clusterId, Durability durabilit
         }
         if (clusterId.isPresent() && clusterId.getAsLong() != owner.clusterId()) {
             throw new RaftException("directory " + path + " belongs to cluster " + Long.toHexString(owner.clusterId())
-                + ", not to " + Long.toHexString(clusterId.getAsLong()) + "; name the cluster that it was made for, "
-                + "after a restore with BalsaNode.clusterId(\"" + Long.toHexString(owner.clusterId()) + "\"), or "
-                + "choose another directory. If it was made with the wrong id, move it away and rebuild the member");
+                + ", not to " + Long.toHexString(clusterId.getAsLong()) + "; name the cluster that it was made for in "
+                + "BalsaNode.cluster, after a restore with BalsaNode.clusterId(\"" + Long.toHexString(owner.clusterId())
+                + "\"), or choose another directory. If it was made with the wrong id, move it away and rebuild the "
+                + "member");
         }
         if (durability.isPresent() && durability.get() != owner.durability()) {
             throw new RaftException("directory " + path + " was made for durability " + owner.durability()

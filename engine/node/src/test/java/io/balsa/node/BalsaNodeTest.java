@@ -204,7 +204,7 @@ final class BalsaNodeTest {
         final List<String> before = files(dir(0));
         final Map<Integer, String> two = Loopback.members(2);
         assertRefused("belongs to node 0, not to node 1", () -> BalsaNode.of(1, two, dir(0)).open());
-        assertRefused("name the cluster that it was made for",
+        assertRefused("name the cluster that it was made for in BalsaNode.cluster",
             () -> BalsaNode.of(0, alone, dir(0)).cluster("invoices").open());
         assertRefused("was made for durability FORCED, not for MEMORY_QUORUM: it is chosen when a cluster is made",
             () -> BalsaNode.of(0, alone, dir(0)).durability(Durability.MEMORY_QUORUM).open());
