@@ -123,24 +123,15 @@ class UpgradeSeedsTest {
         assertTrue(count < 2_000 || totals.size() == Count.values().length, totals.toString());
     }
 
-    @Test
-    void aMemberThatIsRolledBackDuringTheRaiseGetsNoEntries() {
-        assertTrue(play(14).containsKey(Count.ROLLBACK_DURING_RAISE));
-    }
-
-    @Test
-    void anEmptyMemberWithoutTheOldRulesIsSparedTheOldLog() {
-        assertTrue(play(36).containsKey(Count.EMPTY_WITHOUT_VERSION_ZERO));
-    }
-
-    @Test
-    void anEmptyNewcomerMayStopForTheVersionOfASecondFounding() {
-        assertTrue(play(105).containsKey(Count.STOPPED_BY_RAISE));
-    }
-
-    @Test
-    void aLeaderThatHasRemovedItselfRefusesAVersionThatItLacks() {
-        assertTrue(play(1_006_279).containsKey(Count.RAISE_REFUSED));
+    @ParameterizedTest(name = "seed {0} reaches {1}")
+    @CsvSource(delimiter = '|', textBlock = """
+        14      | ROLLBACK_DURING_RAISE
+        36      | EMPTY_WITHOUT_VERSION_ZERO
+        105     | STOPPED_BY_RAISE
+        1006279 | RAISE_REFUSED
+        """)
+    void aSeedReachesItsCaseAndHolds(long seed, Count itsCase) {
+        assertTrue(play(seed).containsKey(itsCase));
     }
 
     @ParameterizedTest(name = "seed {0} once found: {1}")
