@@ -23,7 +23,9 @@ import org.junit.jupiter.api.io.TempDir;
 @Tag("processes")
 class BytesBesideRedisTest {
     private static final int UNITS = 20_000;
-    private static final int PIPELINE = 500;
+    private static final int LARGE_UNITS = 500;
+    /** A node must apply a whole pipeline within the deadline of a request, also on a crowded machine. */
+    private static final int PIPELINE_ELEMENTS = 1_000;
 
     /**
      * Describes one row. In its words, {@code #} stands for a number of eight digits and {@code %} for one below 1,000.
@@ -33,7 +35,11 @@ class BytesBesideRedisTest {
     private record Row(String name, String command, String element, int elements) {
         /** Returns how many keys, or elements of the one key, are measured. */
         int units() {
-            return elements > 100 ? PIPELINE : UNITS;
+            return elements > 100 ? LARGE_UNITS : UNITS;
+        }
+
+        int unitsPerPipeline() {
+            return PIPELINE_ELEMENTS / Math.max(2, elements);
         }
     }
 
@@ -63,8 +69,9 @@ class BytesBesideRedisTest {
     }
 
     private static double bytes(Server server, Row row) throws IOException {
-        for (int first = 0; first < row.units(); first += PIPELINE) {
-            server.pipeline(IntStream.range(first, first + PIPELINE).mapToObj(unit -> command(row, unit)).toList())
+        for (int first = 0; first < row.units(); first += row.unitsPerPipeline()) {
+            final int end = Math.min(first + row.unitsPerPipeline(), row.units());
+            server.pipeline(IntStream.range(first, end).mapToObj(unit -> command(row, unit)).toList())
                 .forEach(reply -> assertTrue(reply.kind() != '-', reply::toString));
         }
         server.ask("DEL", "none"); // lets go of the replies that the session keeps
