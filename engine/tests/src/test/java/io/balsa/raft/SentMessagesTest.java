@@ -20,7 +20,7 @@ class SentMessagesTest {
     private static final int HEADER = 8;
 
     private final List<String> recorded =
-        Stream.of("f1143fa", "98f7ee6", "fcb8a450", "5df88623", "b8e52cdb", "7d278b01")
+        Stream.of("f1143fa", "98f7ee6", "fcb8a450", "5df88623", "b8e52cdb", "7d278b01", "c795d7e9")
             .flatMap(SentMessagesTest::recorded).toList();
 
     private static Stream<String> recorded(String commit) {
@@ -34,7 +34,7 @@ class SentMessagesTest {
     @Test
     @DisplayName("each recorded message is read to the same values")
     void theyAreReadAsBefore() {
-        assertEquals(10 + 7 + 13 + 2 + 4 + 2, recorded.size());
+        assertEquals(10 + 7 + 13 + 2 + 4 + 2 + 1, recorded.size());
         for (final String line : recorded) {
             final String[] words = line.split(" ", 3);
             final List<String> now =
@@ -57,7 +57,7 @@ class SentMessagesTest {
     void theyAreWrittenSoThatFormerProgramsReadThem() {
         final List<String> written = Stream.of(SentMessages.written(), LevelTwoMessages.written(),
             LevelFiveMessages.written(), LevelEightMessages.written(), NoticeMessages.written(),
-            RaiseMessages.written()).flatMap(List::stream).toList();
+            RaiseMessages.written(), CheckMessages.written()).flatMap(List::stream).toList();
         assertEquals(recorded.size(), written.size());
         for (int i = 0; i < recorded.size(); i++) {
             final UnsafeBuffer before = bytes(recorded.get(i));

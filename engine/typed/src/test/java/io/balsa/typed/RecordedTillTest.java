@@ -21,18 +21,28 @@ import io.balsa.typed.Till.Means;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.Parameter;
+import org.junit.jupiter.params.ParameterizedClass;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
-/** Opens the groups and the history in which commit 7d278b01 raised a {@link Till} to version 1. */
+/** Opens the groups and the history in which former releases raised a {@link Till} to version 1. */
+@ParameterizedClass
+@ValueSource(strings = {"7d278b01", "c795d7e9"})
 class RecordedTillTest {
-    private static final Path RECORDED = Path.of("src/test/resources/7d278b01");
+    @Parameter
+    private String commit;
+
+    private Path recorded(String name) {
+        return Path.of("src/test/resources", commit, name);
+    }
 
     @ParameterizedTest(name = "{1}")
     @CsvSource({"0, only a log", "1, a snapshot before the raise", "2, a snapshot after the raise"})
     @Tag("system")
     void eachCommandKeepsItsVersion(String group, String stored, @TempDir Path dir) throws IOException {
-        try (InputStream archive = Files.newInputStream(RECORDED.resolve("raised"))) {
+        try (InputStream archive = Files.newInputStream(recorded("raised"))) {
             DirectoryArchive.unpack(archive, dir);
         }
         final Till till = new Till();
@@ -57,7 +67,7 @@ class RecordedTillTest {
 
     @Test
     void theHistoryAdmitsOnlyTheSameRules() {
-        final Path history = RECORDED.resolve("till.history");
+        final Path history = recorded("till.history");
         RecordedHistory.of(() -> TypedNode.stateMachine(new Till())).replay(history);
         final RecordedHistory changed = RecordedHistory.of(() -> TypedNode.stateMachine(new Unrounded()));
         final String found = assertThrows(Violation.class, () -> changed.replay(history)).toString();
