@@ -478,7 +478,6 @@
               <skip>${signatures.skip}</skip>
               <target>
                 <exec executable="sh" outputproperty="signatures.report" resultproperty="signatures.status">
-                  <env key="SIGNATURES" value="${signatures.versions}"/>
                   <arg value="${ci.folder}/signatures/check"/>
                   <arg value="${jdk.java}"/>
                   <arg pathref="maven.plugin.classpath"/>
