@@ -271,7 +271,8 @@
                 <sourceRoot>${project.build.directory}/generated-sources/sbe</sourceRoot>
                 <arguments>
                   <argument>@${ci.folder}/../engine/node/bin/jvm.args</argument>
-                  <argument>-Dsbe.output.dir=${project.build.directory}/generated-sources/sbe</argument>
+                  <!-- codecs.bsh takes the files that differ from here -->
+                  <argument>-Dsbe.output.dir=${project.build.directory}/sbe-output</argument>
                   <argument>-Dsbe.validation.stop.on.error=true</argument>
                   <!-- the warnings concern Go's keywords and 32-bit counts; an error still throws, with its text -->
                   <argument>-Dsbe.validation.suppress.output=true</argument>
@@ -339,6 +340,14 @@
                 ci = new File(root.getBasedir(), ".ci");
                 source(ci.getPath() + "/build/properties.bsh");
               </source>
+            </configuration>
+          </execution>
+          <execution>
+            <id>codecs</id>
+            <phase>process-sources</phase>
+            <goals><goal>bsh-property</goal></goals>
+            <configuration>
+              <source>source(project.getProperties().get("ci.folder") + "/build/codecs.bsh");</source>
             </configuration>
           </execution>
         </executions>
