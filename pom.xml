@@ -797,6 +797,11 @@
       <modules><module>kv/clients</module></modules>
     </profile>
     <profile>
+      <!-- adds the rig, which needs 87 MB of other engines, to any other command: -Prig verify, -Psystem,rig verify -->
+      <id>rig</id>
+      <modules><module>benchmarks/rig</module></modules>
+    </profile>
+    <profile>
       <!-- every lab scenario under 1,000 seeds, for days: -Plabs verify -Dseeds=N -->
       <id>labs</id>
       <properties>

@@ -19,9 +19,12 @@
 
   <dependencies>
     <dependency><groupId>io.balsa</groupId><artifactId>benchmarks</artifactId><version>${project.version}</version></dependency>
+    <dependency><groupId>io.balsa</groupId><artifactId>client</artifactId></dependency>
     <dependency><groupId>io.balsa</groupId><artifactId>kv</artifactId></dependency>
     <dependency><groupId>io.balsa</groupId><artifactId>testkit</artifactId></dependency>
     <dependency><groupId>io.balsa</groupId><artifactId>harness</artifactId></dependency>
+    <dependency><groupId>com.google.code.gson</groupId><artifactId>gson</artifactId></dependency>
+    <dependency><groupId>info.picocli</groupId><artifactId>picocli</artifactId></dependency>
   </dependencies>
 
   <profiles>

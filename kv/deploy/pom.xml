@@ -157,5 +157,23 @@
         <dependency><groupId>org.yaml</groupId><artifactId>snakeyaml</artifactId><version>2.4</version><scope>test</scope></dependency>
       </dependencies>
     </profile>
+    <profile>
+      <!-- CommandsTest then parses the manual's commands of the rig, and TestKindsTest reads the rig's tests. -->
+      <id>rig</id>
+      <dependencies>
+        <dependency>
+          <groupId>io.balsa</groupId><artifactId>rig</artifactId><version>${project.version}</version><scope>test</scope>
+          <exclusions><exclusion><groupId>*</groupId><artifactId>*</artifactId></exclusion></exclusions>
+        </dependency>
+      </dependencies>
+      <build>
+        <plugins>
+          <plugin>
+            <artifactId>maven-surefire-plugin</artifactId>
+            <configuration><systemPropertyVariables><rig.built>true</rig.built></systemPropertyVariables></configuration>
+          </plugin>
+        </plugins>
+      </build>
+    </profile>
   </profiles>
 </project>

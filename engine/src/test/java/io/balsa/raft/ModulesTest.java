@@ -36,7 +36,7 @@ final class ModulesTest {
         "io.balsa.mmap.disk", "io.balsa.monitor.cli", "io.balsa.cli.remote");
     /** These serve tests and measurements, and offer all their packages. */
     private static final Set<String> TOOLS =
-        Set.of("engine/testkit", "engine/harness", "benchmarks", "benchmarks/drill");
+        Set.of("engine/testkit", "engine/harness", "benchmarks", "benchmarks/drill", "benchmarks/rig");
 
     private static final List<Use> USES = new ArrayList<>();
     /** The module of each package that has main sources. */

@@ -65,7 +65,7 @@ final class TidyTest {
     private static final List<String> MODULES =
         List.of("engine", "engine/testkit", "engine/tests", "engine/node", "transport-aeron", "log-mmap", "kv",
             "engine/monitor", "engine/admin", "engine/cli", "mapreduce", "engine/typed", "engine/client", "benchmarks",
-            "engine/harness", "engine/example", "benchmarks/drill");
+            "engine/harness", "engine/example", "benchmarks/drill", "benchmarks/rig");
 
     @Test
     void theCoreNeedsTheLanguageAndItselfOnly() {

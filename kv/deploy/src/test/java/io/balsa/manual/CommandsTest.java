@@ -7,6 +7,7 @@ import static org.junit.jupiter.api.Assertions.assertDoesNotThrow;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
+import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -31,6 +32,7 @@ import picocli.CommandLine;
 final class CommandsTest {
     private static final String POMS = Page.sources("pom.xml").stream().map(Page::read).collect(Collectors.joining());
     private static final List<Path> CLASSES = Page.sources(".java");
+    private static final boolean IS_RIG_BUILT = Boolean.getBoolean("rig.built");
 
     @TempDir
     private Path dir;
@@ -61,11 +63,19 @@ final class CommandsTest {
 
     @ParameterizedTest
     @ValueSource(strings = {"balsa status --wrong", "balsa cluster", "kv/balsa status", "balsa member remove one",
-        "X='--dir d --wrong'\nmr coordinator \\\n $X", "true && runuser -- balsa wrong", "rig --systems wrong",
+        "X='--dir d --wrong'\nmr coordinator \\\n $X", "true && runuser -- balsa wrong",
         "see-raft 1 --wrong", "mvn -Pwrong verify", "mvn -pl wrong verify", "mvn verify -Dtest=WrongTest", "mvn wrong",
-        "jmh --quick -wrong", "rig pause wrong", "drill --faults wrong"})
+        "jmh --quick -wrong", "drill --faults wrong"})
     void aMistakeIsFound(String script) {
         assertThrows(AssertionError.class, () -> check(script, true));
+    }
+
+    /** Is reported as skipped without the rig, so that a build shows when it leaves the rig's commands unparsed. */
+    @ParameterizedTest
+    @ValueSource(strings = {"rig --systems wrong", "rig pause wrong"})
+    void aMistakeInACommandOfTheRigIsFound(String script) {
+        assumeTrue(IS_RIG_BUILT, "the commands of the rig are parsed only with -Prig");
+        aMistakeIsFound(script);
     }
 
     /** Checks a script. A command within a sentence is not {@code whole}: it may leave out required arguments. */
@@ -79,7 +89,7 @@ final class CommandsTest {
         switch (command.program()) {
             case "balsa" -> parseOptions(balsa(arguments), arguments, whole);
             case "mr" -> parseOptions(mr(), arguments, whole);
-            case "rig" -> call(type("benchmarks.rig.RigCommands"), "parse", arguments);
+            case "rig" -> parseRig(arguments);
             case "drill" -> call(type("benchmarks.drill.Options"), "parse", arguments);
             case "jmh" -> call(type("benchmarks.Arguments"), "parse", arguments);
             case "mvn" -> parseMaven(arguments.iterator());
@@ -96,6 +106,12 @@ final class CommandsTest {
         assertEquals(List.of(), parser.parseArgs(arguments.toArray(String[]::new)).asCommandLineList().stream()
             .flatMap(command -> command.getParseResult().errors().stream())
             .filter(error -> whole || !(error instanceof CommandLine.MissingParameterException)).toList());
+    }
+
+    private static void parseRig(List<String> arguments) throws ReflectiveOperationException {
+        if (IS_RIG_BUILT) {
+            call(type("benchmarks.rig.RigCommands"), "parse", arguments);
+        }
     }
 
     private static void parseMaven(Iterator<String> words) {

@@ -73,11 +73,13 @@ class TestKindsTest {
             unmarkedTestsOf(new ClassFileImporter().importClass(Sample.class)).sorted().toList());
     }
 
-    /** Returns the modules with tests that are built without a profile. */
+    /** Returns the modules with tests that are built without a profile, and the rig under {@code -Prig}. */
     static Stream<String> modules() throws IOException {
-        return Pattern.compile("(?m)^ *<module>(.*)</module>").matcher(Files.readString(ROOT.resolve("pom.xml")))
-            .results().map(module -> module.group(1))
+        final String pom = Files.readString(ROOT.resolve("pom.xml"));
+        final Stream<String> always = Pattern.compile("(?m)^ *<module>(.*)</module>").matcher(pom).results()
+            .map(module -> module.group(1))
             .filter(module -> Files.isDirectory(ROOT.resolve(module).resolve("src/test/java")));
+        return Boolean.getBoolean("rig.built") ? Stream.concat(always, Stream.of("benchmarks/rig")) : always;
     }
 
     private static Stream<String> unmarkedTestsOf(JavaClass type) {

@@ -73,7 +73,7 @@ final class LauncherTest {
 
     @ParameterizedTest
     @CsvSource({BALSA + "," + JAR, "mapreduce/bin/mr,mapreduce/target/mapreduce-1-all.jar",
-        "benchmarks/bin/rig,benchmarks/target/rig/peers/p.jar", "benchmarks/bin/jmh,benchmarks/target/benchmarks.jar"})
+        "benchmarks/bin/rig,benchmarks/rig/target/peers/p.jar", "benchmarks/bin/jmh,benchmarks/target/benchmarks.jar"})
     void runsThroughALinkFromAnotherFolderWithTheNewestJdk(String launcher, String product) throws Exception {
         make(product);
         makeJdk("a", "21.0.2");

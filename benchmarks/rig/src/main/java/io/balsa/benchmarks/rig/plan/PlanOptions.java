@@ -101,7 +101,7 @@ public final class PlanOptions {
     @Option(names = "--warmup-cap", paramLabel = "S", description = {"the longest warm-up; likewise" + DEFAULT,
         "with 0, the open loops come first, and measure a young JVM"})
     double warmCap = 60;
-    @Option(names = "--dir", paramLabel = "DIR", description = "the nodes' data (default: in benchmarks/target/rig)")
+    @Option(names = "--dir", paramLabel = "DIR", description = "the nodes' data (default: in benchmarks/rig/target)")
     Path dir = Path.of(System.getProperty("rig.dir", "."));
     @Option(names = "--out", paramLabel = "PATH", description = "starts the names of the JSON and SVG files; likewise")
     Path out = dir.resolveSibling("report");

@@ -21,6 +21,8 @@ import io.balsa.harness.Poll;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 /** Gives turns to processes that only read the clock. */
 @Tag("system")
@@ -73,15 +75,25 @@ final class JobRunnerTest {
         assertTrue(JobRunner.prepareFolder(dir.resolve("new/data")).isEmpty());
     }
 
-    @Test
-    void aBaselineRunsThisRigOnItsOwnEngine() {
+    @ParameterizedTest
+    @CsvSource({"benchmarks/rig, benchmarks/rig/target/own, benchmarks/target/rig/own",
+        "benchmarks, benchmarks/target/rig/own, benchmarks/rig/target/own"})
+    void aBaselineRunsThisRigOnItsOwnEngine(String module, String libraries, String leftOver, @TempDir Path old)
+        throws IOException {
         System.setProperty("rig.root", "/new");
-        System.setProperty("rig.own", "/new/engine/target/classes:/new/own/*");
-        final List<Path> baselines = List.of(Path.of("/old"));
-        assertEquals("/new/benchmarks/target/classes:/new/engine/harness/target/classes:/old/engine/target/classes:"
-            + "/old/own/*", Build.of(Contender.STREAM, baselines).getLast().classPath(Contender.STREAM));
+        System.setProperty("rig.own", "/new/engine/target/classes:/new/benchmarks/rig/target/own/*");
+        final List<Path> baselines = List.of(old);
+        Files.createFile(Files.createDirectories(old.resolve(module)).resolve("pom.xml"));
+        Files.createDirectories(old.resolve(leftOver));
+        assertTrue(Build.obstacle(baselines).orElseThrow().contains(old + " has no built rig"));
+
+        Files.createDirectories(old.resolve(libraries));
+        assertTrue(Build.obstacle(baselines).isEmpty());
+        assertEquals(
+            "/new/benchmarks/rig/target/classes:/new/benchmarks/target/classes:/new/engine/harness/target/classes:"
+                + old + "/engine/target/classes:" + old.resolve(libraries) + "/*",
+            Build.of(Contender.STREAM, baselines).getLast().classPath(Contender.STREAM));
         assertEquals(List.of(Build.OWN), Build.of(Contender.JGROUPS, baselines));
-        assertTrue(Build.obstacle(baselines).orElseThrow().contains("/old has no built rig"));
     }
 
     private static Job job(Contender system, int turns) {
