@@ -19,9 +19,11 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Holds what each module may use of the others. It reads all sources of the checkout, so it finds new modules. */
+@Tag("slow")
 final class ModulesTest {
     /** Maven runs a module's tests in the module's folder. */
     private static final Path ROOT = Path.of("").toAbsolutePath().getParent();

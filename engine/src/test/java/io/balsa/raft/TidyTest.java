@@ -32,9 +32,11 @@ import com.tngtech.archunit.core.domain.JavaClasses;
 import com.tngtech.archunit.core.importer.ClassFileImporter;
 import com.tngtech.archunit.library.dependencies.SliceAssignment;
 import com.tngtech.archunit.library.dependencies.SliceIdentifier;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Holds who may depend on whom, in this module by its classes and in the others by their sources. */
+@Tag("slow")
 final class TidyTest {
     private static final String CORE = "io.balsa.raft.core..";
     private static final String SPI = "io.balsa.raft.spi..";

@@ -17,9 +17,11 @@ import com.tngtech.archunit.core.importer.ClassFileImporter;
 import com.tngtech.archunit.library.dependencies.SliceAssignment;
 import com.tngtech.archunit.library.dependencies.SliceIdentifier;
 import io.balsa.kv.server.RespServer;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Holds which package of this module may depend on which. */
+@Tag("slow")
 class ArchitectureTest {
     private static final JavaClasses KV =
         new ClassFileImporter().importUrl(RespServer.class.getProtectionDomain().getCodeSource().getLocation());

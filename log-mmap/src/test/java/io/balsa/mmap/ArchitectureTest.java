@@ -15,9 +15,11 @@ import com.tngtech.archunit.core.domain.JavaClasses;
 import com.tngtech.archunit.core.importer.ClassFileImporter;
 import io.balsa.mmap.internal.disk.ChronicleLibrary;
 import io.balsa.mmap.internal.writer.Journal;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Holds the order of this module's packages, which the page of {@code io.balsa.mmap.internal} lists. */
+@Tag("slow")
 class ArchitectureTest {
     private static final String API = "io.balsa.mmap";
     /** From the bottom up: what other modules share, {@code Pace}, the generated codecs, and the internal layers. */

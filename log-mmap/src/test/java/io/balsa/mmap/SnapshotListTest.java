@@ -16,6 +16,7 @@ import io.balsa.mmap.internal.snapshot.SnapshotDirectory;
 import io.balsa.mmap.internal.snapshot.SnapshotFiles;
 import io.balsa.raft.spi.RaftException;
 import io.balsa.raft.spi.SnapshotStore.Snapshot;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -38,6 +39,7 @@ class SnapshotListTest {
     }
 
     @Test
+    @Tag("slow")
     void whatIsThereIsListedBesideARunningNode() throws IOException {
         final Path dir = Directories.formatted(temp.resolve("node"));
         try (MmapStorage storage = MmapStorage.open(dir, Directories.SMALL)) {

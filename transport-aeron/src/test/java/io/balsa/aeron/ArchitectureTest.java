@@ -20,9 +20,11 @@ import io.balsa.aeron.internal.seal.Gates;
 import io.balsa.aeron.internal.seal.PortName;
 import io.balsa.aeron.internal.seal.SealedRuns;
 import io.balsa.raft.spi.GuardedLogger;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Holds the order of this module's packages, which the page of {@code io.balsa.aeron.internal} lists. */
+@Tag("slow")
 class ArchitectureTest {
     private static final String API = "io.balsa.aeron";
     private static final String INTERNAL = API + ".internal";

@@ -18,6 +18,7 @@ import java.util.SplittableRandom;
 import java.util.concurrent.TimeUnit;
 
 import org.junit.jupiter.api.DisplayName;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -109,6 +110,7 @@ class ElectionTest {
 
     @Test
     @DisplayName("servers whose first timeouts are equal split the vote, but not for long")
+    @Tag("slow")
     void equalFirstTimeoutsDoNotSplitTheVoteForLong() {
         for (int seed = 0; seed < 1_000; seed++) {
             final Server[] servers = new Server[3];

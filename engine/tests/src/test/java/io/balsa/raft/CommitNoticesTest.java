@@ -14,11 +14,13 @@ import io.balsa.raft.spi.Codec;
 import io.balsa.raft.spi.RaftLog;
 import io.balsa.raft.spi.StateMachine;
 import io.balsa.raft.wire.TimeoutNowDecoder;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Followers learn of a commit without a heartbeat, and a steady load pays nothing for that. Node 1 leads. */
+@Tag("slow")
 class CommitNoticesTest {
     private static final Duration LONG = Duration.ofSeconds(15);
     private static final byte[] COMMAND = {1, 2, 3};

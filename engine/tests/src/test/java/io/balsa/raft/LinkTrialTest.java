@@ -16,6 +16,7 @@ import org.junit.jupiter.params.provider.CsvSource;
  * Groups on narrow and long links; each load of a {@link LinkTrial} checks its time, its bytes and the term.
  * {@code -Dseeds=N} draws that many links, and {@code -Dseed=N} one.
  */
+@Tag("slow")
 class LinkTrialTest {
     private static final int MB = 1_000_000;
     private static final long MS = 1_000_000;
@@ -66,7 +67,6 @@ class LinkTrialTest {
 
     @ParameterizedTest(name = "{0} Mbit/s, {1} ms")
     @CsvSource({"10, 80, 2", "100, 20, 8", "1000, 80, 64"})
-    @Tag("slow")
     void aSnapshotCrossesOnceAndFillsThePath(int megabits, int roundTripMs, int megabytes) {
         three(SimLink.of(megabits, 64, roundTripMs), megabytes * MB).bringBack(1, 10_000, 0);
     }
@@ -89,7 +89,6 @@ class LinkTrialTest {
     }
 
     @Test
-    @Tag("slow")
     void everyDrawnLinkIsFilledWithoutWaste() {
         final Long only = Long.getLong("seed");
         (only == null ? LongStream.rangeClosed(1, Long.getLong("seeds", 6)) : LongStream.of(only))

@@ -23,6 +23,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Measures a lease by the group's virtual time, cycle by cycle, while the test sets wall clocks wrong. */
+@Tag("slow")
 class MonotonicTimeTest {
     private static final long NOON = 1_700_000_000_000L;
     private static final long HOUR = 3_600_000;
@@ -151,7 +152,6 @@ class MonotonicTimeTest {
     }
 
     @Test
-    @Tag("slow")
     void aSlowClockAndAnAbsentMemberShortenNoLease() {
         wrongMs[3] = -HOUR;
         startAll(Levels.MONOTONIC_TIME);

@@ -16,6 +16,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Node 3 was away, and what it lacks is gone from the logs: it is sent a snapshot, whatever happens on the way. */
+@Tag("slow")
 class SnapshotTransferTest {
     private static final int MEGABYTE = 1 << 20;
     private static final int SLACK = 64 << 10;
@@ -140,7 +141,6 @@ class SnapshotTransferTest {
 
     @Test
     @DisplayName("no more is under way than the follower keeps room for while its disk writes nothing")
-    @Tag("slow")
     void noMoreThanAWindow() {
         nodeThreeIsBehind(2 * SnapshotSender.WINDOW, 64L << 20);
         group.network.heal();
@@ -228,7 +228,6 @@ class SnapshotTransferTest {
 
     @Test
     @DisplayName("a follower gets one snapshot, and the log behind it, however much is written meanwhile")
-    @Tag("slow")
     void notOneSnapshotAfterTheOther() {
         nodeThreeIsBehind(MEGABYTE, 1 << 20, 50, 10_000);
         group.network.heal();

@@ -14,6 +14,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Members freeze at the same entry and write one after the other. */
+@Tag("slow")
 class SnapshotTurnsTest {
     private static final int COMMANDS_BETWEEN = 120;
     private static final long ENTRY_BYTES = 64 + 13;
@@ -87,7 +88,6 @@ class SnapshotTurnsTest {
 
     @Test
     @DisplayName("a view that waits is released when a newer snapshot is installed")
-    @Tag("slow")
     void anInstallReleasesTheView() {
         start(0, COMMANDS_BETWEEN);
         group.runsFor(20_000);
@@ -104,7 +104,6 @@ class SnapshotTurnsTest {
 
     @Test
     @DisplayName("a member whose write takes three quarters of the way between two freezes regains the common entry")
-    @Tag("slow")
     void aSlowWriterWaitsLess() {
         start(0, COMMANDS_BETWEEN);
         writesSlowlyUnderLoad(4); // its first write is not timed yet, and ends too late
@@ -160,7 +159,6 @@ class SnapshotTurnsTest {
 
     @Test
     @DisplayName("a request ends a failure, also if nothing was applied since a snapshot was installed")
-    @Tag("slow")
     void aRequestEndsAFailureInAnIdleGroup() {
         start(0, COMMANDS_BETWEEN);
         group.runsFor(20_000);

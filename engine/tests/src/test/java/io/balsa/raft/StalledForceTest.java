@@ -12,6 +12,7 @@ import java.util.concurrent.CompletableFuture;
 
 import io.balsa.raft.spi.Codec;
 import io.balsa.raft.spi.StateMachine;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedClass;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -24,6 +25,7 @@ import org.junit.jupiter.params.provider.ValueSource;
  */
 @ParameterizedClass
 @ValueSource(booleans = {true, false})
+@Tag("slow")
 class StalledForceTest {
     private static final Duration LONG = Duration.ofSeconds(15);
     private static final byte[] COMMAND = {1, 2, 3};

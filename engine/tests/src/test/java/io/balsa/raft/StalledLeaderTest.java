@@ -31,6 +31,7 @@ import org.junit.jupiter.params.provider.EnumSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Stalls node 1, which leads, in virtual time and with the default timeouts. Callers submit at node 2. */
+@Tag("slow")
 class StalledLeaderTest {
     private static final long STEP_MS = 5;
     private static final long ELECTION_MS = 300;
@@ -262,7 +263,6 @@ class StalledLeaderTest {
 
     @ParameterizedTest
     @EnumSource(Durability.class)
-    @Tag("slow")
     void disksThatAreAllSlowMoveNothing(Durability counted) {
         durability = counted;
         for (final long millis : new long[] {500, 2_000, 7_000}) {
@@ -633,7 +633,6 @@ class StalledLeaderTest {
     }
 
     @Test
-    @Tag("slow")
     void tenMinutesOfLongReadsAtTheLeaderMoveItLessAndLess() {
         start();
         submitEveryMs = 1_000;

@@ -42,6 +42,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Commands that are submitted at any member, one situation a test. Node 1 leads at first; two sessions fit. */
+@Tag("slow")
 class SubmitTest {
     private static final Duration LONG = Duration.ofSeconds(15);
     private static final Duration SHORT = Duration.ofMillis(100);
@@ -456,7 +457,6 @@ class SubmitTest {
 
     @ParameterizedTest
     @CsvSource({"1, false", "1, true", "2, false", "2, true", "3, false"})
-    @Tag("slow")
     void aRunThatASnapshotMayCoverNeverMovesToANewSession(int leader, boolean splits) {
         final List<CompletableFuture<SubmitOutcome<Long>>> run = runAppliedBehindItsBack(LONG);
         openSession();
@@ -470,7 +470,6 @@ class SubmitTest {
 
     @ParameterizedTest
     @CsvSource({"1, false", "1, true", "2, false", "2, true", "3, false"})
-    @Tag("slow")
     void eachCommandOfARepeatedRunGetsItsFirstReply(int leader, boolean splits) {
         final List<CompletableFuture<SubmitOutcome<Long>>> run = runAppliedBehindItsBack(LONG);
         catchUpBySnapshot();

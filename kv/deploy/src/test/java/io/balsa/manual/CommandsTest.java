@@ -29,6 +29,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 import picocli.CommandLine;
 
 /** Parses the commands on all pages with the parsers of the real programs. */
+@Tag("slow")
 final class CommandsTest {
     private static final String POMS = Page.sources("pom.xml").stream().map(Page::read).collect(Collectors.joining());
     private static final List<Path> CLASSES = Page.sources(".java");

@@ -10,12 +10,14 @@ import java.util.regex.Pattern;
 
 import io.balsa.kv.command.CommandSpec;
 import io.balsa.kv.command.CommandTable;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.MethodSource;
 
 /** Checks the links, Java blocks and lists of all pages against the checkout. */
+@Tag("slow")
 final class PagesTest {
     private static final String PAGES = "io.balsa.manual.Page#all";
     private static final List<String> JAVA = Page.sources(".java").stream().map(Page::read).toList();

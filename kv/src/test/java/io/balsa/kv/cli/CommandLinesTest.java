@@ -11,6 +11,7 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.Set;
 
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvFileSource;
@@ -21,6 +22,7 @@ import picocli.CommandLine.Model.OptionSpec;
 import picocli.CommandLine.ParameterException;
 
 /** Keeps the command lines working that scripts of users hold: add a line with each new option, and remove none. */
+@Tag("slow")
 final class CommandLinesTest {
     /** Is only read, since a parse would leave its values in it. */
     private static final CommandLine ALL_COMMANDS = Main.commandLine();

@@ -27,6 +27,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 import picocli.CommandLine;
 
 /** Each option and setting of Hadoop Streaming is heeded, or refused by its name. */
+@Tag("slow")
 final class HadoopOptionsTest {
     private static final String LIB = "org.apache.hadoop.mapred.lib.";
 

@@ -31,13 +31,13 @@ import org.junit.jupiter.api.Test;
  * Histories drawn from a real object that does one thing at a time are accepted, whatever their size; with one reply
  * falsified they are rejected exactly when no order of the operations explains them.
  */
+@Tag("slow")
 final class RandomHistoriesTest {
     private static final int HISTORIES = 2_000;
     private static final Register<Integer> REGISTER = new Register<>();
     private static final KeyValue STORE = new KeyValue();
 
     @Test
-    @Tag("slow")
     void aRegistersHistoriesAreAcceptedAndFalsifiedOnesJudgedAsByTryingAllOrders() {
         int rejected = 0;
         for (int seed = 0; seed < HISTORIES; seed++) {
@@ -71,7 +71,6 @@ final class RandomHistoriesTest {
     }
 
     @Test
-    @Tag("slow")
     void fiftyClientsOnTenKeysStayFarWithinTheBudget() {
         final History<KeyValue.Request, String> history = store(new SplittableRandom(50), 50, 5_000, 10, 1_000_000);
         final Verdict.Linearizable verdict = assertInstanceOf(Verdict.Linearizable.class,
