@@ -20,6 +20,7 @@ import io.balsa.raft.internal.call.PeerChanges;
 import io.balsa.raft.internal.call.Proposals;
 import io.balsa.raft.internal.call.Reads;
 import io.balsa.raft.internal.call.Slots;
+import io.balsa.raft.internal.thread.LoopOwner;
 import io.balsa.raft.spi.BufferGrowth;
 import io.balsa.raft.spi.RaftLog;
 import io.balsa.raft.spi.StateMachine;
@@ -44,13 +45,13 @@ final class CallParts<R> {
     /** Builds the parts. {@code cycleNs} supplies the time at which the current cycle began. */
     CallParts(RaftConfig config, Storage storage, Transport transport, StateMachine<R> stateMachine, RaftCore core,
               Configurations configurations, PeerParts peers, StateParts<R> state, IdentityParts identity,
-              LongSupplier cycleNs, Resources resources) {
+              LoopOwner loopOwner, LongSupplier cycleNs, Resources resources) {
         final int firstRingBytes = resources.firstRingBytes();
         final RaftLog log = storage.log();
         final long heartbeatNs = config.heartbeatInterval().toNanos();
         final long electionTimeoutNs = config.electionTimeout().toNanos();
         slots = new Slots(config.maxPending(), resources.firstSlots());
-        callers = new Callers(slots, new CallMeters(state.clock), core::statesDiffer);
+        callers = new Callers(slots, new CallMeters(state.clock), core::statesDiffer, loopOwner);
         backlog = new Backlog(() -> configurations.newest().voters().length, electionTimeoutNs);
         reads = new Reads(core, configurations, peers.links, peers.outbox, callers, heartbeatNs, electionTimeoutNs);
         time = state.applier.call() instanceof TimedCall<R> call

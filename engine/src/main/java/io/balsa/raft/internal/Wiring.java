@@ -135,7 +135,7 @@ public final class Wiring<R> {
             nowNs);
         trust = new ReplayTrust(core, peers, state, startup, nowNs);
         calls = new CallParts<>(config, storage, transport, stateMachine, core, configurations, peers, state, identity,
-            () -> this.nowNs, resources);
+            loopOwner, () -> this.nowNs, resources);
         effects.answerTo(calls.proposals, calls.reads);
         levels = new LevelWaits(config, core, configurations, identity.upgrades, leadership::get, this::isCaughtUp,
             this::readBarrier);

@@ -17,9 +17,15 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>The node calls it from one thread at a time, though not always from the same one, and what one call wrote the next
  * one sees: it needs no lock of its own, and must keep nothing in thread locals. A call may be slow. The node goes on
- * meanwhile: it leads, votes, stores, and answers reads of what is applied; only this command and those after it wait.
- * However many slow calls follow each other, timers, the {@code Feed} and snapshots get a turn between two of them, and
- * commands and read functions share the time. A call that itself waits for a later command waits for ever.
+ * meanwhile: it leads, votes, stores, and answers {@code awaitReadable} for what is applied. This command, those after
+ * it, and all that may read a mutable state wait. However many slow calls follow each other, timers, waiting reads, the
+ * {@code Feed} and snapshots get a turn between two of them, and commands and read functions share the time. A call
+ * that itself waits for a later command, or for one of those reads, waits for ever.
+ *
+ * <p><b>Reading the state.</b> Three kinds of callback run between two calls, and so may read a mutable state: the
+ * function of a {@code read} or {@code look}, {@code Completion.onCommitted}, and {@code ReadCompletion.onReadable}
+ * unless its completion {@code readsOnlyImmutableState}. Other callbacks, such as listeners and the stages of futures,
+ * can run beside a call. They read only what is safe to share, such as a volatile field with an immutable value.
  *
  * <p>The state lives in memory and is rebuilt at start, from the newest snapshot and the log after it, so it must be
  * empty when the node starts. A state machine that implements {@link #freeze} must also implement {@link #restore}; one
@@ -153,8 +159,8 @@ public interface StateMachine<R extends @Nullable Object> {
 
         /**
          * Returns whether the node may delay {@link #writeTo}, so that the members write their snapshots in turns. A
-         * view that keeps too much memory alive answers false, and is written at once. The node's loop asks often, so
-         * this must neither block nor throw. The default is true.
+         * view that keeps too much memory alive answers false, and is written at once. The node's loop asks often, even
+         * beside a slow call, so this must neither block, throw, nor read a mutable state. The default is true.
          */
         default boolean canWait() {
             return true;
@@ -163,7 +169,7 @@ public interface StateMachine<R extends @Nullable Object> {
         /**
          * Frees what this view holds. The node calls it once: after the write, or in its place when the view is not
          * needed any more. A node that stops may leave it out. It runs on the node's loop, so it must neither block nor
-         * throw.
+         * throw. It can run beside a slow call, so it must neither read nor change a mutable state.
          */
         default void release() {
         }

@@ -64,6 +64,11 @@ final class RaftReplica implements Replica {
         askedIn = term;
         final int code = node.offerRead(Reading.LEADER, new ReadCompletion() {
             @Override
+            public boolean readsOnlyImmutableState() {
+                return true;
+            }
+
+            @Override
             public void onReadable(long readIndex) {
                 caughtUpIn = term;
             }

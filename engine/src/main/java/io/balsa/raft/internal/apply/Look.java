@@ -42,6 +42,12 @@ public final class Look<T> implements ReadCompletion, RepeatableCompletion {
         return outcome;
     }
 
+    /** The function runs later, in a call of its own. */
+    @Override
+    public boolean readsOnlyImmutableState() {
+        return true;
+    }
+
     @Override
     public void onReadable(long readIndex) {
         queue.accept(this);

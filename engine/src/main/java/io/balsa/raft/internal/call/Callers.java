@@ -5,6 +5,7 @@ import java.util.function.BooleanSupplier;
 import io.balsa.raft.Completion;
 import io.balsa.raft.Outcome;
 import io.balsa.raft.ReadCompletion;
+import io.balsa.raft.internal.thread.LoopOwner;
 import io.balsa.raft.internal.thread.NodeThread;
 import io.balsa.raft.shared.ThreadGuard;
 import org.agrona.LangUtil;
@@ -14,6 +15,8 @@ import org.agrona.LangUtil;
  * {@linkplain Slots slot} and calls its completion. Completions are the program's code: after {@link #isolate}, an
  * exception from one affects neither the node nor other callers. Only the loop thread calls a method, unless its
  * comment says otherwise.
+ *
+ * <p>A read's completion may read the state, so it is held while a slow call {@linkplain LoopOwner#isAway is away}.
  */
 public final class Callers {
     private enum Answer { COMMITTED, REJECTED, INDETERMINATE, READABLE, NOT_READABLE }
@@ -26,14 +29,17 @@ public final class Callers {
     private final Slots slots;
     private final CallMeters meters;
     private final BooleanSupplier statesDiffer;
+    private final LoopOwner loopOwner;
+    private final HeldReads held = new HeldReads();
     private boolean isolated;
     /** The completion that has lost its slot, and then failed to pass its answer on; or null. */
     private Object unanswered;
     private volatile Throwable thrown;
 
     /** While {@code statesDiffer}, a read is refused even at the end of its wait. */
-    public Callers(Slots slots, CallMeters meters, BooleanSupplier statesDiffer) {
+    public Callers(Slots slots, CallMeters meters, BooleanSupplier statesDiffer, LoopOwner loopOwner) {
         this.statesDiffer = statesDiffer;
+        this.loopOwner = loopOwner;
         this.slots = slots;
         this.meters = meters;
     }
@@ -75,8 +81,49 @@ public final class Callers {
             notReadable(slot, Outcome.Reason.NOT_LEADER, Outcome.Rejected.NO_LEADER);
             return;
         }
+        if (loopOwner.isAway() && tryHold(slot, readIndex)) {
+            return;
+        }
         meters.readable(slot);
         tell(slot, Answer.READABLE, readIndex, null);
+    }
+
+    /** Holds the read, unless its completion may run beside the call. Returns whether it is held. */
+    private boolean tryHold(int slot, long readIndex) {
+        boolean mustWait = true;
+        NodeThread.enterUserCode();
+        try {
+            mustWait = slots.peek(slot) instanceof ReadCompletion read && !read.readsOnlyImmutableState();
+        } catch (Throwable e) {
+            recordOrRethrow(e);
+        } finally {
+            if (mustWait) { // also after a throw: a shutdown would wait for a slot that is in no queue
+                held.add(slot, readIndex);
+            }
+            NodeThread.leaveUserCode();
+        }
+        return mustWait;
+    }
+
+    /** Grows the queue of held reads to {@code capacity}, which must be a power of two. */
+    void widen(int capacity) {
+        held.widen(capacity);
+    }
+
+    /** Completes the held reads if the slow call is over, and returns their number. */
+    int serveHeldReads() {
+        int served = 0;
+        for (; !held.isEmpty() && !loopOwner.isAway(); served++) {
+            final long readIndex = held.readIndex();
+            readable(held.poll(), readIndex);
+        }
+        return served;
+    }
+
+    void stopHeldReads() {
+        while (!held.isEmpty()) {
+            notReadable(held.poll(), Outcome.Reason.STOPPED, Outcome.Rejected.NO_LEADER);
+        }
     }
 
     void notReadable(int slot, Outcome.Reason reason, int leaderHint) {

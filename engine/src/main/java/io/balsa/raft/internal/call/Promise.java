@@ -122,6 +122,11 @@ public abstract class Promise<T> implements OwnCompletion {
         }
 
         @Override
+        public boolean readsOnlyImmutableState() {
+            return true;
+        }
+
+        @Override
         public void onReadable(long readIndex) {
             complete(new ReadOutcome.Readable(readIndex));
         }

@@ -59,6 +59,7 @@ public final class Reads {
         leased.widen(capacity);
         aged.widen(capacity);
         requests.widen(capacity);
+        callers.widen(capacity);
     }
 
     /**
@@ -185,10 +186,13 @@ public final class Reads {
         }
     }
 
-    /** Completes the reads that {@code anAppliedIndex} satisfies, and returns their number. */
+    /**
+     * Completes the reads that a slow call has held up and those that {@code anAppliedIndex} satisfies, and returns
+     * their number.
+     */
     public int serve(long anAppliedIndex) {
         freshness.applied(anAppliedIndex);
-        int served = 0;
+        int served = callers.serveHeldReads();
         for (; anAppliedIndex >= recoveredIndex && !early.isEmpty(); served++) {
             callers.readable(early.pollInt(), anAppliedIndex);
         }
@@ -208,6 +212,7 @@ public final class Reads {
     }
 
     void stop() {
+        callers.stopHeldReads();
         while (!early.isEmpty()) {
             callers.notReadable(early.pollInt(), Outcome.Reason.STOPPED, Outcome.Rejected.NO_LEADER);
         }

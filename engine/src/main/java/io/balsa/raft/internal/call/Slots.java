@@ -81,6 +81,12 @@ public final class Slots {
         return slot;
     }
 
+    /** Returns the waiter in {@code slot}, or null if the slot is free. */
+    @Nullable
+    Object peek(int slot) {
+        return waiter.getPlain(slot);
+    }
+
     /** Frees {@code slot} and returns its waiter, or null if it was free already. */
     Object free(int slot) {
         final Object whom = waiter.getPlain(slot);

@@ -95,6 +95,11 @@ public abstract class Waiter<T> implements OwnCompletion {
         }
 
         @Override
+        public boolean readsOnlyImmutableState() {
+            return true;
+        }
+
+        @Override
         public void onReadable(long readIndex) {
             answer(new ReadOutcome.Readable(readIndex));
         }

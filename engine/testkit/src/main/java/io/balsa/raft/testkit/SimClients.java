@@ -335,6 +335,11 @@ final class SimClients<R> {
         }
 
         @Override
+        public boolean readsOnlyImmutableState() {
+            return true;
+        }
+
+        @Override
         public void onReadable(long readIndex) {
             answerLater("readable ", readIndex);
             world.onCommitted(node, readIndex);

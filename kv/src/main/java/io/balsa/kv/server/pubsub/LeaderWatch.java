@@ -118,6 +118,11 @@ public final class LeaderWatch implements ReadCompletion {
     }
 
     @Override
+    public boolean readsOnlyImmutableState() {
+        return true;
+    }
+
+    @Override
     public void onReadable(long readIndex) {
         ledAtNs = System.nanoTime();
         probing = false;

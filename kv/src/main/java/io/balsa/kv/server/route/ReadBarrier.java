@@ -24,6 +24,11 @@ final class ReadBarrier extends ReplicaCall implements ReadCompletion {
     }
 
     @Override
+    public boolean readsOnlyImmutableState() {
+        return true;
+    }
+
+    @Override
     public void onReadable(long readIndex) {
         complete(new Result.Answered(new KvReply.Int(readIndex)));
     }
