@@ -136,8 +136,11 @@ public final class LocalGroup<M extends AutoCloseable> implements AutoCloseable 
     /** Closes all members, even if some fail to close, and keeps their directories. The last failure is thrown. */
     @Override
     public void close() {
-        nodes.values().forEach(RaftNode::expectClose);
-        closeFrom(0);
+        try {
+            nodes.values().forEach(RaftNode::expectClose);
+        } finally {
+            closeFrom(0);
+        }
     }
 
     private void closeFrom(int id) {

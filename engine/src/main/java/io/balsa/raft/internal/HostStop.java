@@ -64,8 +64,9 @@ final class HostStop {
                 members.get(i).beginClose(); // without its hand-over
             }
             HeapReserve.seekRoom();
+        } finally {
+            NodeRunner.closeAll(members, NodeRunner.CLOSE_TIMEOUT_NS);
         }
-        NodeRunner.closeAll(members, NodeRunner.CLOSE_TIMEOUT_NS);
     }
 
     /**

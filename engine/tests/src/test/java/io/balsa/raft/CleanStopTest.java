@@ -3,11 +3,16 @@ package io.balsa.raft;
 import static io.balsa.harness.Poll.PATIENCE;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertSame;
+import static org.junit.jupiter.api.Assertions.assertThrows;
+import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import java.time.Duration;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.FutureTask;
 import java.util.function.UnaryOperator;
 
 import io.balsa.raft.spi.Storage.Committed;
@@ -50,6 +55,31 @@ class CleanStopTest {
             node.stop(Duration.ofMillis(10));
             released.join();
             assertEquals(Map.of("unknown STOPPED", 1L), answers.counts());
+        }
+    }
+
+    @Test
+    @Tag("system")
+    void aStopThatThrowsAfterItsDrainHasBegunEndsTheMember() {
+        try (NodeGroup nodes = new NodeGroup(1, ELECTION, HEARTBEAT)) {
+            final RaftNode<Integer> node = nodes.node(nodes.leader());
+            final Error fullHeap = new OutOfMemoryError("Java heap space");
+            final FutureTask<Void> stop = new FutureTask<>(() -> node.stop(PATIENCE), null);
+            // A leader's stop asks for the interrupt flag after each attempt to transfer the leadership.
+            new Thread(stop) {
+                private boolean hasThrown;
+
+                @Override
+                public boolean isInterrupted() {
+                    if (!hasThrown) {
+                        hasThrown = true;
+                        throw fullHeap;
+                    }
+                    return super.isInterrupted();
+                }
+            }.start();
+            assertSame(fullHeap, assertThrows(ExecutionException.class, stop::get).getCause());
+            assertTrue(node.ended().isDone());
         }
     }
 

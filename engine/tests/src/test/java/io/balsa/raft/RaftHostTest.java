@@ -91,6 +91,14 @@ class RaftHostTest {
     }
 
     @Test
+    void aStopWhoseFirstStepThrowsEndsTheMembers() {
+        final List<RaftNode<Long>> members = List.of(leader("first", INDEXES), leader("second", INDEXES));
+        assertThrows(NullPointerException.class, () -> host.stop(null));
+        members.forEach(member -> assertEquals(Optional.empty(), member.ended().getNow(Optional.of("it runs"))));
+        assertTrue(transportClosed.isDone());
+    }
+
+    @Test
     void aMemberWaitsForItsVoteAndTheOthersGoOn() {
         final RaftNode<Long> stalled = start("stalled", () -> {
             entered.complete(null);

@@ -224,9 +224,12 @@ final class CoordinatorCommand implements Callable<Integer> {
     }
 
     private void stop(CoordinatorNode node) {
-        if (!lab) { // there all end together, and the leader cleans up last
-            node.handOver();
+        try {
+            if (!lab) { // there all end together, and the leader cleans up last
+                node.handOver();
+            }
+        } finally {
+            node.close();
         }
-        node.close();
     }
 }
