@@ -166,6 +166,8 @@ class SnapshotsTest {
         ledger(1).thrownByView = new OutOfMemoryError("Java heap space");
         assertEquals("no snapshot was taken: this process is out of memory; give it more heap (-Xmx)",
             refusal(group, 1));
+        ledger(1).thrownByView = new CompletionException(new OutOfMemoryError("Java heap space"));
+        assertTrue(refusal(group, 1).endsWith("(-Xmx)"));
         ledger(1).thrownByView = FullHeap.hiddenByClose();
         assertTrue(refusal(group, 1).endsWith("(-Xmx)"));
         ledger(1).thrownByView = new OutOfMemoryError("Cannot reserve 8 bytes of direct buffer memory");

@@ -14,6 +14,7 @@ import io.balsa.raft.internal.status.NodeEvents;
 import io.balsa.raft.internal.status.SnapshotMeters;
 import io.balsa.raft.internal.thread.OffLoop;
 import io.balsa.raft.shared.FileFailures;
+import io.balsa.raft.shared.ThreadGuard;
 import io.balsa.raft.spi.BufferGrowth;
 import io.balsa.raft.spi.Levels;
 import io.balsa.raft.spi.Membership;
@@ -476,15 +477,15 @@ public final class Snapshots {
      */
     private void notSaved(Throwable cause) {
         ended(false);
-        final boolean noMemory = cause instanceof OutOfMemoryError;
-        if (!noMemory && !(cause instanceof StorageException) && !FileFailures.lacksDescriptors(cause)) {
+        final OutOfMemoryError noMemory = cause instanceof OutOfMemoryError own ? own : ThreadGuard.fullHeapIn(cause);
+        if (noMemory == null && !(cause instanceof StorageException) && !FileFailures.lacksDescriptors(cause)) {
             throw new RaftException("the state could not be written (" + cause + "): this node stops, since its "
                 + "snapshot would be wrong; fix the state machine's view", cause);
         }
         if (everyBytes > 0) {
             dueAtBytes = bytesSinceNewest + Math.max(1, everyBytes / 4);
         }
-        final String why = noMemory ? "this process is out of memory; " + BufferGrowth.remedy((OutOfMemoryError) cause)
+        final String why = noMemory != null ? "this process is out of memory; " + BufferGrowth.remedy(noMemory)
             : cause.getMessage();
         failure = Optional.of(why);
         events.snapshotFailed(why);
