@@ -12,7 +12,7 @@ import org.jspecify.annotations.NullMarked;
 @FunctionalInterface
 public interface CommandGuard {
     /**
-     * Checks a command on the caller's thread. Many threads may call it at once.
+     * Checks a command on the caller's thread. Many threads may call it at once. It must not read a mutable state.
      *
      * @param command a copy of the caller's bytes
      * @param level   the group has at least this {@linkplain io.balsa.raft.spi.Levels feature level} when the command

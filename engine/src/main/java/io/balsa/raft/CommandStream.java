@@ -50,7 +50,8 @@ public interface CommandStream<C, R extends @Nullable Object> extends AutoClosea
      * applied, even after a read or the commands of a new stream.
      * </ul>
      *
-     * @return completes on a pooled thread, never exceptionally; actions chained to several futures run in any order
+     * @return completes on a pooled thread, never exceptionally; actions chained to several futures run in any order,
+     *     and must not read a mutable state
      */
     CompletableFuture<SubmitOutcome<R>> submitAsync(C command, Duration timeout);
 

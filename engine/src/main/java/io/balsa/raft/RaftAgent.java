@@ -34,7 +34,8 @@ import org.agrona.DirectBuffer;
  * embedder may do so in a duty cycle that it has already.
  *
  * <p>Only the methods that say "Any thread" may be called from other threads. After each call of the state machine or
- * of a completion the calling thread's interrupt flag is cleared.
+ * of a completion the calling thread's interrupt flag is cleared. An action that another thread chains to a future may
+ * run on that thread, so it must not read a mutable state.
  *
  * @param <R> the state machine's result
  */

@@ -265,7 +265,8 @@ public final class ClientPort implements AutoCloseable {
          * encodes the answer, so bound its size. Failing it fails the query. An answer can be lost, so events must stay
          * in the state.
          *
-         * <p>The port cancels the future, on any thread, in these cases. The service should then forget it.
+         * <p>The port cancels the future, on any thread, in these cases. The service should then forget it, by an
+         * action that does not read a mutable state.
          *
          * <ul>
          * <li>The caller times out or cancels, or its client closes or is silent for four election timeouts.

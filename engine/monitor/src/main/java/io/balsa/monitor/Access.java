@@ -12,7 +12,10 @@ public interface Access {
     /** Lets every client in that reaches the port. */
     Access OPEN = client -> Verdict.ALLOWED;
 
-    /** Decides about one request. May block; the thread is interrupted when the request is abandoned. */
+    /**
+     * Decides about one request. May block; the thread is interrupted when the request is abandoned. It runs beside the
+     * state machine, so it must not read a mutable state.
+     */
     Verdict check(Client client) throws InterruptedException;
 
     /** Names the answers to a request. */

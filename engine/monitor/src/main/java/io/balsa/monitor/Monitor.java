@@ -83,7 +83,10 @@ public final class Monitor implements AutoCloseable {
     private volatile long sampledNs = System.nanoTime();
     private volatile Optional<DiskUsage> disk = Optional.empty();
 
-    /** Collects what a monitor shows beside its node. */
+    /**
+     * Collects what a monitor shows beside its node. Each source runs beside the state machine, so it must not read a
+     * mutable state.
+     */
     public static final class Builder {
         private static final Supplier<Optional<String>> ALWAYS_READY = Optional::empty;
 

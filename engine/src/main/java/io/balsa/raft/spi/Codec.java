@@ -9,7 +9,8 @@ import java.util.function.Function;
 import org.jspecify.annotations.NullMarked;
 
 /**
- * Converts values to bytes and back. The bytes are stored, so later versions of the program must read them.
+ * Converts values to bytes and back. The bytes are stored, so later versions of the program must read them. A codec
+ * can run beside the state machine, so it must not read a mutable state other than the value that it is given.
  *
  * @param <T> the values
  */

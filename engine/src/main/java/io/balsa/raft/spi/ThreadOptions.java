@@ -60,7 +60,8 @@ public final class ThreadOptions {
 
     /**
      * Returns these options with a strategy in place of sleeping. The thread then polls, and nobody wakes it: work,
-     * timers and the member's close wait for as long as the strategy pauses.
+     * timers and the member's close wait for as long as the strategy pauses. The strategy can run beside the state
+     * machine, so it must not read a mutable state.
      *
      * @param strategies is asked once at each start, since a strategy may have state
      */

@@ -87,15 +87,15 @@ public interface Timed {
      * Tells this member whether a timer that it proposed now could fire over an election timeout early, so that its
      * service can refuse new leases meanwhile. That is so unless the group {@linkplain #countsLifetimes counts
      * lifetimes}, or this member leads and the clocks of a majority agree. The node's loop may call this method at any
-     * time, so it must not change the state.
+     * time, so it must neither change the state nor read a mutable one.
      */
     default void onLag(boolean lags) {
         // Most state machines grant no leases.
     }
 
     /**
-     * Returns what this member's own clock shows, in milliseconds since 1970. The node's loop may call it at any time.
-     * The default is {@code System.currentTimeMillis()}.
+     * Returns what this member's own clock shows, in milliseconds since 1970. The node's loop may call it at any time,
+     * so it must not read a mutable state. The default is {@code System.currentTimeMillis()}.
      */
     default long ownClock() {
         return System.currentTimeMillis();

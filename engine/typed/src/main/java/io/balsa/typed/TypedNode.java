@@ -29,7 +29,8 @@ import org.jspecify.annotations.Nullable;
  * Runs one member with a {@link TypedMachine}. At any member, {@link #submit(Object, Duration) submit} applies a
  * command exactly once, {@link #stream stream} applies many in order, and {@link #read read} reads linearizably.
  * {@link #look look} reads by lease or from an older state, and {@link #raft raft} has the status, the listeners and
- * the members. Any thread may call it.
+ * the members. Any thread may call it. An action that is chained to one of its futures can run beside the state
+ * machine, so it must not read a mutable state.
  *
  * <p>The group's {@linkplain io.balsa.raft.spi.Levels level} decides in which of the two forms of {@link RecordCodec}
  * values are stored.
