@@ -87,7 +87,7 @@ final class FollowerReplication {
         final long base = log.baseIndex();
         final int covered = (int) Math.min(base - prevLogIndex, entries.count());
         if (prevLogIndex + covered == base && entries.termAt(covered - 1) != log.termAt(base)) {
-            throw new SafetyViolation("the leader of term " + state.currentTerm + " has term "
+            throw SafetyViolation.ofPeer("the leader of term " + state.currentTerm + " has term "
                 + entries.termAt(covered - 1) + " at index " + base + ", our snapshot has term " + log.termAt(base)
                 + " there (Leader Completeness, §5.4.3)");
         }
@@ -124,7 +124,7 @@ final class FollowerReplication {
 
     private void truncateFrom(long index) {
         if (index <= state.commitIndex) {
-            throw new SafetyViolation("term " + state.currentTerm + " conflicts at index " + index
+            throw SafetyViolation.ofPeer("term " + state.currentTerm + " conflicts at index " + index
                 + ", committed up to " + state.commitIndex + " (State Machine Safety, §5.4.3)");
         }
         log.truncateFrom(index);

@@ -274,7 +274,7 @@ final class LeaderReplication {
      */
     boolean onSuccess(int row, long matchIndex, long verifiedIndex, long nowNs) {
         if (matchIndex > verifiedIndex || verifiedIndex > log.lastIndex()) {
-            throw new SafetyViolation("server " + peers.id(row) + " says it matches up to " + matchIndex + " and "
+            throw SafetyViolation.ofPeer("server " + peers.id(row) + " says it matches up to " + matchIndex + " and "
                 + verifiedIndex + " of our " + log.lastIndex() + " entries in term " + state.currentTerm);
         }
         peers.heardNs[row] = nowNs;

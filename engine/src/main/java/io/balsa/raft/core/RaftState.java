@@ -45,7 +45,8 @@ final class RaftState {
 
     void follow(int leader) {
         if (leaderId != NOBODY && leaderId != leader) {
-            throw new SafetyViolation("leaders " + leaderId + " and " + leader + " in term " + currentTerm + " (§5.2)");
+            throw SafetyViolation.ofPeer("leaders " + leaderId + " and " + leader + " in term " + currentTerm
+                + " (§5.2)");
         }
         leaderId = leader;
     }

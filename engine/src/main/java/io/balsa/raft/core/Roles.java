@@ -60,7 +60,8 @@ final class Roles {
      */
     void becomeFollowerOf(int leaderId, long nowNs) {
         if (state.is(Role.LEADER)) {
-            throw new SafetyViolation("server " + leaderId + " leads our own term " + state.currentTerm + " (§5.2)");
+            throw SafetyViolation.ofPeer("server " + leaderId + " leads our own term " + state.currentTerm
+                + " (§5.2)");
         }
         election.heardFromLeader(nowNs);
         promise.make(group.leaseNs());

@@ -164,15 +164,21 @@ class FollowerReplicationTest {
         final SafetyViolation e = assertThrows(SafetyViolation.class,
             () -> append(3, 2).after(1, 1).entries(2).reach(s1));
         assertTrue(e.getMessage().startsWith("term 2 conflicts at index 2, committed up to 2"), e.getMessage());
+        assertNamesCopies(e);
     }
 
     @Test
     @DisplayName("two leaders in one term: the server stops instead of following both")
     void twoLeadersInOneTerm() {
         final Server s1 = server(1).inTerm(1).hears(append(2, 1));
-        assertThrows(SafetyViolation.class, () -> append(3, 1).reach(s1));
+        assertNamesCopies(assertThrows(SafetyViolation.class, () -> append(3, 1).reach(s1)));
         final Server s2 = server(2).leadingTerm(1);
-        assertThrows(SafetyViolation.class, () -> append(3, 1).reach(s2));
+        assertNamesCopies(assertThrows(SafetyViolation.class, () -> append(3, 1).reach(s2)));
+    }
+
+    static void assertNamesCopies(SafetyViolation violation) {
+        assertTrue(violation.getMessage().matches(".*: if a staging group .* runs on copies .*, stop the copies .*; "
+            + "otherwise keep this server's directory and report the fault"), violation.getMessage());
     }
 
     @Test

@@ -104,7 +104,8 @@ class GuardsTest {
     void whatTheStateRefuses() {
         final RaftState state = new RaftState(1, 5, RaftState.NOBODY, 0, true);
         assertThrows(SafetyViolation.class, () -> state.enterTerm(5));
-        assertThrows(SafetyViolation.class, () -> state.enterTerm(4));
+        assertEquals("term 4 after term 5; this server must not go on: keep its directory and report the fault",
+            assertThrows(SafetyViolation.class, () -> state.enterTerm(4)).getMessage());
         state.voteFor(2);
         state.voteFor(2);
         assertThrows(SafetyViolation.class, () -> state.voteFor(3));

@@ -166,7 +166,8 @@ class InstallSnapshotTest {
         @DisplayName("another term where its snapshot ends means that something committed was lost: it stops")
         void anotherTermAtTheBase() {
             final Server s1 = follower();
-            assertThrows(SafetyViolation.class, () -> append(2, 4).after(2, 1).entries(2, 2, 4).reach(s1));
+            FollowerReplicationTest.assertNamesCopies(
+                assertThrows(SafetyViolation.class, () -> append(2, 4).after(2, 1).entries(2, 2, 4).reach(s1)));
         }
 
         @Test

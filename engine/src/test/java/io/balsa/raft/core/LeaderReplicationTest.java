@@ -212,7 +212,7 @@ class LeaderReplicationTest {
     @DisplayName("an answer from the future of this very term stops the server: one of the two has lost its mind")
     void anAnswerBeyondTheLogStopsTheServer() {
         final Server s1 = leaderOfTwo();
-        assertThrows(SafetyViolation.class, () -> ack(2, 3).reach(s1));
+        FollowerReplicationTest.assertNamesCopies(assertThrows(SafetyViolation.class, () -> ack(2, 3).reach(s1)));
         assertThrows(SafetyViolation.class, () -> ack(2, 2, 1).reach(leaderOfTwo()));
     }
 

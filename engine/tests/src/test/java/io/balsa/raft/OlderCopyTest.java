@@ -48,6 +48,9 @@ class OlderCopyTest {
         final RaftException stopped = assertThrows(RaftException.class, () -> turns(copy, 1_000));
         assertTrue(stopped.getMessage().startsWith("node 1 knows a later state of this directory"),
             stopped.getMessage());
+        assertTrue(stopped.getMessage().matches(".*it is an older copy, or there are two, as when a staging group .*"
+            + "First stop all nodes on such copies, and the learners .*Then start this node again.*"),
+            stopped.getMessage());
         assertEquals(KNOWN_RUN, copied.votes.demotedFrom, "its runs are counted on from there");
         assertEquals(-1, copied.votes.votedFor(), "it has voted for nobody meanwhile");
     }

@@ -341,7 +341,8 @@ public final class HandshakeReceiver {
 
     /**
      * Stops this member if its directory is an older copy: the peer knows a later incarnation with this storage id, or
-     * remembers promises that the directory has lost.
+     * remembers promises that the directory has lost. An original stops here too, once the peer has met a copy that was
+     * started later: the peer cannot tell that copy from a member that has moved.
      */
     private void stopIfCopy(EnvelopeDecoder envelope) {
         final boolean knowsLaterBoot = hello.knownBoot() != Links.UNKNOWN
@@ -350,8 +351,10 @@ public final class HandshakeReceiver {
         if (hello.knownStore() == storage.identity().storeId() && (knowsLaterBoot || !kept)) {
             NodeThread.awaitForce(() -> storage.votes().demote(hello.knownBoot() >>> 32));
             throw new RaftException("node " + envelope.from() + " knows a later state of this directory than it is in: "
-                + "it is an older copy, or there are two, and it has forgotten votes and entries. This node stops; it "
-                + "may be started again, and is then rebuilt by its peers before it votes");
+                + "it is an older copy, or there are two, as when a staging group runs on copies of this group's "
+                + "directories. This node stops and gives up its votes. First stop all nodes on such copies, and the "
+                + "learners that they reached (docs/recovery.md, \"If copies were started\"). Then start this node "
+                + "again: its peers rebuild it, if a majority still votes");
         }
     }
 }
