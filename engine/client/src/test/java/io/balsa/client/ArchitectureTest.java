@@ -8,9 +8,11 @@ import static com.tngtech.archunit.lang.syntax.ArchRuleDefinition.noClasses;
 
 import com.tngtech.archunit.core.domain.JavaClasses;
 import com.tngtech.archunit.core.importer.ClassFileImporter;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Holds the order of this module's packages, which the page of {@code io.balsa.client.internal} lists. */
+@Tag("slow")
 class ArchitectureTest {
     private static final String API = "io.balsa.client";
     private static final String INTERNAL = API + ".internal";

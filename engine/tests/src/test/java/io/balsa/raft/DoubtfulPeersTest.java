@@ -21,12 +21,14 @@ import io.balsa.raft.spi.Membership;
 import io.balsa.raft.spi.SnapshotStore.Snapshot;
 import io.balsa.raft.spi.Storage.Standing;
 import io.balsa.raft.spi.VoteStore;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** A restore, a crash or a compaction has taken the evidence of who is out. No sound member may suffer for that. */
+@Tag("slow")
 class DoubtfulPeersTest {
     private static final int MAX_COMMAND_BYTES = 256;
     private static final long CYCLE_NS = 100_000;

@@ -28,6 +28,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Runs three hosts in virtual time, in which each visit and each appended entry costs its host a set time. */
+@Tag("slow")
 class HostLoadTest {
     private static final long MILLISECOND = 1_000_000;
     private static final long VISIT_NS = 20_000;
@@ -252,7 +253,6 @@ class HostLoadTest {
     }
 
     @Test
-    @Tag("slow")
     void aHostWithASlowDiskLosesItsBusyLeadersAndGetsNoOthersUntilItIsQuick() {
         startSpread(9);
         final List<Member> busy = leadersAtFirstHost();
@@ -287,7 +287,6 @@ class HostLoadTest {
     }
 
     @Test
-    @Tag("slow")
     void theSpreadGivesNothingToMembersThatWait() {
         startSpread(9);
         final List<Member> waiting = hosts.getFirst().loop.members();
@@ -316,7 +315,6 @@ class HostLoadTest {
     }
 
     @Test
-    @Tag("slow")
     void starvedHostsKeepTheirLeadersAndReplaceTheDeadOnes() {
         start(300, 1);
         hosts.forEach(host -> host.entryNs = 5 * MILLISECOND); // one command in each group takes 1.5 timeouts
@@ -369,7 +367,6 @@ class HostLoadTest {
     }
 
     @Test
-    @Tag("slow")
     void leadersWithoutAMajorityLeaveTheWindowToAHealthyGroup() {
         start(150, 8, 30);
         for (final Host host : hosts.subList(1, 3)) {
@@ -385,7 +382,6 @@ class HostLoadTest {
     }
 
     @Test
-    @Tag("slow")
     void aQuickHostHoldsCommandsBackForStarvedFollowers() {
         start(300, 5);
         hosts.stream().skip(1).forEach(host -> host.entryNs = 5 * MILLISECOND);

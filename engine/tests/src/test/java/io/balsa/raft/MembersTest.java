@@ -17,10 +17,12 @@ import io.balsa.raft.spi.Membership;
 import io.balsa.raft.spi.Storage;
 import io.balsa.raft.spi.Transport;
 import org.junit.jupiter.api.DisplayName;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Who belongs to a group of whole nodes, by their logs and snapshots, and which of them can read what these say. */
 @SuppressWarnings("FutureReturnValueIgnored") // what becomes of a change shows in the log
+@Tag("slow")
 class MembersTest {
     private static final int MAX_COMMAND_BYTES = 256;
 

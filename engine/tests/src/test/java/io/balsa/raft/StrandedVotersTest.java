@@ -10,11 +10,13 @@ import java.util.concurrent.CompletableFuture;
 import java.util.function.UnaryOperator;
 
 import io.balsa.raft.spi.Storage.Standing;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
 /** Node 3 of three voters comes back on an empty directory. Node 1 leads. */
+@Tag("slow")
 class StrandedVotersTest {
     private static final String CURE = "Stop node 3 and start it with BalsaNode.rebuild(true)";
     private static final String CURE_BY_EMPTYING = "Stop node 3, move its directory away, and start it with";

@@ -38,6 +38,7 @@ import org.junit.jupiter.params.provider.ValueSource;
  * Checks what clients are told when a leader is lost at the worst moment. Each test is a script on simulated servers,
  * and runs under a few seeds.
  */
+@Tag("slow")
 class ExactlyOnceTest {
     private static final int SEEDS = 10;
     private static final SimLab.Options AS_SHIPPED = SimLab.Options.of(3).withNoOpPerTerm(true);
@@ -111,7 +112,6 @@ class ExactlyOnceTest {
 
     @Test
     @DisplayName("ten thousand clients over restarts: no id is given twice")
-    @Tag("slow")
     void noIdIsGivenTwice() throws InterruptedException {
         play(AS_SHIPPED, 1, store -> {
             final Set<KvReply> ids = new HashSet<>();
