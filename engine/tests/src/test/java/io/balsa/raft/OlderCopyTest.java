@@ -22,7 +22,8 @@ class OlderCopyTest {
     private long nowNs;
 
     private RaftAgent<Long> agent(MemoryStorage storage, int id) {
-        return new RaftAgent<>(RaftConfig.of(id, List.of(1, 2)).withLimits(64, 1 << 16, 1 << 17, 64), storage,
+        return new RaftAgent<>(RaftConfig.builder(id, List.of(1, 2)).maxCommandBytes(64).windowBytes(1 << 16)
+            .proposalBytes(1 << 17).maxPending(64).build(), storage,
             network.port(id), (index, term, command, offset, length) -> index, Runnable::run,
             new SplittableRandom(id), nowNs);
     }
