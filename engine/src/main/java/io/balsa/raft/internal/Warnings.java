@@ -230,7 +230,7 @@ final class Warnings {
             thrown = byCompletion;
             logThrownNs = System.nanoTime() + THROWN_EVERY_NS;
             log.warn("a completion threw " + Stop.oneLine(byCompletion) + ": its caller may not know what became of"
-                + " its command, the node goes on; fix the completion", byCompletion);
+                + " its request, the node goes on; fix the completion", byCompletion);
         }
     }
 

@@ -22,10 +22,11 @@ import org.jspecify.annotations.Nullable;
  * {@code Feed} and snapshots get a turn between two of them, and commands and read functions share the time. A call
  * that itself waits for a later command, or for one of those reads, waits for ever.
  *
- * <p><b>Reading the state.</b> Three kinds of callback run between two calls, and so may read a mutable state: the
- * function of a {@code read} or {@code look}, {@code Completion.onCommitted}, and {@code ReadCompletion.onReadable}
- * unless its completion {@code readsOnlyImmutableState}. Other callbacks, such as listeners and the stages of futures,
- * can run beside a call. They read only what is safe to share, such as a volatile field with an immutable value.
+ * <p><b>Reading the state.</b> These callbacks run between two calls, and so may read a mutable state: the function of
+ * a {@code read}, a {@code look} or a client port's query, {@code Completion.onCommitted}, and
+ * {@code ReadCompletion.onReadable} unless its completion {@code readsOnlyImmutableState}. Other callbacks, such as
+ * listeners and the stages of futures, can run beside a call. They may touch only what is safe to share between
+ * threads, such as a volatile field with an immutable value.
  *
  * <p>The state lives in memory and is rebuilt at start, from the newest snapshot and the log after it, so it must be
  * empty when the node starts. A state machine that implements {@link #freeze} must also implement {@link #restore}; one
@@ -159,8 +160,9 @@ public interface StateMachine<R extends @Nullable Object> {
 
         /**
          * Returns whether the node may delay {@link #writeTo}, so that the members write their snapshots in turns. A
-         * view that keeps too much memory alive answers false, and is written at once. The node's loop asks often, even
-         * beside a slow call, so this must neither block, throw, nor read a mutable state. The default is true.
+         * view that keeps too much memory alive answers false, and is written at once. The node's loop asks often, so
+         * this must neither block nor throw. It can run beside a slow call, so it may touch only what is safe to share
+         * between threads. The default is true.
          */
         default boolean canWait() {
             return true;
@@ -169,7 +171,7 @@ public interface StateMachine<R extends @Nullable Object> {
         /**
          * Frees what this view holds. The node calls it once: after the write, or in its place when the view is not
          * needed any more. A node that stops may leave it out. It runs on the node's loop, so it must neither block nor
-         * throw. It can run beside a slow call, so it must neither read nor change a mutable state.
+         * throw. It can run beside a slow call, so it may touch only what is safe to share between threads.
          */
         default void release() {
         }

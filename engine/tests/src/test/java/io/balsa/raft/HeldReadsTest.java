@@ -12,6 +12,7 @@ import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Collections;
 import java.util.List;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.BooleanSupplier;
 import java.util.function.UnaryOperator;
@@ -22,6 +23,9 @@ import io.balsa.harness.OwnThread;
 import io.balsa.raft.TwoCounts.Call;
 import io.balsa.raft.internal.call.Promise;
 import io.balsa.raft.spi.Levels;
+import io.balsa.raft.spi.OnDisk;
+import io.balsa.raft.spi.StateMachine;
+import org.agrona.DirectBuffer;
 import org.agrona.concurrent.UnsafeBuffer;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -130,6 +134,21 @@ class HeldReadsTest {
             group.network.heal();
         }
         awaitSums(2L);
+    }
+
+    @Test
+    void aReadWaitsForTheCheckpointOfAStateOnDisk() {
+        group = new AgentGroup(1, 4096, 64, 1 << 20, id -> new OnDiskCounts(machine(id)),
+            config -> config.snapshotEveryBytes(100));
+        group.elect(1);
+        during(1, Call.CHECKPOINT, () -> {
+            read(1, Reading.STALE);
+            group.runsFor(10);
+            assertEquals(List.of(), sums);
+        });
+        commit(10);
+        group.runsUntil(() -> !sums.isEmpty(), "the read is answered");
+        assertTrue(sums.getFirst() > 0 && sums.getFirst() % 2 == 0, sums.toString());
     }
 
     @ParameterizedTest
@@ -256,6 +275,35 @@ class HeldReadsTest {
         }
         Arrays.sort(allocated);
         return allocated[allocated.length / 2];
+    }
+
+    /** Gives the counts checkpoints, and keeps nothing. */
+    private record OnDiskCounts(TwoCounts counts) implements StateMachine<Long>, OnDisk {
+        @Override
+        public Long apply(long index, long term, DirectBuffer command, int offset, int length) {
+            return counts.apply(index, term, command, offset, length);
+        }
+
+        @Override
+        public Optional<View> freeze() {
+            return counts.freeze();
+        }
+
+        @Override
+        public Optional<byte[]> open() {
+            return Optional.empty();
+        }
+
+        @Override
+        public Force checkpoint(byte[] mark) {
+            counts.add(Call.CHECKPOINT, 0);
+            return () -> {};
+        }
+
+        @Override
+        public void clear() {
+            Arrays.fill(counts.counts, 0);
+        }
     }
 
     /** Records its answers, and lets a test act when the loop asks what it reads. */

@@ -9,7 +9,7 @@ import org.agrona.DirectBuffer;
 
 /** Counts each command twice, in place. The sum is odd exactly while a call is half done. */
 final class TwoCounts implements StateMachine<Long> {
-    enum Call { APPLY, HASH, FREEZE, RESTORE, LOOK }
+    enum Call { APPLY, HASH, FREEZE, RESTORE, CHECKPOINT, LOOK }
 
     private static final Long REPLY = 0L;
 
