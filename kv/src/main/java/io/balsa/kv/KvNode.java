@@ -448,8 +448,8 @@ public final class KvNode implements AutoCloseable {
 
     /**
      * Hands over leadership, disconnects the clients and stops, with every acknowledged write on disk. Where no other
-     * node can lead it stops all the same. After a long log it first writes a snapshot while it still serves, as
-     * {@link RaftNode#stop} does with five seconds.
+     * node can lead it stops all the same. It may first write a snapshot while it still serves, as
+     * {@link RaftNode#stop} does with five seconds; see the table "The snapshot at a stop" in docs/embedding.md.
      */
     @Override
     public void close() {

@@ -22,21 +22,19 @@ final class ReplayTrust {
 
     private final RaftCore core;
     private final PeerParts peers;
-    private final StateParts<?> state;
     private final VersionHistory history;
     private final long startNs;
-    /** Whether this member began empty in a group that existed, so that it replays the leader's log. */
-    private final boolean isNewcomer;
+    /** Whether this process began as a founder, so that no former release has applied any of its log. */
+    private final boolean isFounder;
     private Founding founding;
 
-    ReplayTrust(RaftCore core, PeerParts peers, StateParts<?> state, Startup startup, long nowNs) {
+    ReplayTrust(RaftCore core, PeerParts peers, Startup startup, long nowNs) {
         this.core = core;
         this.peers = peers;
-        this.state = state;
         history = startup.history;
         startNs = nowNs;
         final boolean isLatecomer = startup.settings.rebuilt() || ((Members) startup.configurations.newest()).isEmpty();
-        isNewcomer = isLatecomer && core.lastIndex() == 0;
+        isFounder = core.lastIndex() == 0 && core.isVoter() && core.isNamedVoter();
         founding = isLatecomer || history.logged() > 0 ? Founding.REPLAYED : Founding.UNDECIDED;
     }
 
@@ -71,8 +69,7 @@ final class ReplayTrust {
      * run the faulty release, and a stop is the first step of the way back.
      */
     boolean mayStoreAtStop(long nowNs) {
-        final boolean isReplayStored = state.replay.lastCommandIndex() <= state.snapshots.coveredIndex();
-        return (isReplayStored && !isNewcomer) || nowNs - startNs >= DOUBT_NS;
+        return isFounder || nowNs - startNs >= DOUBT_NS;
     }
 
     /** A lone voter agrees with any hash of its own. */

@@ -2,6 +2,7 @@ package io.balsa.raft.internal;
 
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Future;
+import java.util.function.BooleanSupplier;
 
 import io.balsa.raft.RaftConfig;
 import io.balsa.raft.core.RaftCore;
@@ -37,6 +38,7 @@ public final class StopSnapshot {
     private final StateChecks checks;
     private final ReplayTrust trust;
     private final Drain drain;
+    private final BooleanSupplier isAlone;
     private final CompletableFuture<String> outcome = new CompletableFuture<>();
     /** The applied log beyond the newest snapshot, where 1 is a long one. */
     private volatile double logLength;
@@ -46,17 +48,19 @@ public final class StopSnapshot {
     private volatile int members;
     private volatile boolean isWanted;
     private long reviewedBytes;
+    private boolean hasProbedHash;
     /** Null until the freeze is requested. */
     private CompletableFuture<Long> written;
 
     StopSnapshot(RaftConfig config, Storage storage, RaftCore core, StateParts<?> state, StateChecks checks,
-                 ReplayTrust trust, Drain drain) {
+                 ReplayTrust trust, Drain drain, BooleanSupplier isAlone) {
         this.config = config;
         this.storage = storage;
         this.core = core;
         this.checks = checks;
         this.trust = trust;
         this.drain = drain;
+        this.isAlone = isAlone;
         snapshots = state.snapshots;
         applier = state.applier;
     }
@@ -91,7 +95,8 @@ public final class StopSnapshot {
     /** Ends the attempt. A write that has begun goes on until the storage closes. Any thread. */
     void giveUp() {
         outcome.complete("has no more time for the snapshot of its stop, so the next start may replay its log; take"
-            + " a snapshot before the next stop");
+            + " a snapshot before the next stop only if the same release restarts: before a change of release it ends"
+            + " the way back, and without a stateHash it can leave different states unreported");
     }
 
     boolean hasBegun() {
@@ -124,8 +129,13 @@ public final class StopSnapshot {
         if (checks.statesDiffer()) {
             return "the members' states differ";
         }
+        // Members stop at different entries, so each would keep the former release's rules up to another one.
+        if ((config.stateHashEvery() == 0 || checks.lacksHash()) && !isAlone.getAsBoolean()) {
+            return "the members' states are not compared, so a change of release could leave different ones"
+                + " unreported; implement stateHash, and keep stateHashEvery above 0";
+        }
         if (!trust.mayStoreAtStop(nowNs)) {
-            return "it replayed commands less than an hour ago, and keeps the way back from a faulty release open";
+            return "it started less than an hour ago, and keeps the way back from a faulty release open";
         }
         if (snapshots.hasFailed()) {
             return "its last snapshot has failed";
@@ -153,7 +163,7 @@ public final class StopSnapshot {
             skip(veto);
         } else if (drain.hasBegun()) { // by another stop
             giveUp();
-        } else if (written == null && !applier.isInSnapshot() && applier.heldUpAt() == 0) {
+        } else if (written == null && !applier.isInSnapshot() && applier.heldUpAt() == 0 && !applier.isProbingHash()) {
             request();
         }
     }
@@ -163,6 +173,9 @@ public final class StopSnapshot {
             outcome.complete(describeWritten());
         } else if (storage.log().roomFor(0) == RaftLog.Room.DISK_FULL) {
             skip("its disk is full");
+        } else if (!hasProbedHash && !isAlone.getAsBoolean()) { // A log of large commands may not have reached a check.
+            hasProbedHash = true;
+            applier.probeHash();
         } else {
             written = snapshots.requestLast(this::requireNoVeto);
         }

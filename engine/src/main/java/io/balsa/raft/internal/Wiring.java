@@ -133,7 +133,7 @@ public final class Wiring<R> {
 
         identity = new IdentityParts(config, storage, transport, startup, core, peers, state.snapshots::storedVersion,
             nowNs);
-        trust = new ReplayTrust(core, peers, state, startup, nowNs);
+        trust = new ReplayTrust(core, peers, startup, nowNs);
         calls = new CallParts<>(config, storage, transport, stateMachine, core, configurations, peers, state, identity,
             loopOwner, () -> this.nowNs, resources);
         effects.answerTo(calls.proposals, calls.reads);
@@ -148,13 +148,13 @@ public final class Wiring<R> {
         feeds = new Feeds(new FeedOrigin(storage.identity().clusterId(), core, configurations, this::readBarrier),
             config.maxPending(), core, log, state.applier, stateMachine, versions);
         drain = new Drain(calls, sessions);
-        stopSnapshot = new StopSnapshot(config, storage, core, state, peers.checks, trust, drain);
+        stopSnapshot = new StopSnapshot(config, storage, core, state, peers.checks, trust, drain, this::isAlone);
         replayNotices = new ReplayNotices(core, state, () -> isCaughtUp() && !peers.checks.statesDiffer(), nowNs);
         receiver = new SnapshotReceiver(core, peers.outbox, peers.links, storage.snapshots(), state.snapshots,
             state.applier::catchUpTo, state.offLoop.new Lane(), Members.founding(config.members()));
         inbox = new Inbox(core, storage, peers, state, calls, sessions, identity.receiver, receiver, leadership);
         startCheck = new StartCheck(config, core, state.applier, peers.checks, inbox.meters()::leaderCommitIndex,
-            () -> newestMembers().membership().members().size() == 1, nowNs);
+            this::isAlone, nowNs);
         freshCheck = new FreshCheck(config, core, log, peers.links, peers.checks);
 
         proposals = calls.proposals;
@@ -167,6 +167,10 @@ public final class Wiring<R> {
         snapshots = state.snapshots;
         stages = state.stages;
         attendance = peers.attendance;
+    }
+
+    private boolean isAlone() {
+        return newestMembers().membership().members().size() == 1;
     }
 
     /**

@@ -29,6 +29,7 @@ final class Ledger implements StateMachine<Long> {
     RuntimeException thrownByFreeze;
     Throwable thrownByView;
     Throwable thrownByRestore;
+    boolean hasHash = true;
     long hashIsOffBy;
     Runnable whileWriting = () -> {};
 
@@ -54,7 +55,7 @@ final class Ledger implements StateMachine<Long> {
 
     @Override
     public long stateHash() {
-        return 1 + entries.hashCode() + hashIsOffBy;
+        return hasHash ? 1 + entries.hashCode() + hashIsOffBy : NO_HASH;
     }
 
     @Override

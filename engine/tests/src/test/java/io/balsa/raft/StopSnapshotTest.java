@@ -3,6 +3,7 @@ package io.balsa.raft;
 import static org.junit.jupiter.api.Assertions.assertDoesNotThrow;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertInstanceOf;
 import static org.junit.jupiter.api.Assertions.assertNull;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
@@ -22,6 +23,8 @@ import io.balsa.raft.spi.StateMachine;
 import io.balsa.raft.spi.Storage;
 import io.balsa.raft.spi.StorageException;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Checks in virtual time when the stop of member 1 writes a snapshot, and what its next start says of the replay. */
 class StopSnapshotTest {
@@ -37,6 +40,26 @@ class StopSnapshotTest {
         group.cyclesTake(1);
         group.elect(1);
         commit(LONG);
+    }
+
+    /** Founds a group of three at the newest level, which can change its members. */
+    private void foundToday() {
+        group = new AgentGroup(3, 1 << 15, 256, 1 << 20, id -> new Ledger(0));
+        List.of(1, 2, 3).forEach(id -> group.restarts(id, new Ledger(0), MemoryStorage::foundedToday));
+        group.cyclesTake(1);
+        group.elect(1);
+        group.runsFor(1000);
+    }
+
+    private void change(int leader, Change change) {
+        final Future<ChangeOutcome> outcome = group.agent(leader).change(change);
+        group.runsUntil(outcome::isDone, "the change ends");
+        assertInstanceOf(ChangeOutcome.Done.class, outcome.resultNow());
+    }
+
+    private void passMinutes(int minutes) {
+        group.callKeepsTheLoop(1, Duration.ofMinutes(minutes).toMillis());
+        group.runsFor(2_000);
     }
 
     private void commit(int commands) {
@@ -84,24 +107,19 @@ class StopSnapshotTest {
     }
 
     @Test
-    void aStopSparesTheReplayAndSoDoesTheNextOne() {
+    void aFoundersStopSparesTheReplayButItsSecondRunKeepsTheWayBack() {
         start(3, config -> config);
         assertStop("stops with a snapshot", 1);
-        group.elect(2); // The no-op behind the snapshot is no command.
         restart();
         commit(LONG);
         assertEquals(LONG, ledger.applied.size());
         assertEquals(2 * LONG, ledger.entries().size());
-        assertStop("stops with a snapshot", 1);
+        assertStop("way back", 0);
     }
 
     @Test
     void aPriorityDoesNotBringTheLeadershipBack() {
-        group = new AgentGroup(3, 1 << 15, 256, 1 << 20, id -> new Ledger(0));
-        List.of(1, 2, 3).forEach(id -> group.restarts(id, new Ledger(0), MemoryStorage::foundedToday));
-        group.cyclesTake(1);
-        group.elect(1);
-        group.runsFor(1000);
+        foundToday();
         group.runsUntil(group.agent(1).setPriorities(Map.of(1, 2))::isDone, "the priority is set");
         group.elect(2);
         group.runsUntil(() -> group.agent(1).leadership().leads(), "the priority brings it back");
@@ -113,13 +131,92 @@ class StopSnapshotTest {
         assertTrue(group.agent(3).leadership().leads());
     }
 
-    @Test
-    void aRebuiltMemberDoubtsItsReplayOfTheLeadersLog() {
+    /** Stops the member after so many minutes of its run. */
+    private void assertWaitsAnHour(int minutes) {
+        passMinutes(minutes);
+        if (minutes < 60) {
+            assertStop("way back", 0);
+        } else {
+            assertStop("stops with a snapshot", 1);
+        }
+    }
+
+    @ParameterizedTest
+    @ValueSource(ints = {59, 61})
+    void aRestartedMemberWaitsAnHour(int minutes) {
+        start(1, config -> config);
+        restart();
+        assertWaitsAnHour(minutes);
+    }
+
+    @ParameterizedTest
+    @ValueSource(ints = {59, 61})
+    void aJoinedMemberWaitsAnHour(int minutes) {
+        foundToday();
+        commit(LONG);
+        group.elect(2);
+        change(2, Change.remove(1));
+        group.restarts(1, ledger, MemoryStorage::wiped);
+        change(2, Change.add(1, "at1"));
+        assertWaitsAnHour(minutes);
+    }
+
+    @ParameterizedTest
+    @ValueSource(ints = {59, 61})
+    void aRebuiltMemberWaitsAnHour(int minutes) {
         start(3, config -> config);
         group.elect(2);
         group.restarts(1, new Ledger(0), directory -> directory.wipedAs(Storage.Standing.VOTE_LOST));
         group.runsFor(2_000);
-        assertStop("way back", 0);
+        assertWaitsAnHour(minutes);
+    }
+
+    /** A restore leaves a voter with a snapshot, and a log without entries that begins behind it. */
+    @ParameterizedTest
+    @ValueSource(ints = {59, 61})
+    void aRestoredMemberWaitsAnHour(int minutes) {
+        start(1, config -> config);
+        takeSnapshot();
+        group.restarts(1, new Ledger(0), directory -> {
+            directory.snapshots.newest().ifPresent(backup -> directory.log.reset(backup.index(), backup.term()));
+            return directory.reopened();
+        });
+        group.elect(1);
+        commit(LONG);
+        assertWaitsAnHour(minutes);
+    }
+
+    @ParameterizedTest
+    @ValueSource(ints = {0, 61})
+    void aMemberWithPeersAndNoHashWritesNone(int minutes) {
+        ledger.hasHash = false;
+        start(3, config -> config);
+        passMinutes(minutes);
+        assertStop("implement stateHash", 0);
+    }
+
+    @Test
+    void aMemberWithPeersWritesNoneWhileChecksAreOff() {
+        start(3, config -> config.stateHashEvery(0));
+        assertStop("keep stateHashEvery above 0", 0);
+    }
+
+    @Test
+    void aStopBeforeTheFirstCheckAsksForTheHash() {
+        start(3, config -> config.stateHashEvery(1 << 20));
+        assertStop("stops with a snapshot", 1);
+        ledger = new Ledger(0);
+        ledger.hasHash = false;
+        start(3, config -> config.stateHashEvery(1 << 20));
+        assertStop("implement stateHash", 0);
+    }
+
+    @ParameterizedTest
+    @ValueSource(ints = {0, 1024})
+    void aMemberWithoutPeersNeedsNoHash(int stateHashEvery) {
+        ledger.hasHash = false;
+        start(1, config -> config.stateHashEvery(stateHashEvery));
+        assertStop("stops with a snapshot", 1);
     }
 
     @Test
@@ -221,39 +318,22 @@ class StopSnapshotTest {
         assertOutcome("up to entry " + earlier.resultNow(), 1);
     }
 
-    private void replayOneCommandAndRun(int members, int minutes) {
-        start(members, config -> config.stateHashEvery(1024));
-        takeSnapshot();
-        commit(1);
-        restart();
-        commit(LONG);
-        assertEquals(1, group.parts(1).replay.commands());
-        group.cyclesTake(1000);
-        group.runsFor(Duration.ofMinutes(minutes).toMillis());
-        group.cyclesTake(1);
-    }
-
-    @Test
-    void oneReplayedCommandKeepsTheWayBackForAnHour() {
-        replayOneCommandAndRun(1, 59);
-        assertStop("way back", 0);
-        replayOneCommandAndRun(1, 61);
-        assertStop("stops with a snapshot", 1);
-    }
-
     @Test
     void anAgreedHashDoesNotEndTheWayBack() {
-        replayOneCommandAndRun(3, 0);
+        start(3, config -> config.stateHashEvery(1024));
+        restart();
+        commit(2048);
         assertTrue(group.agent(1).status().stateCheck().agreedIndex() > LONG + 1024);
         assertStop("way back", 0);
     }
 
     @Test
-    void aSnapshotThatCoversTheReplayEndsTheWait() {
-        replayOneCommandAndRun(1, 0);
+    void aRequestedSnapshotDoesNotEndTheWait() {
+        start(1, config -> config);
+        restart();
         takeSnapshot();
         commit(LONG);
-        assertStop("stops with a snapshot", 2);
+        assertStop("way back", 1);
     }
 
     @Test

@@ -225,8 +225,7 @@ public final class TypedNode<C, R> implements GuardedNode<R>, AutoCloseable {
 
     /**
      * Stops the member once the commands under way have their outcomes and another member leads. See
-     * {@link RaftNode#stop}. {@code timeout} bounds the wait for both, and for the snapshot that a member with a long
-     * log writes first.
+     * {@link RaftNode#stop}. {@code timeout} bounds the wait for both, and for a snapshot that may precede them.
      */
     public void stop(Duration timeout) {
         node.stop(timeout);
@@ -234,7 +233,8 @@ public final class TypedNode<C, R> implements GuardedNode<R>, AutoCloseable {
 
     /**
      * Stops the member gracefully, and gives {@link #stop} five seconds for that. {@code raft().close()} stops without
-     * waiting and begins no snapshot, which is the way to stop a faulty release.
+     * waiting and begins no snapshot, which is the way to stop a faulty release. The table "The snapshot at a stop" in
+     * docs/embedding.md says when this method writes one.
      */
     @Override
     public void close() {

@@ -7,7 +7,6 @@ package io.balsa.raft.internal.apply;
 public final class Replay {
     private long lastIndex;
     private long commands;
-    private long lastCommandIndex;
 
     /** Sets the log's last index. Called before the first cycle. */
     public void endAt(long index) {
@@ -18,17 +17,11 @@ public final class Replay {
         return lastIndex;
     }
 
-    void onCommand(long index) {
+    void onCommand() {
         commands++;
-        lastCommandIndex = index;
     }
 
     public long commands() {
         return commands;
-    }
-
-    /** Returns the index of the newest replayed command, or 0. */
-    public long lastCommandIndex() {
-        return lastCommandIndex;
     }
 }
