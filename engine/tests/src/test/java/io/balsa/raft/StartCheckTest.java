@@ -17,6 +17,7 @@ import io.balsa.raft.internal.NodeReports;
 import io.balsa.raft.internal.host.NoOpBudget;
 import io.balsa.raft.spi.Levels;
 import io.balsa.raft.spi.StateMachine;
+import io.balsa.raft.spi.Storage;
 import org.agrona.DirectBuffer;
 import org.junit.jupiter.api.Test;
 
@@ -146,6 +147,26 @@ class StartCheckTest {
         assertFalse(group.agent(3).status().voter());
         group.restarts(3, wrong());
         assertStopsUnready(3);
+    }
+
+    @Test
+    void aMemberThatJoinsIsChecked() {
+        foundWithCommands();
+        await(group.agent(1).change(Change.remove(3)));
+        group.restarts(3, wrong(), MemoryStorage::wiped);
+        assertTrue(waits(3));
+        await(group.agent(1).change(Change.addLearner(3, "")));
+        assertStopsUnready(3);
+        assertEquals(EVERY, lastIndex());
+    }
+
+    @Test
+    void aRebuiltMemberIsChecked() {
+        found(3, id -> right(), config -> config.rebuild(true));
+        commit(10);
+        group.restarts(3, wrong(), storage -> storage.wipedAs(Storage.Standing.VOTE_LOST));
+        assertStopsUnready(3);
+        assertEquals(EVERY, lastIndex());
     }
 
     @Test
