@@ -6,8 +6,10 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import java.io.IOException;
 import java.nio.file.Path;
 
+import io.aeron.protocol.DataHeaderFlyweight;
 import io.balsa.harness.Poll;
 import io.balsa.raft.spi.Transport;
+import org.agrona.concurrent.UnsafeBuffer;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -21,6 +23,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 @Tag("system")
 class WokenLoopTest {
     private static final int ROUNDS = 60;
+    private static final int FRAME_BYTES = 64;
     /** After this long, Aeron owes the sender a status message. */
     private static final long PAUSE_NS = 250_000_000;
     private static final long WAIT_NS = 1_000_000;
@@ -84,9 +87,7 @@ class WokenLoopTest {
     void aFrameBehindALostOneIsNotReportedAsDelivered() throws IOException {
         try (RelayedPair pair = new RelayedPair(directory, false)) {
             for (int round = 0; round < ROUNDS; round++) {
-                converse(pair);
-                ringAndTurn(pair, pair.nodes.getLast()); // the last round's gap makes the bell skip one wait
-                pair.turn();
+                converseAfterAGap(pair);
                 final Relay.Delivery sound = pair.relay.delivery;
                 pair.relay.delivery = (socket, datagrams, to) -> {};
                 send(pair, 0, Transport.APPEND);
@@ -104,6 +105,42 @@ class WokenLoopTest {
         }
     }
 
+    @Test
+    void anOldDatagramAtTheOffsetOfALostOneIsNotReportedAsDelivered() throws IOException {
+        try (RelayedPair pair = new RelayedPair(directory, false)) {
+            Poll.await("a short turn reads the old datagram", () -> {
+                converseAfterAGap(pair);
+                final Relay.Delivery sound = pair.relay.delivery;
+                pair.relay.delivery = (socket, datagrams, to) -> sound.send(socket,
+                    datagrams.stream().map(WokenLoopTest::oneTermEarlier).toList(), to);
+                send(pair, 0, Transport.APPEND);
+                pair.relay.delivery = sound;
+                final long undelivered = pair.nodes.getFirst().undeliveredBytes(1, Transport.APPEND);
+                assertTrue(undelivered > 0);
+                pair.nowNs += PAUSE_NS;
+                pair.relay.replies = 0;
+
+                assertEquals(0, wakeAndPoll(pair, 1));
+                final boolean wasShort = pair.relay.replies == 0;
+                send(pair, 1, Transport.CONTROL);
+                awaitFrame(pair, 0);
+                assertEquals(undelivered, pair.nodes.getFirst().undeliveredBytes(1, Transport.APPEND));
+                pair.next();
+                return wasShort;
+            });
+        }
+    }
+
+    /** Returns a late datagram of the term before, with the same offset as the frame that ends {@code datagram}. */
+    private static byte[] oneTermEarlier(byte[] datagram) {
+        final int length = DataHeaderFlyweight.HEADER_LENGTH + FRAME_BYTES;
+        final byte[] old = datagram.clone();
+        final DataHeaderFlyweight header = new DataHeaderFlyweight(new UnsafeBuffer(old, old.length - length, length));
+        assertEquals(length, header.frameLength());
+        header.termId(header.termId() - 1).reservedValue(1);
+        return old;
+    }
+
     private static int ringAndTurn(RelayedPair pair, AeronTransport member) {
         final Transport.Bell bell = member.bell().orElseThrow();
         bell.ring();
@@ -114,7 +151,7 @@ class WokenLoopTest {
     }
 
     private static void send(RelayedPair pair, int from, int stream) {
-        pair.offer(from, stream, new byte[64]);
+        pair.offer(from, stream, new byte[FRAME_BYTES]);
         pair.nodes.get(from).sendOffered();
         pair.relay.turn();
     }
@@ -131,6 +168,12 @@ class WokenLoopTest {
         member.doWork();
         pair.relay.turn();
         return member.poll((buffer, offset, length) -> {}, Integer.MAX_VALUE);
+    }
+
+    private static void converseAfterAGap(RelayedPair pair) {
+        converse(pair);
+        ringAndTurn(pair, pair.nodes.getLast()); // the last round's gap makes the bell skip one wait
+        pair.turn();
     }
 
     /** Makes answers prompt, and leaves the sockets empty. */
