@@ -368,6 +368,22 @@ class RemoteTest {
     }
 
     @Test
+    void aClientWithoutAKeyIsToldHowToGiveOne() {
+        final String advice = "this client has no key, so a port with keys ignores it: give one with --key-file or"
+            + " BalsaClient.Builder.key";
+        final Duration brief = Duration.ofMillis(100);
+        try (BalsaClient keyless = BalsaClient.of(addresses).cluster("tally").open()) {
+            final ClientException query =
+                assertThrows(ClientException.class, () -> keyless.query(SUM, "di", Reading.STALE, brief));
+            assertEquals(ClientException.Kind.TIMEOUT, query.kind());
+            assertTrue(query.getMessage().contains(advice), query.getMessage());
+            assertFails(advice, () -> keyless.stream(COMMANDS, REPLIES, brief).close());
+            assertFails(advice, () -> keyless.admin().status(addresses.getFirst(), brief));
+            assertFails(advice, () -> keyless.admin().leaderStatus(brief));
+        }
+    }
+
+    @Test
     void wrongUseIsToldInOneLine() {
         final BalsaClient other = BalsaClient.of(addresses).cluster("orders").key(KEYS.get("query")).open();
         try (other) {

@@ -16,6 +16,7 @@ import java.util.function.Function;
 
 import io.balsa.aeron.Endpoint;
 import io.balsa.aeron.RequestLink;
+import io.balsa.aeron.SealStatus;
 import io.balsa.client.ClientException;
 import io.balsa.client.ClientException.Kind;
 import io.balsa.client.internal.Cancellation;
@@ -280,6 +281,11 @@ public final class ClientRunner {
         @Override
         public boolean isTransferring(Endpoint port) {
             return link.isTransferring(port);
+        }
+
+        @Override
+        public boolean lacksKey() {
+            return link.sealStatus().key().equals(SealStatus.NONE.key());
         }
 
         @Override

@@ -107,8 +107,11 @@ final class Refusals {
         return context.search().candidateWithoutGroup().filter(port -> request.isForAnyMember())
             .map(port -> "; " + port + " answered that it lacks the group: check the group's name, and that its"
                 + " hosts run")
-            .orElse("; check that members serve there, that they know this client's key, and that they have room for"
-                + " one more client");
+            .orElse(context.wire().lacksKey()
+                ? "; this client has no key, so a port with keys ignores it: give one with --key-file or"
+                    + " BalsaClient.Builder.key, or check that members serve there and have room for one more client"
+                : "; check that members serve there, that they know this client's key, and that they have room for"
+                    + " one more client");
     }
 
     private Response unserved(Endpoint member, Kind kind, String why) {

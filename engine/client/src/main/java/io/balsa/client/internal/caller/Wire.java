@@ -39,6 +39,11 @@ public interface Wire {
     /** Returns whether a long message is on its way to or from this port, so that its answers may be late. */
     boolean isTransferring(Endpoint port);
 
+    /** Returns whether the client has no key, so that every port with keys ignores it. */
+    default boolean lacksKey() {
+        return false;
+    }
+
     /** Says why the answers of this port cannot arrive and what to do, where that is known. */
     default Optional<String> unreachableReason(Endpoint port) {
         return Optional.empty();
