@@ -15,6 +15,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Consumer;
 import java.util.function.IntPredicate;
+import java.util.stream.Stream;
 
 import io.balsa.harness.Poll;
 import io.balsa.node.BalsaHost;
@@ -103,6 +104,17 @@ final class FeeGroup implements AutoCloseable {
         return Files.move(directory(id), Files.createTempDirectory(root, "aside").resolve(name));
     }
 
+    /** Returns a copy of a stopped member's directory. */
+    Path copy(int id) throws IOException {
+        final Path copy = Files.createTempDirectory(root, "copy").resolve(name);
+        try (Stream<Path> files = Files.walk(directory(id))) {
+            for (final Path file : files.toList()) {
+                Files.copy(file, copy.resolve(directory(id).relativize(file)));
+            }
+        }
+        return copy;
+    }
+
     RaftNode<Long> node(int id) {
         return running.get(id).raft();
     }
@@ -134,10 +146,11 @@ final class FeeGroup implements AutoCloseable {
         awaitAll("the founding", id -> node(id).leadership().level() >= Levels.HASH_VERSIONS);
     }
 
-    /** Lets all running members apply a first amount. A check may come between that and the reply. */
+    /** Lets all running members apply an amount. A check may come between that and the reply. */
     void charge(long amount) {
+        final long before = machines.get(0).total;
         final CompletableFuture<SubmitOutcome<Long>> unused = running.get(0).submitAsync(new Add(amount), PATIENCE);
-        awaitAll("the charge", id -> machines.get(id).total > 0);
+        awaitAll("the charge", id -> machines.get(id).total > before);
     }
 
     /** Takes a snapshot at all running members, if the state is kept in one. */

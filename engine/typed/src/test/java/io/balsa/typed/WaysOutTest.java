@@ -17,6 +17,7 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicReference;
+import java.util.function.IntFunction;
 
 import io.balsa.harness.Poll;
 import io.balsa.node.BalsaHost;
@@ -34,6 +35,7 @@ import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
@@ -155,6 +157,39 @@ class WaysOutTest {
         group.assertAgrees(AMOUNT);
     }
 
+    @Test
+    void aWrongMajorityOnDiskIsRepairedByAReplayIntoEmptyDatabases() {
+        final IntFunction<BalsaNode> withWholeLog = id -> group.member(id, raft -> raft.keepLogBytes(1 << 30));
+        outvoteTheRightMember(withWholeLog);
+        group.close();
+
+        THREE.forEach(id -> group.start(id, withWholeLog.apply(id), RIGHT));
+        assertStopsAsDifferent(2); // the former release alone is no way out
+        group.assertServes(3 * AMOUNT);
+        group.close();
+
+        THREE.forEach(id -> group.database(id).set(Commit.EMPTY));
+        THREE.forEach(id -> group.start(id, withWholeLog.apply(id), RIGHT));
+        group.assertAgrees(2 * AMOUNT);
+    }
+
+    @Test
+    void aWrongMajorityOnDiskLeavesOnlyARescueAfterACompaction() throws IOException {
+        outvoteTheRightMember(id -> group.member(id));
+        group.compact();
+        group.close();
+
+        final Path rightDirectory = group.copy(2);
+        final Commit rightDatabase = group.database(2).get();
+        THREE.forEach(id -> group.database(id).set(Commit.EMPTY));
+        for (final int id : PAIR) {
+            assertSays(assertThrows(RaftException.class, () -> group.start(id, RIGHT)).getMessage(), "rebuild(true)");
+        }
+
+        restore(rescue(rightDirectory, rightDatabase, RIGHT), RIGHT);
+        group.assertAgrees(2 * AMOUNT);
+    }
+
     @ParameterizedTest
     @EnumSource
     void aRescueAfterASnapshotKeepsTheChosenState(Kept kept) throws IOException {
@@ -224,6 +259,21 @@ class WaysOutTest {
         group.awaitFounding();
     }
 
+    /** Charges once before and once after members 0 and 1 get a faulty release, upon which they stop member 2. */
+    private void outvoteTheRightMember(IntFunction<BalsaNode> member) {
+        create(Kept.DISK, THREE);
+        THREE.forEach(id -> group.start(id, member.apply(id).bootstrap(true), RIGHT));
+        group.awaitFounding();
+        group.charge(AMOUNT);
+        for (final int id : PAIR) {
+            group.start(id, member.apply(id), WRONG);
+            group.assertAgrees(AMOUNT); // it has replayed no charge
+        }
+        group.charge(AMOUNT);
+        assertSays(group.awaitStop(2), "may be the only right one: keep its directory and any database");
+        group.assertServes(3 * AMOUNT);
+    }
+
     private BalsaNode withoutChecks(int id) {
         return group.member(id, raft -> raft.stateHashEvery(0));
     }
@@ -262,9 +312,12 @@ class WaysOutTest {
     }
 
     private Path rescue(int id, Program program) {
-        return TypedNode.rescue(Rescue.of(group.directory(id)).oldMembersAreStopped(true),
-            root.resolve(GROUPS.get() + ".backup"),
-            group.machine(program, new AtomicReference<>(group.database(id).get()))).file();
+        return rescue(group.directory(id), group.database(id).get(), program);
+    }
+
+    private Path rescue(Path directory, Commit database, Program program) {
+        return TypedNode.rescue(Rescue.of(directory).oldMembersAreStopped(true), root.resolve(GROUPS.get() + ".backup"),
+            group.machine(program, new AtomicReference<>(database))).file();
     }
 
     private void restore(Path backup, Program program) throws IOException {

@@ -38,8 +38,8 @@ public final class StateChecks implements Rows.Table {
 
     private static final String WAY_OUT = ": no majority agrees, so the group refuses commands and reads. Choose"
         + " a way out before you stop a member. If a new release changed what apply does, stop its members without a"
-        + " snapshot (kill -9), and go back to the former one, with all members together if a majority ran it;"
-        + " otherwise look for nondeterminism. Copy the"
+        + " snapshot (kill -9), and go back to the former one; if a majority ran it, follow"
+        + " docs/state-machines.md#a-wrong-majority. Otherwise look for nondeterminism. Copy the"
         + " directories, and remove the member at fault, or start the voters that are down, which decide it. A voter"
         + " that returns by a snapshot sides with the leader, so first transfer the leadership to a member that you"
         + " trust. Before a rescue, take a snapshot at the member to keep, while it runs. If only stateHash is at"
@@ -367,8 +367,10 @@ public final class StateChecks implements Rows.Table {
                 + Long.toHexString(agreedHashAt[slot]) + "): this node stops, since it would serve what the others "
                 + "never had. If a new release changed what apply does, start the former one, and let the new one "
                 + "declare a version; if it changed stateHash, raise stateHashVersion; otherwise look for "
-                + "nondeterminism. Once the program is right, a node that still differs needs its directory moved "
-                + "aside, and BalsaNode.rebuild(true)");
+                + "nondeterminism. If the majority ran a faulty release, this node may be the only right one: keep its "
+                + "directory and any database, and follow docs/state-machines.md#a-wrong-majority. Otherwise, "
+                + "once the program is right, a node that still differs needs its directory moved aside, and "
+                + "BalsaNode.rebuild(true)");
         }
     }
 
