@@ -1,6 +1,7 @@
 package till;
 
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.Map;
 import java.util.concurrent.Future;
 
@@ -8,6 +9,10 @@ import io.balsa.aeron.ClientKeys;
 import io.balsa.client.ClientPort;
 import io.balsa.client.Query;
 import io.balsa.node.BalsaNode;
+import io.balsa.raft.RaftNode;
+import io.balsa.raft.RaftStatus;
+import io.balsa.raft.ReadOutcome;
+import io.balsa.raft.Reading;
 import io.balsa.raft.spi.Codec;
 import io.balsa.typed.RecordCodec;
 import io.balsa.typed.TypedMachine;
@@ -48,11 +53,26 @@ final class TillServer {
                     node.close();
                 }));
                 final Future<?> ended = node.raft().ended();
-                while (!ended.isDone() && port.failure().isEmpty()) { Thread.sleep(1000); }
+                boolean wasReady = false;
+                while (!ended.isDone() && port.failure().isEmpty()) {
+                    if (!wasReady && isReady(node.raft())) {
+                        System.out.println("ready"); // a rollout waits for this line
+                        wasReady = true;
+                    }
+                    Thread.sleep(100);
+                }
                 port.failure().or(node.raft().ended()::join)
                     .ifPresent(why -> { System.err.println(why); System.exit(1); });
             }
         }
+    }
+
+    /** Returns whether the member has caught up, and awaits no check of its state. */
+    static boolean isReady(RaftNode<?> node) {
+        final ReadOutcome read = node.awaitReadable(Reading.ANYWHERE, Duration.ofSeconds(1));
+        final RaftStatus status = node.metrics().status(); // only here is the index -1 until the check
+        return read instanceof ReadOutcome.Readable && status.stateCheck().index() >= 0
+            && status.stateCheck().mismatch().isEmpty() && status.failure().isEmpty();
     }
 
     private static String address(int port) { return "127.0.0.1:" + port; }

@@ -2,12 +2,14 @@ package processes;
 
 import java.io.IOException;
 import java.lang.management.ManagementFactory;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.attribute.PosixFilePermissions;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.concurrent.TimeUnit;
 import java.util.stream.IntStream;
 
 import io.balsa.aeron.ClientKey;
@@ -24,6 +26,8 @@ public final class Members implements AutoCloseable {
 
     public final int firstPort = FreePorts.neighbours(PORTS);
     private final Process[] processes = new Process[3];
+    /** Where the output of each member's newest process begins in its log. */
+    private final int[] logStarts = new int[processes.length];
     private final Thread atExit = new Thread(this::killAll);
     private final Path dir;
     private final Class<?> main;
@@ -75,8 +79,23 @@ public final class Members implements AutoCloseable {
             "-cp", System.getProperty("java.class.path"), main.getName(), "" + id,
             dir.resolve("member" + id).toString(), "" + firstPort, dir.resolve("keys").toString()));
         command.addAll(List.of(last));
+        logStarts[id] = (int) log(id).toFile().length();
         processes[id] = new ProcessBuilder(command).redirectErrorStream(true)
             .redirectOutput(ProcessBuilder.Redirect.appendTo(log(id).toFile())).start();
+    }
+
+    /** Waits until a member's newest process has printed this line. It throws if the process ends first. */
+    public void awaitLine(int id, String line) throws IOException, InterruptedException {
+        while (output(id).lines().noneMatch(line::equals)) {
+            if (processes[id].waitFor(50, TimeUnit.MILLISECONDS)) {
+                throw new IllegalStateException("member " + id + " has ended: " + output(id));
+            }
+        }
+    }
+
+    private String output(int id) throws IOException {
+        final byte[] all = Files.readAllBytes(log(id));
+        return new String(all, logStarts[id], all.length - logStarts[id], StandardCharsets.UTF_8);
     }
 
     private Path log(int id) {

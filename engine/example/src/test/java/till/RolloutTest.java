@@ -71,7 +71,10 @@ class RolloutTest {
         }
     }
 
-    /** Member 0 restores the other release's snapshot, and the others replay their whole logs. */
+    /**
+     * Member 0 restores the other release's snapshot, and the others replay their whole logs. The snapshot tests the
+     * stored format. A real rollout takes none, since it would end the way back from a faulty release.
+     */
     private void rollTo(String release) throws Exception {
         admin.takeSnapshot(members.address(0), TIMEOUT);
         for (int id = 0; id < 3; id++) {
@@ -87,7 +90,7 @@ class RolloutTest {
     private void start(int id, String release) throws Exception {
         members.start(id, release);
         payer.awaitBurst();
-        awaitCatchUp(id);
+        members.awaitLine(id, "ready");
     }
 
     private void awaitCatchUp(int id) throws InterruptedException {
