@@ -70,7 +70,7 @@ final class TillServer {
     /** Returns whether the member has caught up, and awaits no check of its state. */
     static boolean isReady(RaftNode<?> node) {
         final ReadOutcome read = node.awaitReadable(Reading.ANYWHERE, Duration.ofSeconds(1));
-        final RaftStatus status = node.metrics().status(); // only here is the index -1 until the check
+        final RaftStatus status = node.metrics().status(); // unlike status(), it has the index -1 until the check
         return read instanceof ReadOutcome.Readable && status.stateCheck().index() >= 0
             && status.stateCheck().mismatch().isEmpty() && status.failure().isEmpty();
     }

@@ -118,7 +118,8 @@ public final class Admin {
     }
 
     /**
-     * Has one member write a snapshot, and returns the index of its last entry.
+     * Has one member write a snapshot, and returns the index of its last entry. Before a change of release, read
+     * "The snapshot at a stop" in docs/embedding.md.
      *
      * @throws ClientException when the member cannot write one; it says why
      */

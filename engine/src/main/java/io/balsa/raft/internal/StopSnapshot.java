@@ -94,9 +94,9 @@ public final class StopSnapshot {
 
     /** Ends the attempt. A write that has begun goes on until the storage closes. Any thread. */
     void giveUp() {
-        outcome.complete("has no more time for the snapshot of its stop, so the next start may replay its log; take"
-            + " a snapshot before the next stop only if the same release restarts: before a change of release it ends"
-            + " the way back, and without a stateHash it can leave different states unreported");
+        outcome.complete("has no more time for the snapshot of its stop, so the next start may replay its log; give"
+            + " stop more time, or take a snapshot before it if the same release restarts (before a change of release"
+            + " that ends the way back, and without a stateHash it can leave different states unreported)");
     }
 
     boolean hasBegun() {

@@ -237,7 +237,7 @@ class StateChecksTest {
         assertEquals(EVERY, group.agent(1).status().stateCheck().agreedIndex());
         group.network.heal();
         group.runsUntil(() -> !group.failureOf(2).isEmpty(), "node 2 learns that it is alone");
-        assertTrue(group.failureOf(2).contains("If a new release changed what apply does"), group.failureOf(2));
+        assertTrue(group.failureOf(2).contains("a new release that changed what apply does"), group.failureOf(2));
         assertGoesOn(group, 1, 3);
         assertTrue(group.agent(1).status().stateCheck().mismatch().isEmpty());
     }

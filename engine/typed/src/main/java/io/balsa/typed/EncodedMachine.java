@@ -122,8 +122,8 @@ class EncodedMachine<C, R, S> implements StateMachine<R>, StoredValues.Source {
                 + " snapshot dropped is missing and members may differ (read it from an older member before it is"
                 + " restarted, and see \"Groups below level 4\" in docs/previews.md); commands and snapshots that"
                 + " would lose a value are refused until level " + Levels.EXACT_RECORDS + ", where annotations only"
-                + " rename and supply no defaults; run this version on all members, ask for Change.upgrade(), and"
-                + " take a snapshot on each");
+                + " rename and supply no defaults; run this version on all members, ask for Change.upgrade(),"
+                + " check the state, and then take a snapshot on each");
         }
     }
 

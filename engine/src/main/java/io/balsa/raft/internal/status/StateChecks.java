@@ -365,12 +365,12 @@ public final class StateChecks implements Rows.Table {
             throw new RaftException("the state of this node differs from that of the majority since some entry in "
                 + range(index) + " (state hash " + Long.toHexString(own) + ", the majority has "
                 + Long.toHexString(agreedHashAt[slot]) + "): this node stops, since it would serve what the others "
-                + "never had. If a new release changed what apply does, start the former one, and let the new one "
+                + "never had. If the majority ran a faulty release, this node may be the only right one: keep its "
+                + "directory and any database, and follow docs/state-machines.md#a-wrong-majority. If this node runs "
+                + "a new release that changed what apply does, start the former one, and let the new one "
                 + "declare a version; if it changed stateHash, raise stateHashVersion; otherwise look for "
-                + "nondeterminism. If the majority ran a faulty release, this node may be the only right one: keep its "
-                + "directory and any database, and follow docs/state-machines.md#a-wrong-majority. Otherwise, "
-                + "once the program is right, a node that still differs needs its directory moved aside, and "
-                + "BalsaNode.rebuild(true)");
+                + "nondeterminism. Once the program is right, a node that still differs needs its directory moved "
+                + "aside, and BalsaNode.rebuild(true)");
         }
     }
 
