@@ -47,7 +47,7 @@ final class CounterCommands {
     private static KvReply add(Keyspace keys, byte[] key, long delta) {
         final byte[] old = TypedKeys.string(keys, key);
         final long sum = sum(old == null ? 0 : Words.integer(old), delta);
-        keys.put(key, new StringValue(Decimal.format(sum)));
+        keys.put(key, StringValue.of(Decimal.format(sum)));
         return new KvReply.Int(sum);
     }
 
@@ -55,7 +55,7 @@ final class CounterCommands {
         final byte[] old = TypedKeys.string(keys, arguments.get(0));
         final LongDouble number = old == null ? LongDouble.ZERO : LongDouble.parse(old, Words.NO_FLOAT);
         final byte[] sum = number.plus(LongDouble.parse(arguments.get(1), Words.NO_FLOAT));
-        keys.put(arguments.get(0), new StringValue(sum));
+        keys.put(arguments.get(0), StringValue.of(sum));
         return Replies.bulk(sum);
     }
 }

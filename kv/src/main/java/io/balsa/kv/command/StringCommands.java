@@ -108,7 +108,7 @@ final class StringCommands {
         if (!options.allows(keys, key)) {
             return old;
         }
-        keys.put(key, new StringValue(arguments.get(1)), expiresAt);
+        keys.put(key, StringValue.of(arguments.get(1)), expiresAt);
         return options.answersOld() ? old : KvReply.Ok.OK;
     }
 
@@ -116,7 +116,7 @@ final class StringCommands {
     private static CommandSpec.Body settingFor(ExpiryForm form, String command) {
         return (keys, arguments) -> {
             final long expiresAt = form.positive(keys, arguments.get(1), command);
-            keys.put(arguments.get(0), new StringValue(arguments.get(2)), expiresAt);
+            keys.put(arguments.get(0), StringValue.of(arguments.get(2)), expiresAt);
             return KvReply.Ok.OK;
         };
     }
@@ -128,7 +128,7 @@ final class StringCommands {
     private static KvReply setAll(Keyspace keys, List<byte[]> arguments) {
         Words.requireArity(arguments.size() % 2 == 0, "mset");
         for (int i = 0; i < arguments.size(); i += 2) {
-            keys.put(arguments.get(i), new StringValue(arguments.get(i + 1)), Keyspace.NEVER);
+            keys.put(arguments.get(i), StringValue.of(arguments.get(i + 1)), Keyspace.NEVER);
         }
         return KvReply.Ok.OK;
     }
@@ -167,13 +167,13 @@ final class StringCommands {
     private static KvReply getAndExpire(Keyspace keys, List<byte[]> arguments) {
         final byte[] key = arguments.get(0);
         final StringOptions options = StringOptions.ofGetEx(arguments);
-        final byte[] value = TypedKeys.string(keys, key);
-        if (value != null && options.expires()) {
-            keys.put(key, new StringValue(value), options.expiry(keys, key, "getex"));
+        final StringValue string = TypedKeys.stringValue(keys, key);
+        if (string != null && options.expires()) {
+            keys.put(key, string, options.expiry(keys, key, "getex"));
         } else if (options.persists()) {
             ExpiryCommands.persist(keys, key);
         }
-        return Replies.bulk(value);
+        return Replies.bulk(string == null ? null : string.bytes());
     }
 
     private static KvReply append(Keyspace keys, List<byte[]> arguments) {
@@ -209,7 +209,7 @@ final class StringCommands {
         keys.work().keep(old.length < Limits.VALUE_BYTES / 2 ? old.length : 2L * old.length);
         final byte[] value = Arrays.copyOf(old, Math.max(old.length, (int) offset + patch.length));
         System.arraycopy(patch, 0, value, (int) offset, patch.length);
-        keys.put(key, new StringValue(value));
+        keys.put(key, StringValue.of(value));
         return new KvReply.Int(value.length);
     }
 
@@ -221,7 +221,7 @@ final class StringCommands {
         if (!Arrays.equals(TypedKeys.string(keys, arguments.getFirst()), expected)) {
             return KvReply.Int.ZERO;
         }
-        keys.put(arguments.getFirst(), new StringValue(arguments.getLast()));
+        keys.put(arguments.getFirst(), StringValue.of(arguments.getLast()));
         return KvReply.Int.ONE;
     }
 }

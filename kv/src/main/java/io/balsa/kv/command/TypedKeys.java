@@ -25,8 +25,13 @@ final class TypedKeys {
 
     /** Returns the string of a key, or null. */
     static byte[] string(Keyspace keys, byte[] key) {
-        final StringValue string = read(keys, key, StringValue.class, null);
+        final StringValue string = stringValue(keys, key);
         return string == null ? null : string.bytes();
+    }
+
+    /** Returns the string of a key as a value that can be stored again, or null. */
+    static StringValue stringValue(Keyspace keys, byte[] key) {
+        return read(keys, key, StringValue.class, null);
     }
 
     static HashValue hash(Keyspace keys, byte[] key) {

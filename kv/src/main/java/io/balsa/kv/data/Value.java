@@ -28,7 +28,7 @@ public sealed interface Value permits StringValue, TableValue, ListValue, Stream
             throw new IllegalArgumentException("no " + type.word() + " has " + parts.size() + " parts");
         }
         return switch (type) {
-            case STRING -> new StringValue(parts.getFirst());
+            case STRING -> StringValue.of(parts.getFirst());
             case HASH, SET, ZSET -> TableValue.read(type, parts.size(), parts.iterator()::next);
             case LIST -> ListValue.EMPTY.spliced(0, 0, parts);
             case STREAM -> StreamValue.ofParts(parts);

@@ -22,37 +22,43 @@ public sealed interface Item {
     /** Returns the expiry as {@code Moment} encodes it, which may be negative, or {@code Keyspace.NEVER}. */
     long expiresAt();
 
-    /** Creates a {@code Plain} item for a string that never expires, and otherwise a {@code Full} one. */
+    /** Creates a {@code Plain} item for a short string that never expires, and otherwise a {@code Full} one. */
     static Item of(Value value, long revision, long expiresAt) {
-        return value instanceof StringValue string && expiresAt == Keyspace.NEVER
+        return value instanceof StringValue string && expiresAt == Keyspace.NEVER && !string.keepsDigest()
             ? new Plain(string.bytes(), revision) : new Full(value, revision, expiresAt);
     }
 
     /** Returns the digest of this item under {@code key}. For a string of level 1 it equals that of older programs. */
     default long digest(byte[] key) {
         final long pair = Digest.of(Digest.of(key), value().digest());
-        return this instanceof Plain && revision() == FIRST_REVISION ? pair
+        return isLastingString() && revision() == FIRST_REVISION ? pair
             : Digest.of(Digest.of(pair, value().type().id()), Digest.of(revision(), expiresAt()));
     }
 
     /**
      * Estimates the heap bytes of this item with its value, of {@code key}, and of their node in the map. If the item
-     * expires, the node, the key and {@code Plain.BYTES} count a second time, for its entry in the set of expiries.
+     * expires, the node, the key and {@code Plain.BYTES} count a second time, for its entry in the set of expiries. A
+     * long string counts like a short one, without the few bytes that keep its digest.
      */
     default long heapBytes(byte[] key) {
         final long place = HeapCost.HERE.nodeBytes() + HeapCost.HERE.array(key.length) + Plain.BYTES;
-        return value().heapBytes() + (this instanceof Plain ? 0 : Full.moreBytes(value()))
+        return value().heapBytes() + (isLastingString() ? 0 : Full.moreBytes(value()))
             + (expiresAt() == Keyspace.NEVER ? place : 2 * place);
     }
 
-    /** Holds a string that never expires in the least memory, since most keys are such. */
+    /** Tells whether this is a string that never expires. Its class must affect neither digest nor counted memory. */
+    private boolean isLastingString() {
+        return this instanceof Plain || (expiresAt() == Keyspace.NEVER && value() instanceof StringValue);
+    }
+
+    /** Holds a short string that never expires in the least memory, since most keys are such. */
     @SuppressWarnings("ArrayRecordComponent") // never compared
     record Plain(byte[] bytes, long revision) implements Item {
         static final long BYTES = HeapCost.HERE.object(1, Long.BYTES);
 
         @Override
         public Value value() {
-            return new StringValue(bytes);
+            return StringValue.of(bytes);
         }
 
         @Override
@@ -61,7 +67,7 @@ public sealed interface Item {
         }
     }
 
-    /** Holds a string that expires, or a value of any other type. */
+    /** Holds a string that expires or is long, or a value of any other type. */
     record Full(Value value, long revision, long expiresAt) implements Item {
         /** Returns the heap bytes beyond a plain item's, including the wrapper that a string does not count itself. */
         private static long moreBytes(Value value) {

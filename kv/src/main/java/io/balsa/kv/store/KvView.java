@@ -173,7 +173,7 @@ public record KvView(TreePMap<byte[], Item> map, TreePSet<Expiry> expiries, long
      * {@code written} both get the current {@code revision}.
      */
     KvView with(byte[] key, byte[] value) {
-        return replace(key, map.get(key), new Item.Plain(value, revision), revision);
+        return replace(key, map.get(key), Item.of(StringValue.of(value), revision, Keyspace.NEVER), revision);
     }
 
     /** Returns the view without the key. The revision does not advance, and {@code written} is set to it. */

@@ -18,6 +18,7 @@ import io.balsa.kv.command.Keyspace;
 import io.balsa.kv.data.HeapCost;
 import io.balsa.kv.data.ListValue;
 import io.balsa.kv.data.StreamValue;
+import io.balsa.kv.data.StringValue;
 import io.balsa.kv.data.TableValue;
 import io.balsa.kv.data.Value;
 import io.balsa.kv.data.ValueType;
@@ -107,7 +108,8 @@ final class SnapshotPairs extends AbstractMap<byte[], Item> implements SortedMap
         if (last != null && Arrays.compareUnsigned(last, key) >= 0) {
             throw in.damaged("a key does not come after the one before it");
         }
-        final Item item = empty.knowsTime() ? readItem() : new Item.Plain(in.bytes(), Item.FIRST_REVISION);
+        final Item item = empty.knowsTime() ? readItem()
+            : Item.of(StringValue.of(in.bytes()), Item.FIRST_REVISION, Keyspace.NEVER);
         read++;
         last = key;
         digest += item.digest(key);
