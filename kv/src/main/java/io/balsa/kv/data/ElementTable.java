@@ -96,7 +96,17 @@ public final class ElementTable {
     /** Adds an element, or replaces the one of its name. */
     ElementTable with(Element added) {
         final int place = placeOf(added);
-        final Element old = namesakeAt(place, added);
+        return withAt(place, namesakeAt(place, added), added);
+    }
+
+    /** Adds an element, or returns this table if it has one of that name. */
+    ElementTable withIfAbsent(Element added) {
+        final int place = placeOf(added);
+        return namesakeAt(place, added) == null ? withAt(place, null, added) : this;
+    }
+
+    /** Puts an element at its place, instead of {@code old} unless that is null. */
+    private ElementTable withAt(int place, Element old, Element added) {
         final long sum = digest + added.digest() - (old == null ? 0 : old.digest());
         final int end = old == null ? place : place + 1;
         if (isPacked()) {

@@ -8,7 +8,7 @@ public record SetValue(ElementTable table) implements TableValue {
 
     @Override
     public SetValue with(Element added) {
-        return new SetValue(table.with(added));
+        return new SetValue(table.withIfAbsent(added));
     }
 
     @Override
