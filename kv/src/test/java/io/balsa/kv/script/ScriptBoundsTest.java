@@ -1,6 +1,7 @@
 package io.balsa.kv.script;
 
 import static java.util.concurrent.TimeUnit.SECONDS;
+import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
@@ -9,6 +10,7 @@ import java.util.concurrent.atomic.AtomicLong;
 
 import io.balsa.harness.Poll;
 import io.balsa.kv.command.CommandException;
+import io.balsa.kv.data.KvReply;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -61,6 +63,16 @@ class ScriptBoundsTest {
         """)
     void aReplyStaysWithinTheLimits(String bound, String source) throws Exception {
         assertExceeds(bound, new Scripts(200_000, 64 << 20, 0, () -> 1, () -> 0), source);
+    }
+
+    @Test
+    void theErrorOfFreedMemoryGivesAdviceThatHelps() throws Exception {
+        final Scripts scripts = new Scripts(200_000, 1 << 20, 0, () -> 1, () -> 0);
+        assertExceeds("1048576 bytes of memory and had no effect: freed memory counts too, so build long strings with "
+            + "table.concat", scripts, "local s='' for i=1,2000 do s=s..'item,' end return #s");
+        assertEquals(new KvReply.Int(10_000), scripts.execute(
+            RecordedScript.words("EVAL", "local t={} for i=1,2000 do t[i]='item,' end return #table.concat(t)", "0"),
+            RecordedScript.ECHO));
     }
 
     @Test

@@ -13,6 +13,7 @@ public final class Budget {
     private static final int BYTES_PER_STEP = 16;
     private static final int STRING_HEADER = 48;
     private static final int STEPS_PER_CHECKPOINT = 1 << 16;
+    private static final String SPLIT = "split the work into smaller calls";
 
     private final long maxSteps;
     private final long maxBytes;
@@ -35,8 +36,11 @@ public final class Budget {
 
     /** Returns the exception for a bound, such as "100 steps". */
     public static CommandException exceeded(String bound) {
-        return new CommandException(
-            "script exceeded the limit of " + bound + " and had no effect: split the work into smaller calls");
+        return exceeded(bound, SPLIT);
+    }
+
+    private static CommandException exceeded(String bound, String advice) {
+        return new CommandException("script exceeded the limit of " + bound + " and had no effect: " + advice);
     }
 
     public void step(long count) {
@@ -58,7 +62,8 @@ public final class Budget {
     public void allocate(long count) {
         bytes += count;
         if (bytes > maxBytes) {
-            throw exceeded(maxBytes + " bytes of memory");
+            throw exceeded(maxBytes + " bytes of memory",
+                "freed memory counts too, so build long strings with table.concat, or " + SPLIT);
         }
     }
 
