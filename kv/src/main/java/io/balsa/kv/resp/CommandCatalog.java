@@ -1,21 +1,35 @@
 package io.balsa.kv.resp;
 
 import static java.nio.charset.StandardCharsets.ISO_8859_1;
+import static java.util.Map.entry;
 
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.List;
 import java.util.Locale;
+import java.util.Map;
 import java.util.SortedMap;
 import java.util.TreeMap;
 
+import io.balsa.kv.command.CommandException;
 import io.balsa.kv.command.CommandSpec;
 import io.balsa.kv.command.CommandTable;
+import io.balsa.kv.command.StreamRead;
+import io.balsa.kv.data.Decimal;
 import io.balsa.kv.data.KvReply;
 
 /** Answers {@code COMMAND}: describes the commands on keys, and the other commands of Redis that a node has. */
 final class CommandCatalog {
     private static final KvReply NONE = new KvReply.Many(KvReply.Shape.SET, List.of());
+    private static final String INVALID_ARGUMENTS = "Invalid arguments specified for command";
+    /**
+     * The index of the argument that counts the keys behind it, by the command's name in lower case. These keys stay
+     * out of {@code CommandSpec.keys}, since that decides which logged commands are valid.
+     */
+    private static final Map<String, Integer> KEY_COUNTS = Map.ofEntries(entry("sintercard", 0), entry("zunion", 0),
+        entry("zinter", 0), entry("zdiff", 0), entry("zintercard", 0), entry("lmpop", 0), entry("zmpop", 0),
+        entry("zunionstore", 1), entry("zinterstore", 1), entry("zdiffstore", 1), entry("blmpop", 1),
+        entry("bzmpop", 1), entry("eval", 1), entry("eval_ro", 1), entry("evalsha", 1), entry("evalsha_ro", 1));
 
     /** The reply that describes each command, by the command's name in lower case. */
     private final SortedMap<String, KvReply> descriptions = new TreeMap<>();
@@ -48,11 +62,7 @@ final class CommandCatalog {
                 yield new KvReply.Values(bytes(descriptions.keySet()));
             }
             case "docs" -> new KvReply.Many(KvReply.Shape.MAP, List.of());
-            case "getkeys" -> {
-                final List<byte[]> keys = keys(rest.atLeast(1));
-                TextWords.require(!keys.isEmpty(), "The command has no key arguments");
-                yield new KvReply.Values(keys);
-            }
+            case "getkeys" -> new KvReply.Values(keys(rest.atLeast(1)));
             default -> throw words.unknownSubcommand("INFO, COUNT, LIST, DOCS and GETKEYS");
         };
     }
@@ -64,24 +74,49 @@ final class CommandCatalog {
     }
 
     /**
-     * Returns the arguments that are keys, of a {@code command} whose first word is its name. Throws if the command is
-     * unknown, or if a script or a command of the {@code CommandTable} has the wrong number of arguments.
+     * Returns all arguments that are keys, of a {@code command} whose first word is its name. Only a script may have
+     * none. Throws if the command is unknown or takes no keys, or if its arguments do not show where the keys are.
      */
     private List<byte[]> keys(TextWords command) {
         final String name = command.option(0);
         TextWords.require(descriptions.containsKey(name), "Invalid command specified");
         final List<byte[]> arguments = bytes(command.subcommand().words());
-        if (name.startsWith("eval")) {
-            final long count = command.number(2);
-            TextWords.require(count >= 0 && count <= arguments.size() - 2, "Invalid arguments specified for command");
-            return arguments.subList(2, 2 + (int) count);
-        }
         final CommandSpec spec = CommandTable.find(name.toUpperCase(Locale.ROOT));
-        if (spec == null) {
-            return name.equals("watch") ? arguments : List.of();
+        final List<byte[]> keys = new ArrayList<>();
+        if (spec != null) {
+            TextWords.require(spec.takes(command.size()), "Invalid number of arguments specified for command");
+            keys.addAll(spec.keys(arguments));
         }
-        TextWords.require(spec.takes(command.size()), "Invalid number of arguments specified for command");
-        return spec.keys(arguments);
+        if (KEY_COUNTS.containsKey(name)) {
+            keys.addAll(countedKeys(arguments, KEY_COUNTS.get(name), spec == null ? 0 : 1));
+        } else if (name.equalsIgnoreCase(StreamRead.NAME)) {
+            keys.addAll(streamKeys(arguments));
+        } else if (name.equals("watch")) {
+            keys.addAll(arguments);
+        }
+        TextWords.require(!keys.isEmpty() || hasMovableKeys(name), "The command has no key arguments");
+        return keys;
+    }
+
+    /** Returns the keys that follow their count, which is the argument {@code at} and must be {@code least} or more. */
+    private static List<byte[]> countedKeys(List<byte[]> arguments, int at, int least) {
+        TextWords.require(at < arguments.size() && Decimal.isNumber(arguments.get(at)), INVALID_ARGUMENTS);
+        final long count = Decimal.parse(arguments.get(at));
+        TextWords.require(count >= least && count < arguments.size() - at, INVALID_ARGUMENTS);
+        return arguments.subList(at + 1, at + 1 + (int) count);
+    }
+
+    private static List<byte[]> streamKeys(List<byte[]> arguments) {
+        try {
+            return StreamRead.of(arguments).keys();
+        } catch (CommandException wrongOptions) {
+            throw new IllegalArgumentException(INVALID_ARGUMENTS, wrongOptions);
+        }
+    }
+
+    /** Tells whether the command of this lower-case name has keys whose positions depend on its arguments. */
+    private static boolean hasMovableKeys(String name) {
+        return KEY_COUNTS.containsKey(name) || name.equalsIgnoreCase(StreamRead.NAME);
     }
 
     /** Returns Redis' flags for a command: "write" or "readonly", and "denyoom" and "blocking" where they apply. */
@@ -99,12 +134,17 @@ final class CommandCatalog {
 
     /**
      * Adds a command to {@code descriptions}, with the ten fields of Redis 7; categories, tips, key specifications and
-     * subcommands are empty. {@code first}, {@code last} and {@code step} give the positions of its keys.
+     * subcommands are empty. {@code first}, {@code last} and {@code step} give the positions of its fixed keys;
+     * the flag "movablekeys" tells a client to ask GETKEYS for the others.
      */
     private void describe(String command, int arity, List<KvReply> flags, int first, int last, int step) {
         final String name = command.toLowerCase(Locale.ROOT);
+        final List<KvReply> all = new ArrayList<>(flags);
+        if (hasMovableKeys(name)) {
+            all.add(new KvReply.Text("movablekeys"));
+        }
         descriptions.put(name, KvReply.Many.array(new KvReply.Bulk(name.getBytes(ISO_8859_1)), new KvReply.Int(arity),
-            new KvReply.Many(KvReply.Shape.SET, flags), new KvReply.Int(first), new KvReply.Int(last),
+            new KvReply.Many(KvReply.Shape.SET, all), new KvReply.Int(first), new KvReply.Int(last),
             new KvReply.Int(step), NONE, NONE, NONE, NONE));
     }
 

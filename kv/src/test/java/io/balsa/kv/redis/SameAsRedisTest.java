@@ -7,9 +7,11 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayList;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Optional;
 import java.util.Random;
+import java.util.Set;
 import java.util.function.Predicate;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
@@ -18,6 +20,7 @@ import io.balsa.kv.command.CommandTable;
 import io.balsa.kv.command.RandomWords;
 import io.balsa.raft.testkit.MemoryDir;
 import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -32,6 +35,7 @@ class SameAsRedisTest {
     private static final int COMMANDS = Integer.getInteger("commands", 100_000);
     private static final int PIPELINE = 60;
     private static final int SHOWN = 25;
+    private static final int KEY_DRAWS = 2_000;
 
     private final Random random = new Random();
     private final RandomWords source = new RandomWords(random);
@@ -56,6 +60,54 @@ class SameAsRedisTest {
             }
         }
         assertTrue(differences.isEmpty(), () -> String.join("\n", differences));
+    }
+
+    /** A node may refuse to name the keys of a damaged command, but it must never name other keys than Redis. */
+    @Test
+    void theKeysOfEveryCommandAreNamedAlike(@TempDir(factory = MemoryDir.class) Path dir) throws IOException {
+        random.setSeed(Long.getLong("seed", 1));
+        final List<List<String>> commands = new ArrayList<>();
+        final Set<String> missing = new HashSet<>();
+        CommandTable.all().forEach(spec -> missing.add(spec.name()));
+        for (int i = 0; i < KEY_DRAWS || (!missing.isEmpty() && i < 100 * KEY_DRAWS); i++) {
+            final List<String> words = source.next();
+            if (missing.remove(words.getFirst()) || i < KEY_DRAWS) {
+                commands.add(words);
+            }
+        }
+        assertEquals(Set.of(), missing);
+        Stream.of("WATCH a b", "EVAL text 0", "EVAL text 0 a", "EVAL_RO text 1 a b", "EVALSHA sha 2 a b",
+            "EVALSHA_RO sha 2 a b c", "ECHO a", "XREAD STREAMS STREAMS b 0 0")
+            .forEach(line -> commands.add(List.of(line.split(" "))));
+        try (Server redis = Server.redis(dir); Server balsa = Server.balsa(dir)) {
+            for (final List<String> words : commands) {
+                if (redis.ask("COMMAND", "INFO", words.getFirst()).items().getFirst().kind() == '_') {
+                    assertEquals(List.of(words.get(1)), keys(balsa, words).orElseThrow(), "Redis lacks " + words);
+                } else {
+                    assertEquals(keys(redis, words), keys(balsa, words), words::toString);
+                    assertEquals(hasMovableKeys(redis, words), hasMovableKeys(balsa, words), words::toString);
+                }
+            }
+            for (int i = 0; i < KEY_DRAWS; i++) {
+                final List<String> words = source.nextDamaged();
+                final Optional<List<String>> named = keys(balsa, words);
+                if (named.isPresent() && !Tolerated.isLeftOut(words)) {
+                    assertEquals(keys(redis, words), named, words::toString);
+                }
+            }
+        }
+    }
+
+    /** Returns the answer to COMMAND GETKEYS, or nothing if that is an error. */
+    private static Optional<List<String>> keys(Server server, List<String> words) throws IOException {
+        final Reply reply =
+            server.ask(Stream.concat(Stream.of("COMMAND", "GETKEYS"), words.stream()).toArray(String[]::new));
+        return reply.kind() == '-' ? Optional.empty() : Optional.of(reply.items().stream().map(Reply::text).toList());
+    }
+
+    private static boolean hasMovableKeys(Server server, List<String> words) throws IOException {
+        final Reply flags = server.ask("COMMAND", "INFO", words.getFirst()).items().getFirst().items().get(2);
+        return flags.items().stream().anyMatch(flag -> flag.text().equals("movablekeys"));
     }
 
     /** Draws a pipeline. It ends at an SPOP, whose members have to be put back. */

@@ -53,6 +53,8 @@ class NodeCommandsTest {
         assertEquals("[[mset, -3, [+write, +denyoom], 1, -1, 2, [], [], [], []], absent]",
             ask(client, "COMMAND INFO MSET other").toString());
         assertEquals(List.of("a", "b"), ask(client, "COMMAND GETKEYS MSET a 1 b 2"));
+        assertEquals(List.of("week", "mon", "tue"), ask(client, "COMMAND GETKEYS ZUNIONSTORE week 2 mon tue"));
+        assertStarts("-ERR Invalid arguments", ask(client, "COMMAND GETKEYS ZUNIONSTORE week 3 mon tue"));
     }
 
     @Test
