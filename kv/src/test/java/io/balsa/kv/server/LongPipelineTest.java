@@ -5,6 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.List;
+import java.util.concurrent.atomic.AtomicLong;
 
 import io.balsa.harness.OwnThread;
 import io.balsa.harness.Poll;
@@ -22,6 +23,8 @@ class LongPipelineTest {
     private static final int PAIRS = 250;
 
     private final FakeCluster cluster = new FakeCluster(1);
+    /** No client stalls until a test moves this clock. */
+    private final AtomicLong stallClockNs = new AtomicLong(System.nanoTime());
 
     @AfterEach
     void stop() {
@@ -71,10 +74,30 @@ class LongPipelineTest {
         }
     }
 
+    @Test
+    void aClientThatNeverReadsIsCutOffOnceItsPipelineIsTooLong() throws IOException {
+        try (RespServer server = start(Duration.ofMillis(100), 2 << 20);
+             RespSocket client = new RespSocket(server.port())) {
+            send(client);
+            stallClockNs.addAndGet(Poll.NEVER.toNanos());
+            client.sendUntilCutOff("PING");
+        }
+    }
+
+    @Test
+    void aClientThatNeverReadsIsCutOffWhenAProtocolErrorWaitsBehindItsReplies() throws IOException {
+        try (RespServer server = start(Poll.NEVER, 64 << 20);
+             RespSocket client = new RespSocket(server.port())) {
+            assertEquals("+OK", client.ask("SET", "k", VALUE.repeat(5)));
+            client.raw("MGET" + " k".repeat(15) + "\r\n*1\r\n$abc\r\n").send();
+            stallClockNs.addAndGet(Poll.NEVER.toNanos());
+            client.sendUntilCutOff("PING");
+        }
+    }
+
     private RespServer start(Duration timeout, long budget) {
-        final long startNs = System.nanoTime(); // by this time no client has stalled
         return FakeNodes.serve(cluster, 0, new RespServer.Settings(timeout, 4, budget), new ManualClock(),
-            () -> startNs);
+            stallClockNs::get);
     }
 
     private static void send(RespSocket client) throws IOException {

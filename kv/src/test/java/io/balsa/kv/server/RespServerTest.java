@@ -162,6 +162,15 @@ class RespServerTest {
     }
 
     @Test
+    void aClientThatKeepsWritingAfterAProtocolErrorIsCutOff() throws IOException {
+        client.raw("*1\r\n$abc\r\n").send();
+        assertRefused("-ERR Protocol error: ", client.read());
+        assertEquals("closed", client.read(), "the node has only ended its output");
+        clock.pause(Duration.ofSeconds(10).toNanos());
+        client.sendUntilCutOff("RPUSH", "lines", "lost");
+    }
+
+    @Test
     void anEndlessLineIsNotBuffered() throws IOException {
         client.raw("*1\r\n$" + "0".repeat(200_000)).send(); // goes out whole, though the end is not wanted
         assertRefused("-ERR Protocol error: ", client.read());

@@ -10,6 +10,8 @@ import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.List;
 
+import io.balsa.harness.Poll;
+
 /** A plain client: sends what a test writes, and shows replies as {@code +OK}, {@code -ERR ...}, numbers and lists. */
 public final class RespSocket implements AutoCloseable {
     /** The patience of the harness, which is absent where {@code .ci/formats} compiles this class. */
@@ -47,6 +49,18 @@ public final class RespSocket implements AutoCloseable {
     public void send() throws IOException {
         socket.getOutputStream().write(unsent.toByteArray());
         unsent.reset();
+    }
+
+    /** Sends a request again and again without reading, until a send fails. */
+    void sendUntilCutOff(String... words) {
+        Poll.await("a send fails", () -> {
+            try {
+                add(words).send();
+                return false;
+            } catch (IOException cutOff) {
+                return true;
+            }
+        });
     }
 
     public Object ask(String... words) throws IOException {

@@ -390,6 +390,9 @@ public final class ClientConnection implements Client, SocketLoop.Handler {
     private void serveOffLoop() {
         boolean goesOn = false;
         try {
+            if (batch.broken() != null) {
+                socket.beginEnding();
+            }
             if (socket.isCongested()) {
                 socket.flush();
                 room.written();
@@ -482,9 +485,10 @@ public final class ClientConnection implements Client, SocketLoop.Handler {
      * Shuts down the output, and discards the client's input for a while. Closing with unread input would reset the
      * connection, and the client could lose the last reply. For a stranger, or with {@code endsAfterReply}, it stops
      * after {@code LINGER_NS} or {@code LINGER_BYTES}. Otherwise it goes on until the input ends or pauses for
-     * {@code LINGER_NS}.
+     * {@code LINGER_NS}, and for {@code ClientSocket.ENDING_NS} at most.
      */
     private void lingerBeforeClose() throws IOException {
+        final long endNs = shared.clock().nowNs() + ClientSocket.ENDING_NS;
         socket.dropReadAhead();
         socket.shutdownOutput();
         final byte[] ignored = new byte[LINGER_BYTES >> 6];
@@ -500,8 +504,8 @@ public final class ClientConnection implements Client, SocketLoop.Handler {
                 socket.awaitInput(untilNs);
             } else if (isStranger || endsAfterReply) {
                 left -= length;
-            } else {
-                untilNs = System.nanoTime() + LINGER_NS; // the rest of a pipeline has any length
+            } else { // the rest of a pipeline has any length
+                untilNs = System.nanoTime() + Math.min(LINGER_NS, endNs - shared.clock().nowNs());
             }
         }
     }

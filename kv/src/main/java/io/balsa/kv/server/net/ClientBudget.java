@@ -68,6 +68,11 @@ public final class ClientBudget {
         turnEndedNs = clockNs.getAsLong();
     }
 
+    /** Returns the time since {@code thenNs}, a value of {@code System.nanoTime}, by the clock that measures stalls. */
+    long sinceNs(long thenNs) {
+        return clockNs.getAsLong() - thenNs;
+    }
+
     /** Returns the bytes that all accounts hold, which may exceed the budget while it is overdrawn. */
     public long used() {
         return used.get();

@@ -26,6 +26,11 @@ import jdk.net.ExtendedSocketOptions;
 public final class ClientSocket extends OutputStream implements TlsLayer.Wire, ClientBudget.Holder {
     /** After this silence the kernel probes the client, and closes the socket when the probes go unanswered. */
     public static final int KEEPALIVE_SECONDS = 60;
+    /**
+     * How long a connection whose input is discarded waits for its client. A client that never reads learns of the end
+     * only when a send fails.
+     */
+    public static final long ENDING_NS = TimeUnit.SECONDS.toNanos(10);
     private static final int PROBE_SECONDS = 10;
     private static final int PROBES = 3;
     /** A client that takes some of its replies within this time is only slow, and TCP holds it back. */
@@ -41,11 +46,15 @@ public final class ClientSocket extends OutputStream implements TlsLayer.Wire, C
     private final SocketChannel channel;
     private final SocketLoop loop;
     private final ReadAhead ahead;
+    private final ClientBudget pipelines;
     private final long timeoutNs;
     private boolean mayReadAhead;
     /** Whether the requests behind a blocked one have used up the budget; {@code backedUpNs} says since when. */
     private boolean backedUp;
     private long backedUpNs;
+    /** Whether no further request will be served; {@code endingSinceNs} says since when. */
+    private boolean isEnding;
+    private long endingSinceNs;
     private SelectionKey key;
     private SocketLoop.Handler handler;
     /** The time from which the client counts as stalled, or {@link #BUSY} while the client waits for the node. */
@@ -67,6 +76,7 @@ public final class ClientSocket extends OutputStream implements TlsLayer.Wire, C
      */
     public ClientSocket(SocketChannel channel, SocketLoop loop, ClientBudget pipelines, long timeoutNs) {
         this.ahead = new ReadAhead(pipelines.open(this));
+        this.pipelines = pipelines;
         this.timeoutNs = timeoutNs;
         this.channel = channel;
         this.loop = loop;
@@ -213,6 +223,22 @@ public final class ClientSocket extends OutputStream implements TlsLayer.Wire, C
     }
 
     /**
+     * Records that no further request will be served. From now on a blocked write throws once the client has read
+     * nothing for {@link #ENDING_NS}. For the thread that has the connection.
+     */
+    public void beginEnding() {
+        if (!isEnding) {
+            isEnding = true;
+            endingSinceNs = System.nanoTime();
+        }
+    }
+
+    private void overflow() {
+        ahead.overflow();
+        beginEnding();
+    }
+
+    /**
      * Tells, without blocking, whether the client has closed the connection. The close shows only after all input, so
      * this method reads ahead. That input stays readable, unless it exceeds the budget for the whole timeout. While
      * that input takes memory from the budget, the stall timer runs. An I/O failure or a local close gives true as
@@ -231,7 +257,7 @@ public final class ClientSocket extends OutputStream implements TlsLayer.Wire, C
                 backedUp = true;
                 backedUpNs = System.nanoTime();
             } else if (System.nanoTime() - backedUpNs >= timeoutNs) {
-                ahead.overflow();
+                overflow();
             }
             return ahead.hasEnded() || !channel.isOpen();
         } catch (IOException reset) {
@@ -355,9 +381,12 @@ public final class ClientSocket extends OutputStream implements TlsLayer.Wire, C
      * Waits a while for the socket to become writable. With {@code mayReadAhead}, it first reads ahead if the client
      * has read nothing for {@code STALL_NS}. It runs {@code onStall} when that is due. If the budget is used up and the
      * client has read nothing for {@code timeoutNs}, all requests that were read ahead and all later ones are
-     * discarded.
+     * discarded. It throws as {@link #beginEnding} says.
      */
     private void awaitRoom(long unreadSinceNs) throws IOException {
+        if (isEnding && Math.min(pipelines.sinceNs(endingSinceNs), pipelines.sinceNs(unreadSinceNs)) > ENDING_NS) {
+            throw new IOException("the client does not read the last replies of its connection");
+        }
         final long nowNs = System.nanoTime();
         final long unreadNs = nowNs - unreadSinceNs;
         final long checkAtNs = reportStall(nowNs);
@@ -373,7 +402,7 @@ public final class ClientSocket extends OutputStream implements TlsLayer.Wire, C
         } else if (unreadNs < timeoutNs) {
             await(SelectionKey.OP_WRITE, nowNs + Math.min(checkAtNs - nowNs, timeoutNs - unreadNs));
         } else {
-            ahead.overflow();
+            overflow();
         }
     }
 
