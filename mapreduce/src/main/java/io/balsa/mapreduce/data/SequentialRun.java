@@ -35,6 +35,8 @@ import io.balsa.mapreduce.data.scope.Reason;
 import io.balsa.mapreduce.data.scope.Scoped;
 import io.balsa.mapreduce.data.scope.TaskScope;
 import io.balsa.mapreduce.streaming.Commands;
+import io.balsa.mapreduce.task.MapInput;
+import io.balsa.mapreduce.task.MapTask;
 import io.balsa.mapreduce.task.OutputFile;
 import io.balsa.mapreduce.task.ReduceTask;
 import io.balsa.mapreduce.task.SkippedRecord;
@@ -90,7 +92,8 @@ public final class SequentialRun {
                 if (split.from() == 0) {
                     final long length = split.stamp().orElseThrow().length();
                     final Split whole = new Split(split.file(), 0, length, split.stamp());
-                    try (Commands commands = Commands.ofMap(spec, jobId, 0, 0, List.of(whole), TaskControl.ALONE)) {
+                    final MapTask task = new MapTask(jobId, 0, 0, MapInput.of(whole), spec, false, plan.maps().size());
+                    try (Commands commands = Commands.ofMap(task, TaskControl.ALONE)) {
                         map(commands.addTo(code), partitioner, whole);
                     }
                 }
@@ -210,9 +213,9 @@ public final class SequentialRun {
     private List<Path> reduce(JobCode code) throws Exception {
         final List<OutputFile> outputs = new ArrayList<>();
         for (int reduce = 0; reduce < spec.reduces(); reduce++) {
-            final ReduceTask task = new ReduceTask(jobId, reduce, 0, List.of(), spec);
+            final ReduceTask task = new ReduceTask(jobId, reduce, 0, List.of(), spec, false, plan.maps().size());
             try (ReduceOutputs files = new ReduceOutputs(task, scope);
-                 Commands commands = Commands.ofReduce(spec, jobId, reduce, 0, TaskControl.ALONE)) {
+                 Commands commands = Commands.ofReduce(task, TaskControl.ALONE)) {
                 final ByteReducer reducer = Reducing.reducer(commands.addTo(code));
                 reducer.open(scope);
                 for (final Map.Entry<byte[], List<byte[]>> group : groups.get(reduce).entrySet()) {

@@ -39,8 +39,7 @@ public final class Tasks implements TaskRunner {
 
     @Override
     public MapResult runMap(MapTask task, TaskControl control) throws TaskException {
-        try (Commands commands =
-            Commands.ofMap(task.spec(), task.jobId(), task.map(), task.attempt(), task.input().splits(), control)) {
+        try (Commands commands = Commands.ofMap(task, control)) {
             return run(task.jobId(), task.spec(),
                 with(commands, code -> new MapRun(task, files, control).run(code, commands::placeBy)));
         }
@@ -48,7 +47,7 @@ public final class Tasks implements TaskRunner {
 
     @Override
     public ReduceResult runReduce(ReduceTask task, TaskControl control) throws TaskException {
-        try (Commands commands = Commands.ofReduce(task.spec(), task.jobId(), task.reduce(), task.attempt(), control)) {
+        try (Commands commands = Commands.ofReduce(task, control)) {
             return run(task.jobId(), task.spec(), with(commands, code -> new ReduceRun(task, control).run(code)));
         }
     }

@@ -44,7 +44,8 @@ final class SparkMap implements PairFlatMapFunction<Tuple2<Integer, byte[]>, byt
     }
 
     private MapTask task(Tuple2<Integer, byte[]> element, TaskPlace place) throws IOException {
-        return new MapTask(job.id(), element._1(), place.attempt(), MapInput.decode(element._2()), place.spec());
+        return new MapTask(job.id(), element._1(), place.attempt(), MapInput.decode(element._2()), place.spec(),
+            false, job.maps());
     }
 
     private MapResult run(MapTask task, TaskPlace place) throws TaskException {

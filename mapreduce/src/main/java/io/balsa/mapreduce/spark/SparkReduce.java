@@ -48,7 +48,8 @@ final class SparkReduce implements FlatMapFunction<Iterator<Tuple2<byte[], byte[
             }
             run = writer.finish();
         }
-        final ReduceTask task = new ReduceTask(job.id(), reduce, place.attempt(), List.of(run), spec);
+        final ReduceTask task =
+            new ReduceTask(job.id(), reduce, place.attempt(), List.of(run), spec, false, job.maps());
         final ReduceResult result;
         try {
             result = new Tasks().runReduce(task, place);

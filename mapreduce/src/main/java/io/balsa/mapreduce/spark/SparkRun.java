@@ -58,8 +58,8 @@ final class SparkRun {
             final InputPlan plan = InputPlan.of(spec, kept, storage);
             EarlierResults.check(out, plan);
             try (Staging staging = stage()) {
-                final TaskReport all =
-                    runTasks(new SentJob(jobId, plan.spec().encode(), bundle, storage), maps(plan, staging));
+                final SentJob sent = new SentJob(jobId, plan.spec().encode(), plan.maps().size(), bundle, storage);
+                final TaskReport all = runTasks(sent, maps(plan, staging));
                 limit.require(all.counters());
                 publish(staging, all);
                 return result(plan, all);

@@ -18,6 +18,8 @@ import io.balsa.mapreduce.TaskContext;
 import io.balsa.mapreduce.data.scope.Partitions;
 import io.balsa.mapreduce.data.scope.Reason;
 import io.balsa.mapreduce.task.JobFiles;
+import io.balsa.mapreduce.task.MapTask;
+import io.balsa.mapreduce.task.ReduceTask;
 import io.balsa.mapreduce.task.Split;
 import io.balsa.mapreduce.task.TaskControl;
 import io.balsa.mapreduce.task.TaskFailed;
@@ -43,7 +45,7 @@ public final class Commands implements AutoCloseable {
     /** Null until {@link #placeBy}. */
     private Partitions partitions;
 
-    private Commands(JobSpec spec, long jobId, boolean map, int task, int attempt, List<Split> splits,
+    private Commands(JobSpec spec, long jobId, boolean map, int task, int attempt, int maps, List<Split> splits,
                      TaskControl control) {
         this.spec = spec;
         this.jobId = jobId;
@@ -51,16 +53,17 @@ public final class Commands implements AutoCloseable {
         this.task = task;
         this.control = control;
         this.splits = splits.iterator();
-        variables = new TaskVariables(spec, jobId, map, task, attempt);
+        variables = new TaskVariables(spec, jobId, map, task, attempt, maps);
     }
 
-    public static Commands ofMap(JobSpec spec, long jobId, int map, int attempt, List<Split> splits,
-                                 TaskControl control) {
-        return new Commands(spec, jobId, true, map, attempt, splits, control);
+    public static Commands ofMap(MapTask task, TaskControl control) {
+        return new Commands(task.spec(), task.jobId(), true, task.map(), task.attempt(), task.maps(),
+            task.input().splits(), control);
     }
 
-    public static Commands ofReduce(JobSpec spec, long jobId, int reduce, int attempt, TaskControl control) {
-        return new Commands(spec, jobId, false, reduce, attempt, List.of(), control);
+    public static Commands ofReduce(ReduceTask task, TaskControl control) {
+        return new Commands(task.spec(), task.jobId(), false, task.reduce(), task.attempt(), task.maps(), List.of(),
+            control);
     }
 
     /** Returns the job's code with its commands, if it has any, as mapper and reducer. */

@@ -26,14 +26,17 @@ final class TaskVariables {
     private final boolean map;
     private final int task;
     private final int attempt;
+    /** The number of the job's maps, or 0 if it is unknown. */
+    private final int maps;
     private final Map<String, String> ofSplit = new HashMap<>();
 
-    TaskVariables(JobSpec spec, long jobId, boolean map, int task, int attempt) {
+    TaskVariables(JobSpec spec, long jobId, boolean map, int task, int attempt, int maps) {
         this.spec = spec;
         this.jobId = jobId;
         this.map = map;
         this.task = task;
         this.attempt = attempt;
+        this.maps = maps;
     }
 
     /** Describes a split to the commands that start from now on. */
@@ -82,6 +85,9 @@ final class TaskVariables {
         put(environment, "attempt_" + ofTask + "_" + attempt, "mapreduce_task_attempt_id", "mapred_task_id");
         put(environment, spec.name(), "mapred_job_name");
         put(environment, spec.reduces(), "mapred_reduce_tasks");
+        if (maps > 0) {
+            put(environment, maps, "mapreduce_job_maps", "mapred_map_tasks");
+        }
         put(environment, map, "mapreduce_task_is_map", "mapred_task_is_map");
         put(environment, task, "mapred_task_partition");
         JAR.ifPresent(jar -> put(environment, jar, "mapreduce_job_jar", "mapred_jar"));

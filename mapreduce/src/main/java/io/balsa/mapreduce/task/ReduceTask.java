@@ -13,15 +13,16 @@ import io.balsa.mapreduce.JobSpec;
  * @param attempt unique for this task: the names of all files it writes carry it
  * @param runs    of each map task, in their order, what its accepted attempt wrote for this reduce task
  * @param indexed whether each of those is an indexed file for all reduces
+ * @param maps    the number of the job's maps; it differs from that of the runs where Spark has merged them
  */
-public record ReduceTask(long jobId, int reduce, int attempt, List<Run> runs, JobSpec spec, boolean indexed) {
+public record ReduceTask(long jobId, int reduce, int attempt, List<Run> runs, JobSpec spec, boolean indexed, int maps) {
     public ReduceTask {
         runs = List.copyOf(runs);
     }
 
-    /** Makes a task whose runs are files of their own. */
+    /** Makes a task whose runs are files of their own, one of each map. */
     public ReduceTask(long jobId, int reduce, int attempt, List<Run> runs, JobSpec spec) {
-        this(jobId, reduce, attempt, runs, spec, false);
+        this(jobId, reduce, attempt, runs, spec, false, runs.size());
     }
 
     /** Where the run lies that a map task has for this one. */

@@ -186,8 +186,9 @@ final class Slot {
         final AttemptId id = map.attempt();
         final MapInput input = input(map, spec, control);
         control.reads(input.describe());
+        final int maps = map.spec().plan().map(StoredPlan::maps).orElse(0);
         final MapResult result = worker.tasks().runMap(
-            new MapTask(id.job(), id.task(), id.attempt(), input, spec, map.spec().isIndexed()), control);
+            new MapTask(id.job(), id.task(), id.attempt(), input, spec, map.spec().isIndexed(), maps), control);
         return new Request.MapDone(id, result.runs(), result.sums());
     }
 
@@ -209,9 +210,8 @@ final class Slot {
         throws TaskException {
         final AttemptId id = reduce.attempt();
         try {
-            final ReduceResult result = worker.tasks().runReduce(
-                new ReduceTask(id.job(), id.task(), id.attempt(), reduce.runs(), spec, reduce.spec().isIndexed()),
-                control);
+            final ReduceResult result = worker.tasks().runReduce(new ReduceTask(id.job(), id.task(), id.attempt(),
+                reduce.runs(), spec, reduce.spec().isIndexed(), reduce.runs().size()), control);
             return new Request.ReduceDone(id, result.outputs(), result.sums());
         } catch (LostMapOutput e) {
             if (!control.cancelled()) { // the files of a job that has ended are gone

@@ -89,6 +89,15 @@ final class SparkMapReduceTest {
     }
 
     @Test
+    void commandsHaveTheNumberOfMaps() throws Exception {
+        Files.writeString(directory.resolve("lines"), "aa\nbb\ncc\n");
+        runOnSpark(Job.named("counted").mapperCommand("echo $mapreduce_job_maps")
+            .reducerCommand("cut -f1; echo $mapreduce_job_maps").reduces(1).splitBytes(3).input(directory + "/lines")
+            .output(directory.resolve("spark-out")));
+        assertEquals(Map.of("mr-out-0", "3\n".repeat(4)), Texts.contents(directory.resolve("spark-out")));
+    }
+
+    @Test
     void commandsHaveHadoopsSecondarySort() throws Exception {
         Files.writeString(directory.resolve("pairs"), "a\t9\r\nb\t1\na\t10\nb\t-2\na\t1.5\n");
         runOnSpark(Job.named("sorted").mapperCommand("cat").combinerCommand("cat").reducerCommand("xargs")

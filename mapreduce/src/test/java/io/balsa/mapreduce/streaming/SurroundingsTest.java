@@ -98,6 +98,21 @@ final class SurroundingsTest {
     }
 
     @Test
+    void mappersAndReducersHaveTheNumberOfMapsWhateverTheJobAsksFor() throws Exception {
+        final String both = "echo $mapreduce_job_maps $mapred_map_tasks";
+        final Job job = job(both, "aa\nbb\ncc\n").splitBytes(3).option("mapreduce.job.maps", "9").reduces(1)
+            .reducerCommand("cut -f1; " + both);
+        assertEquals("3 3\n".repeat(4), output(job));
+        final JobResult sequential = MapReduce.runSequentially(job.output(dir.resolve("sequential")));
+        assertEquals("3 3\n".repeat(2), Files.readString(sequential.outputs().getFirst()), "one mapper a file");
+    }
+
+    @Test
+    void aMapperThatCannotKnowTheNumberOfMapsGetsNone() throws Exception {
+        assertEquals("none\n", runMap(job("echo ${mapreduce_job_maps-none}", "a\n").spec()));
+    }
+
+    @Test
     void aReducerHasAnIdAndNoSplit() throws Exception {
         final String said = output(job("cat", "a\n").reduces(1)
             .reducerCommand("echo $mapreduce_task_attempt_id ${mapreduce_map_input_start-none}"));
