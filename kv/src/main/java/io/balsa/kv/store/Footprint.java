@@ -26,17 +26,19 @@ import io.balsa.kv.wire.OpCode;
  * grow the state, and {@code Needs.EFFORT} one whose work or reply may grow with the state.
  */
 public final class Footprint {
+    /** The size of the named values above which a command ends its batch, and its reply is measured by a dry run. */
+    public static final int SMALL_BYTES = 16 << 10;
+
     /** What an argument may take beside its bytes as a key or as an element of a collection, generously. */
     private static final int ELEMENT_BYTES = 256;
     /** The bytes that are reserved for the decimal text of a sum of floats. */
     private static final int FLOAT_BYTES = 5 << 10;
     /** Commands under way may add to a table too. Once they add an eighth, their own estimates cover its unpacking. */
     private static final int UNSEEN_SHARE = 8;
-    /** The size of the named values above which the reply is measured by a dry run. */
-    private static final int SMALL_BYTES = 16 << 10;
     /** The overhead of each part of a value, such as an element, once it is copied into a reply. */
     private static final long PART_BYTES = 40;
     private static final Set<String> DRAWS = Set.of("SRANDMEMBER", "HRANDFIELD", "ZRANDMEMBER");
+    private static final Set<String> WALKS = Set.of("KEYS", "SCAN", "RANDOMKEY");
 
     private Footprint() {
     }
@@ -72,12 +74,29 @@ public final class Footprint {
         }
         long bytes = 0;
         for (final byte[] word : command.arguments()) {
-            final Item item = view.item(word);
-            bytes += item == null ? 0 : item.value().heapBytes() + PART_BYTES * item.value().partCount();
+            bytes += unpackedBytes(view, word);
             final String name = word.length == "KEYS".length() ? CommandTable.name(word) : "";
             bytes += name.equals("KEYS") || name.equals("SCAN") ? view.heapBytes() : 0;
         }
         return bytes > SMALL_BYTES || mayDrawRandomly(command);
+    }
+
+    /**
+     * Tells whether the named values do not bound the work of {@code command}, since it may draw random elements or go
+     * through the keys. Any argument that spells the name of such a command counts, even a key.
+     */
+    public static boolean reachesBeyondItsKeys(Command command) {
+        return command.arguments().stream().map(CommandTable::name)
+            .anyMatch(name -> DRAWS.contains(name) || WALKS.contains(name));
+    }
+
+    /** Returns the most that a command of these {@code words} adds to the {@code unpackedBytes} of a value. */
+    public static long addedBytes(List<byte[]> words) {
+        long bytes = addsFloats(words.getFirst()) ? FLOAT_BYTES : 0;
+        for (final byte[] word : words) {
+            bytes += PART_BYTES + word.length;
+        }
+        return bytes;
     }
 
     /**
@@ -134,6 +153,12 @@ public final class Footprint {
             }
         }
         return Math.min(stored, view.heapBytes()) + unpacking;
+    }
+
+    /** Returns the bytes that the value of {@code key} takes once it is copied into a reply, or 0 if it has none. */
+    public static long unpackedBytes(KvView view, byte[] key) {
+        final Item item = view.item(key);
+        return item == null ? 0 : unpackedBytes(item);
     }
 
     /**

@@ -33,7 +33,7 @@ public final class Needs {
     /** The prefix of {@code BALSA.IF key revision command...}, which runs the command only at that revision. */
     static final String IF = "BALSA.IF";
     static final int IF_WORDS = 3;
-    /** A pop of more elements than this gets {@link #EFFORT}, and so ends its batch. */
+    /** A pop of more elements than this gets {@link #EFFORT}. */
     private static final int MAX_CHEAP_POP = 64;
     private static final Set<String> SCRIPT_COMMANDS = Set.of("EVAL", "EVALSHA", "EVAL_RO", "EVALSHA_RO", "SCRIPT");
 

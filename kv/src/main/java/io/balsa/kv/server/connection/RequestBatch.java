@@ -27,6 +27,7 @@ import io.balsa.kv.server.route.ExpectedReplies;
 import io.balsa.kv.server.route.ReplyRoom;
 import io.balsa.kv.server.route.Slot;
 import io.balsa.kv.store.Caller;
+import io.balsa.kv.store.KvView;
 import io.balsa.kv.store.PackedReply;
 
 /**
@@ -49,6 +50,7 @@ final class RequestBatch {
     private final Subscriber subscriber;
     private final ReplyRoom room;
     private final ExpectedReplies expected = new ExpectedReplies();
+    private final BatchWork work;
     private final RequestReader requests;
     private final OpenTransaction transaction;
     /** The raw requests of the batch, whose memory stays reserved until they are answered. */
@@ -85,6 +87,7 @@ final class RequestBatch {
         this.conversation = conversation;
         this.permissions = permissions;
         this.writer = writer;
+        this.work = new BatchWork(shared.router()::countsWork);
         this.requests = new RequestReader(memory);
         this.transaction = new OpenTransaction(memory, shared.router()::hasScript);
     }
@@ -141,7 +144,7 @@ final class RequestBatch {
      * Reads and parses the available requests, up to the limits of a batch. Runs on the loop's thread. Requests about
      * the connection take effect here. Reads that precede a write of the batch are changed to go through the log, so
      * that they cannot see that write. A request is deferred to the next batch if the expected replies fill this one,
-     * if it needs another read consistency, or if it follows a slow slot and {@code isLook} is false for it. A client
+     * if it needs another read consistency, or if {@code work} is full and {@code isLook} is false for it. A client
      * that has yet to authenticate may send only small requests, and each read of its socket uses up half of the byte
      * limit of the batch.
      */
@@ -162,9 +165,9 @@ final class RequestBatch {
             } else if (raw != null) {
                 final Request request = admit(raw);
                 if (!isLook(request)) { // a write sends the reads before it through the log
-                    bytes += expected.count(slots, shared.machine().view());
+                    bytes += judgeNewSlots();
                 }
-                if (bytes >= batchBytes || (hasSlowSlot && !isLook(request)) || !conversation.reads().admit(request)) {
+                if (bytes >= batchBytes || (work.isFull() && !isLook(request)) || !conversation.reads().admit(request)) {
                     deferred = raw;
                     break;
                 }
@@ -175,8 +178,9 @@ final class RequestBatch {
                 final Call call = slots.isEmpty() ? null : slots.getLast().call;
                 if (call != null && !(call instanceof Call.Look)) {
                     lastWrite = slots.size() - 1;
-                    bytes += expected.count(slots, shared.machine().view());
+                    bytes += judgeNewSlots();
                 }
+                more &= call == null || !slots.getLast().endsBatch();
             } else if (readable || socket.hasReadAhead()) {
                 read();
                 bytes += isStranger ? batchBytes / 2 : 0; // endless blank lines must not keep the loop
@@ -185,6 +189,7 @@ final class RequestBatch {
                 more = false;
             }
         }
+        work.clear();
         // A view taken when its turn comes may show a write that comes later in this batch: such a read goes through
         // the log, in order.
         for (int i = 0; i < lastWrite; i++) {
@@ -192,10 +197,14 @@ final class RequestBatch {
         }
     }
 
-    /**
-     * Tells whether {@code request} is a read that bypasses the log. Only such reads may follow a slow read, since a
-     * write would send the slow read through the log, to every member.
-     */
+    /** Judges the work of the slots that were added since the last call, and returns the bytes of their replies. */
+    private long judgeNewSlots() {
+        final KvView view = shared.machine().view();
+        final long bytes = expected.count(slots, view); // first, since it overwrites the slots' estimates
+        return bytes + work.judge(slots, view);
+    }
+
+    /** Tells whether {@code request} is a read that bypasses the log. */
     private static boolean isLook(Request request) {
         return request instanceof Request.Plain(Call.Look look);
     }
@@ -280,7 +289,7 @@ final class RequestBatch {
 
     /**
      * Adds {@code request} as a slot or as {@link #last}. Returns false if it ends the batch, as do a {@code last}
-     * request, KEYS, SCAN, {@code BALSA.AS}, most controls and a slot whose {@code endsBatch} holds. Blocking pops and
+     * request, KEYS, SCAN, {@code BALSA.AS} and most controls. Blocking pops and
      * blocking reads become {@code last}, as do requests about snapshots, the group, the node and, except for
      * {@code BALSA.AS}, access. {@code BALSA.AS} changes the caller at once. Requests about transactions or the
      * connection's settings must have been handled before.
@@ -292,16 +301,12 @@ final class RequestBatch {
                 final boolean needsText = inSession.ifCached() && shared.router().lacksScriptOf(inSession.command());
                 slots.add(needsText ? Slot.answered(ScriptSupply.TEXT_NEEDED)
                     : Slot.inSession(inSession).setShared(isShared));
-                return !slots.getLast().endsBatch();
             }
             case Request.Plain plain when BlockingPop.waits(plain.call()) || BlockingRead.waits(plain.call()) -> {
                 last = plain;
                 return false;
             }
-            case Request.Plain plain -> {
-                slots.add(shared.node().channels().counting(Slot.of(plain.call())));
-                return !slots.getLast().endsBatch();
-            }
+            case Request.Plain plain -> slots.add(shared.node().channels().counting(Slot.of(plain.call())));
             case Request.Keys keys -> {
                 slots.add(KeyWalks.keys(keys.pattern(), shared.router().levels()));
                 return false;

@@ -3,6 +3,7 @@
  * <pre>
  * ClientConnection  drives a batch on the socket loop, or on a virtual thread where it has to wait
  * RequestBatch      parses and admits requests; each becomes a Slot of the connection's Pipeline
+ * BatchWork         bounds the work that one batch puts into the log
  * BlockingRequests  answers the request that ends a batch and may wait: logins, members, snapshots
  * NodeCommands      answers what libraries and tools ask a node: INFO, CLIENT, SENTINEL, WAIT, SUBSCRIBE
  * OpenConnections   keeps all connections of the node, and bounds their number

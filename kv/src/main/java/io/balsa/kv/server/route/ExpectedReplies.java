@@ -54,8 +54,8 @@ public final class ExpectedReplies {
      * write. A cheap read is executed on {@code view} to measure its reply. A read of an integer, or a write that
      * returns no values, counts as 0; other reads and writes count as at least {@code longestWritten}. A script counts
      * as 1, and a command whose work may grow with the state ({@code Needs.EFFORT}) counts only as
-     * {@code longestWritten}; neither updates that field. A transaction counts as the sum of its commands, up to
-     * {@code Limits.REPLY_BYTES}.
+     * {@code longestWritten}, to which the batch adds the values of a cheap one; neither updates that field. A
+     * transaction counts as the sum of its commands, up to {@code Limits.REPLY_BYTES}.
      */
     private long estimate(Command command, KvView view) {
         if (command.op() == OpCode.TRANSACTION) {

@@ -34,6 +34,8 @@ public final class Slot {
     public UnaryOperator<KvReply> shown;
     /** The estimated size of the reply from the log, or 0 if the reply holds no value. */
     public long expectedBytes;
+    /** Whether the command's work may grow with the state, but its values were small when its batch was collected. */
+    public boolean isCheap;
     /** Whether the {@link ReplyRoom} counts the reply as soon as it arrives. */
     public boolean isWatched;
     /** The bytes that were counted when the reply arrived: 0 before that, and -1 once the watch has ended. */
@@ -69,7 +71,7 @@ public final class Slot {
 
     /**
      * Returns a new slot that sends this {@link Call.Point} read through the log, or this slot for any other call. The
-     * new slot takes over only the command, {@code shown} and {@code expectedBytes}.
+     * new slot takes over only the command, {@code shown}, {@code expectedBytes} and {@code isCheap}.
      */
     public Slot logged() {
         if (!(call instanceof Call.Point(Command command))) {
@@ -77,6 +79,7 @@ public final class Slot {
         }
         final Slot slot = of(new Call.Update(command)).shownAs(shown);
         slot.expectedBytes = expectedBytes;
+        slot.isCheap = isCheap;
         return slot;
     }
 
@@ -113,15 +116,20 @@ public final class Slot {
             || (call instanceof Call.Point(Command command) && command.needs(Needs.EFFORT));
     }
 
+    /** Tells whether no write may follow in the batch: the request {@link #takesTime}, and is no cheap read. */
+    public boolean barsWrites() {
+        return isShownSlowly || (takesTime() && !isCheap);
+    }
+
     /**
      * Tells whether this must be the last request of its batch. That holds for a read of the whole store (a range, the
      * size or the revision), which must not show later writes. It also holds for a logged command whose work or reply
-     * may grow with the state, whatever its {@code expectedBytes}: long replies must not pile up before the client has
-     * read any.
+     * may grow with the state, unless it {@link #isCheap}: long replies must not pile up before the client has read
+     * any.
      */
     public boolean endsBatch() {
         return call instanceof Call.Range || call instanceof Call.Size || call instanceof Call.Revision
-            || (call instanceof Call.Update(Command command) && command.needs(Needs.EFFORT));
+            || (call instanceof Call.Update(Command command) && command.needs(Needs.EFFORT) && !isCheap);
     }
 
     /**
