@@ -86,6 +86,8 @@ public final class FakeCluster implements AutoCloseable {
     /** By member: the level that it knows to be committed, where it lags behind {@link #level}. */
     final Map<Integer, Integer> lagging = new ConcurrentHashMap<>();
     volatile Runnable onStatus = () -> {};
+    /** Runs before each command is applied, on the thread that applies. */
+    volatile Runnable beforeApply = () -> {};
     public final AtomicInteger offered = new AtomicInteger();
     private final AtomicReferenceArray<String> advertised;
     private final ExecutorService loop =
@@ -300,6 +302,7 @@ public final class FakeCluster implements AutoCloseable {
     }
 
     private KvReply apply(int id, DirectBuffer command) {
+        beforeApply.run();
         final long index = applied + 1; // this thread alone writes it
         applied = index;
         KvReply own = null;

@@ -289,10 +289,10 @@ final class RequestBatch {
 
     /**
      * Adds {@code request} as a slot or as {@link #last}. Returns false if it ends the batch, as do a {@code last}
-     * request, KEYS, SCAN, {@code BALSA.AS} and most controls. Blocking pops and
-     * blocking reads become {@code last}, as do requests about snapshots, the group, the node and, except for
-     * {@code BALSA.AS}, access. {@code BALSA.AS} changes the caller at once. Requests about transactions or the
-     * connection's settings must have been handled before.
+     * request, KEYS, SCAN, {@code BALSA.AS} and most controls. Blocking pops and blocking reads become {@code last}, as
+     * do requests about snapshots, the group, the node and, except for {@code BALSA.AS}, access. {@code BALSA.AS}
+     * changes the caller at once. Requests about transactions or the connection's settings must have been handled
+     * before.
      */
     private boolean accept(Request request) {
         switch (request) {
