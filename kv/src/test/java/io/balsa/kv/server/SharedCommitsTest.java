@@ -155,7 +155,7 @@ final class SharedCommitsTest extends AtLevel2 {
     @Test
     void appendsToShortStringsAndExpiriesOfLongOnesShareOneCommit() throws IOException {
         observer.ask("SET", "s", "x".repeat(900_000));
-        assertEquals(List.of(60), run(leader, repeat(30, "APPEND short y; PERSIST s")));
+        assertEquals(List.of(420), run(leader, repeat(400, "APPEND k y") + "; " + repeat(20, "PERSIST s")));
     }
 
     @Test

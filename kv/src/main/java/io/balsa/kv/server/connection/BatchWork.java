@@ -158,10 +158,12 @@ final class BatchWork {
     private void noteWrite(List<byte[]> words) {
         final String name = CommandTable.name(words.getFirst());
         final CommandSpec spec = CommandTable.find(name); // null for a script
-        if (name.equals("SETRANGE")) {
+        if (name.equals("APPEND")) {
+            added.merge(words.get(1), (long) words.get(2).length, Long::sum);
+        } else if (name.equals("SETRANGE")) {
             final long offset = Decimal.isNumber(words.get(2)) ? Decimal.parse(words.get(2)) : 0;
-            added.merge(words.get(1), Math.clamp(offset, 0, Limits.VALUE_BYTES) + Footprint.addedBytes(words),
-                Math::max);
+            final long end = (long) Math.clamp(offset, 0, Limits.VALUE_BYTES) + words.get(3).length;
+            added.merge(words.get(1), end, Math::max);
         } else if (spec == null || spec.has(Trait.AMPLIFIES) || name.startsWith("RENAME")) {
             mayHaveGrown = true;
         } else if (name.endsWith("LMOVE") || name.endsWith("RPOPLPUSH")) {
