@@ -83,7 +83,8 @@ final class BatchWork {
             final Slot slot = slots.get(next);
             final Command command = slot.call instanceof Call.Update(Command update) ? update
                 : slot.call instanceof Call.Point(Command point) ? point : null;
-            if (command != null && command.needs(Needs.EFFORT) && ++efforts < MAX_EFFORTS && countsWork.getAsBoolean()) {
+            if (command != null && command.needs(Needs.EFFORT) && ++efforts < MAX_EFFORTS
+                && countsWork.getAsBoolean()) {
                 noteWrites(slots);
                 slot.isCheap = isCheap(command, view);
                 final long shown = slot.isCheap ? shownBytes(command, view) : 0;

@@ -167,7 +167,8 @@ final class RequestBatch {
                 if (!isLook(request)) { // a write sends the reads before it through the log
                     bytes += judgeNewSlots();
                 }
-                if (bytes >= batchBytes || (work.isFull() && !isLook(request)) || !conversation.reads().admit(request)) {
+                if (bytes >= batchBytes || (work.isFull() && !isLook(request))
+                    || !conversation.reads().admit(request)) {
                     deferred = raw;
                     break;
                 }
