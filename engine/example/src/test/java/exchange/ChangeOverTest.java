@@ -1,0 +1,126 @@
+package exchange;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.HashMap;
+import java.util.IdentityHashMap;
+import java.util.Map;
+import java.util.function.Supplier;
+
+import exchange.Tally.Add;
+import io.balsa.mmap.MmapConfig;
+import io.balsa.node.BalsaNode;
+import io.balsa.node.LocalGroup;
+import io.balsa.raft.RaftStatus;
+import io.balsa.typed.TypedMachine;
+import io.balsa.typed.TypedNode;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.io.TempDir;
+
+/** Changes members from a persistent map to {@link LargeTally} and back, on their directories. */
+@Tag("system")
+@Timeout(300)
+class ChangeOverTest {
+    private static final Duration TIMEOUT = Duration.ofSeconds(60);
+    private static final int SEGMENT_BYTES = 256 << 10;
+    /** Makes a few dozen commands fill a segment, since the log is compacted by whole segments. */
+    private static final String PADDING = "x".repeat(8_000);
+
+    private final Tally model = new Tally();
+    private final Map<TypedNode<Add, Long>, Supplier<Map<String, Long>>> states = new IdentityHashMap<>();
+    private boolean startsLarge;
+    private int commands;
+
+    @Test
+    void aTallyWithoutAHashChangesOverAndBack(@TempDir Path dir) {
+        for (int run = 0; run < 3; run++) {
+            try (TypedNode<Add, Long> node =
+                run == 1 ? start(BalsaNode.development(dir), new LargeTally())
+                    : start(BalsaNode.development(dir), new Tally())) {
+                addSome(node);
+                node.raft().takeSnapshot().join();
+                addSome(node);
+                assertHasAll(node);
+            }
+        }
+    }
+
+    @Test
+    void aRunningGroupChangesOverAndBackAndSendsSnapshotsBothWays(@TempDir Path dir) {
+        try (LocalGroup<TypedNode<Add, Long>> group = LocalGroup.start(3, dir, this::start)) {
+            for (int pass = 0; pass < 2; pass++) {
+                startsLarge = !startsLarge;
+                for (int id = 0; id < 3; id++) {
+                    changeOver(group, id, id == 0); // so both possible senders are of the other kind
+                }
+            }
+        }
+    }
+
+    /** Restarts a member as the other kind, which first opens the snapshot of its predecessor. */
+    private void changeOver(LocalGroup<TypedNode<Add, Long>> group, int id, boolean fallsBehind) {
+        addSome(group.member(id));
+        group.member(id).raft().takeSnapshot().join();
+        group.stop(id);
+        if (fallsBehind) {
+            compactAll(group.member((id + 1) % 3));
+            compactAll(group.member((id + 2) % 3));
+        }
+        group.restart(id);
+        assertHasAll(group.member(id));
+        if (fallsBehind) {
+            assertTrue(group.member(id).raft().status().snapshots().installed() > 0, "it caught up by a snapshot");
+        }
+        for (int each = 0; each < 3; each++) {
+            passHashCheck(group.member(each));
+            assertHasAll(group.member(each));
+        }
+    }
+
+    /** Writes until the member's log has lost all its present entries, and the next one. */
+    private void compactAll(TypedNode<Add, Long> node) {
+        addSome(node);
+        final long last = node.raft().status().lastIndex();
+        while (node.raft().status().snapshots().firstIndex() <= last + 1) {
+            addSome(node);
+            node.raft().takeSnapshot().join();
+        }
+    }
+
+    /** Writes until the member knows of a newer agreed hash. A member with another hash stops there. */
+    private void passHashCheck(TypedNode<Add, Long> node) {
+        final RaftStatus before = node.raft().status();
+        while (node.raft().status().stateCheck().agreedIndex() <= before.lastIndex()) {
+            addSome(node);
+        }
+    }
+
+    private void addSome(TypedNode<Add, Long> node) {
+        for (int count = 0; count < 10; count++) {
+            commands++;
+            final Add add = new Add(commands % 37 + PADDING, commands);
+            assertEquals(model.apply(add), node.submit(add, TIMEOUT).orElseThrow());
+        }
+    }
+
+    private void assertHasAll(TypedNode<Add, Long> node) {
+        assertEquals(model.sums, new HashMap<>(node.read(states.get(node), TIMEOUT)));
+    }
+
+    private TypedNode<Add, Long> start(BalsaNode member) {
+        member.log(new MmapConfig(SEGMENT_BYTES, SEGMENT_BYTES))
+            .raft(raft -> raft.maxCommandBytes(16 << 10).keepLogBytes(0).stateHashEvery(8));
+        return startsLarge ? start(member, new LargeTally()) : start(member, new HashedTally());
+    }
+
+    private TypedNode<Add, Long> start(BalsaNode member, TypedMachine<Add, Long, ? extends Map<String, Long>> machine) {
+        final TypedNode<Add, Long> node = TypedNode.start(member, machine);
+        states.put(node, machine::snapshot);
+        return node;
+    }
+}

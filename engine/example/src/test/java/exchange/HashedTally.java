@@ -1,0 +1,31 @@
+package exchange;
+
+import io.balsa.raft.spi.StateHash;
+import io.balsa.typed.TypedMachine;
+import org.pcollections.TreePMap;
+
+/** Adds a state hash to {@link Tally}. It walks all entries, so it also checks the running hash of a large one. */
+final class HashedTally implements TypedMachine<Tally.Add, Long, TreePMap<String, Long>> {
+    private final Tally tally = new Tally();
+
+    @Override
+    public Long apply(Tally.Add add) {
+        return tally.apply(add);
+    }
+
+    @Override
+    public TreePMap<String, Long> snapshot() {
+        return tally.snapshot();
+    }
+
+    @Override
+    public void restore(TreePMap<String, Long> state) {
+        tally.restore(state);
+    }
+
+    @Override
+    public long stateHash() {
+        return tally.sums.entrySet().stream()
+            .mapToLong(entry -> StateHash.of(StateHash.of(entry.getKey()), entry.getValue())).sum();
+    }
+}
