@@ -151,8 +151,11 @@ public interface StateMachine<R extends @Nullable Object> {
     @FunctionalInterface
     interface View {
         /**
-         * Writes the whole state, in the same bytes on every member. The node calls it at most once, on a background
-         * thread.
+         * Writes the whole state. The node calls it at most once, on a background thread.
+         *
+         * <p>Equal states should give equal bytes, so write a hash table in the order of its keys. A new leader can
+         * then resume the transfer of a snapshot, and the test kit relies on it where it compares states by their
+         * bytes. A group is safe with different bytes too: a transfer then starts over, and never mixes two snapshots.
          *
          * @param out a buffered stream, which is throttled to leave disk bandwidth for the log
          */

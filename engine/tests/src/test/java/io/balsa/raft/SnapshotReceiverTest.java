@@ -1,9 +1,11 @@
 package io.balsa.raft;
 
+import static org.junit.jupiter.api.Assertions.assertArrayEquals;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.SplittableRandom;
@@ -20,6 +22,8 @@ import org.agrona.concurrent.UnsafeBuffer;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.DisplayName;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 /** Node 1 of three, and what nodes 2 and 3 send it of snapshots, in any order that networks and elections allow. */
 class SnapshotReceiverTest {
@@ -68,7 +72,17 @@ class SnapshotReceiverTest {
 
     /** The state after so many entries, of this term, as some member wrote it down. */
     private Snapshot snapshotOf(int entries, long term) {
-        final Ledger other = new Ledger(0);
+        return snapshotOf(entries, term, new Ledger(0));
+    }
+
+    /** Saves entry 10 in place of its former snapshot, with the same state hash and length, and other bytes. */
+    private Snapshot snapshotFilledWith(int fill) {
+        final Ledger other = new Ledger(1_000);
+        other.fillWith(fill);
+        return snapshotOf(10, 1, other);
+    }
+
+    private Snapshot snapshotOf(int entries, long term, Ledger other) {
         for (long index = 1; index <= entries; index++) {
             other.apply(index, term, new UnsafeBuffer(), 0, 0);
         }
@@ -145,6 +159,33 @@ class SnapshotReceiverTest {
         cycle();
         sendAll(2, 1, newer, 100);
         assertEquals(20, node.status().appliedIndex());
+    }
+
+    /** The second snapshot is a new leader's, or one that the same leader wrote again. */
+    @ParameterizedTest
+    @CsvSource({"3, 2, false", "3, 2, true", "2, 1, false", "2, 1, true"})
+    void twoSnapshotsOfOneEntryAreNeverMixed(int sender, long term, boolean diskIsSlow) throws IOException {
+        final Snapshot first = snapshotFilledWith(1);
+        ask(2, 1, first);
+        cycle();
+        if (diskIsSlow) {
+            offLoop.hold(); // the first part then waits in a write, and the second behind it
+        }
+        send(2, 1, first, 0, 300);
+        send(2, 1, first, 300, 300);
+        final Snapshot second = snapshotFilledWith(2);
+        assertEquals(first.length(), second.length());
+        send(sender, term, second, 600, 100); // it would fit behind them
+        offLoop.release();
+        cycle();
+        cycle();
+        said.clear();
+        ask(sender, term, second);
+        answered(sender + ": SnapshotResult term=" + term + " last=10 wants 0");
+
+        sendAll(sender, term, second, 0);
+        assertEquals(1, ledger.restored);
+        assertArrayEquals(elsewhere.open(second).readAllBytes(), storage.snapshots.open(second).readAllBytes());
     }
 
     @Test

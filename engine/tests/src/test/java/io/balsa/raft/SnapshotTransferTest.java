@@ -1,6 +1,7 @@
 package io.balsa.raft;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertNotEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import java.io.IOException;
@@ -10,6 +11,7 @@ import java.util.concurrent.CompletableFuture;
 
 import io.balsa.raft.core.Role;
 import io.balsa.raft.internal.snapshot.SnapshotSender;
+import io.balsa.raft.spi.SnapshotStore.Snapshot;
 import io.balsa.raft.spi.Transport;
 import org.junit.jupiter.api.DisplayName;
 import org.junit.jupiter.api.Tag;
@@ -211,6 +213,28 @@ class SnapshotTransferTest {
         assertTrue(sent(2) >= MEGABYTE, "bytes on the wire: " + sent(2));
         assertEquals(1, ledgers.get(2).restored);
         assertEquals(group.snapshots(2).newest(), group.snapshots(3).newest());
+    }
+
+    @Test
+    void aTransferStartsOverUnderALeaderWithOtherBytesForTheSameEntry() {
+        nodeThreeIsBehind(MEGABYTE, 64L << 20);
+        group.runsUntil(() -> group.agent(2).status().appliedIndex() == leader.status().appliedIndex(), "2 is level");
+        ledgers.get(1).fillWith(1);
+        takesSnapshot(1);
+        takesSnapshot(2);
+        final Snapshot first = group.snapshots(1).newest().orElseThrow();
+        final Snapshot second = group.snapshots(2).newest().orElseThrow();
+        assertNotEquals(first, second);
+        assertEquals(new Snapshot(first.index(), first.term(), first.stateHash(), second.contentHash(), first.length()),
+            second, "only their bytes differ");
+        halfOfItIsSent(1);
+        group.runsUntil(() -> group.agent(3).status().snapshots().received() > MEGABYTE / 4, "a part is written");
+        assertTrue(group.snapshots(3).receive(first).position() > 0, "that part is of the same entry");
+
+        nodeThreeHasAll(group.elect(2));
+        assertEquals(second, group.snapshots(3).newest().orElseThrow());
+        assertEquals(1, ledgers.get(2).restored);
+        assertTrue(sent(2) >= MEGABYTE && sent(2) <= MEGABYTE + SLACK, "all of it is sent once, not " + sent(2));
     }
 
     @Test

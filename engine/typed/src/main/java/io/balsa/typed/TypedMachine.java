@@ -36,9 +36,14 @@ public interface TypedMachine<C, R, S> {
 
     /**
      * Returns the state as a value that later commands leave unchanged. Commands wait for this call, and another thread
-     * writes the value later. So keep a large state in persistent collections of immutable values, such as
-     * {@code TreePMap}, and return them as they are. A small state may be copied, into a sorted or linked collection:
-     * {@code Map.copyOf} and {@code Set.copyOf} iterate in an order that differs between JVMs.
+     * writes the value later, possibly during a further call of this method or of {@link #restore}. So keep a large
+     * state in persistent collections of immutable values, such as {@code TreePMap}, and return them as they are. Or
+     * return a read-only view of mutable parts, and copy each part before its next change. A small state may be copied,
+     * into a sorted or linked collection: {@code Map.copyOf} and {@code Set.copyOf} iterate in an order that differs
+     * between JVMs.
+     *
+     * <p>Maps and sets are written in their iteration order. That order may differ between members, as long as no reply
+     * or change depends on it. {@link StateMachine.View#writeTo} says what equal bytes are good for.
      */
     S snapshot();
 
