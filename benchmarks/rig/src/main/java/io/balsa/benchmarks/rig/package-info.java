@@ -71,9 +71,10 @@
  * waiting of those two. It is spared sessions and timeouts, and its replies are eight plain bytes. The column "same
  * work" compares these pairs, and {@code balsa} with {@code jgroups}. {@code jgroupszgc} is {@code jgroupstyped} with
  * generational ZGC.
- * <li>With {@code --keys}, each member of a typed system starts with so many keys in a {@code TreePMap}, and each
- * command updates one at random. Collections are then rare and long, so give an open loop a minute or more, and check
- * the report's count of safepoints.
+ * <li>With {@code --keys}, each member of a typed system starts with a sum for each of so many names, and each command
+ * adds to one at random. {@code --map} says how the sums are kept; each of its names gets its own start of each system,
+ * and all take turns. Snapshots are taken only for {@code --snapshots}. Collections are rare, so give an open loop a
+ * minute or more, and check the report's safepoints.
  * <li>The system {@code batched} is {@code balsa} with the {@code batchInterval} of {@code --batch-ms}. Compare their
  * flushes and p99 with {@code rig --systems balsa,batched --rates 10000}.
  * <li>The system {@code client} calls {@code submitAsync} of one stream, with a client key. After each loop with one

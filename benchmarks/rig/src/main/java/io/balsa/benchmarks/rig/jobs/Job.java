@@ -16,13 +16,15 @@ import io.balsa.harness.Launch;
  * Describes a measuring process.
  *
  * @param title     names it in the lines of progress and failure
+ * @param map       follows the system in the names of its rows; empty unless the run compares several maps
  * @param options   gives the options of its JVM, from its directory in memory
  * @param arguments follow its two directories
  * @param around    wraps its command line, as for a namespace
  * @param ownDisks  whether each member gets an emulated disk
  */
-public record Job(String title, Class<?> main, Contender system, Build build, Function<Path, List<String>> options,
-                  List<String> arguments, UnaryOperator<List<String>> around, boolean ownDisks) {
+public record Job(String title, Class<?> main, Contender system, String map, Build build,
+                  Function<Path, List<String>> options, List<String> arguments, UnaryOperator<List<String>> around,
+                  boolean ownDisks) {
     /** All systems get these besides Balsa's own flags: the heap, and what the peers need. */
     private static final List<String> JVM_OPTIONS = List.of("-Xms1g", "-Xmx1g",
         "--add-opens=java.base/java.lang=ALL-UNNAMED", "--add-opens=java.base/java.util=ALL-UNNAMED",

@@ -131,7 +131,9 @@ final class JobProcess implements AutoCloseable {
 
     /** The first turn has no neighbours, since warm-ups lie between it and those of the others. */
     private Cell cell(String line, String round) {
-        final Cell cell = Cell.parse(line).with("system", job.system() + job.build().suffix());
+        final Cell printed = Cell.parse(line);
+        final Cell cell = printed.with("system",
+            job.system() + job.map() + printed.values().getOrDefault(Cell.SNAPSHOTS, "") + job.build().suffix());
         return waits ? cell.with(Cell.ROUND, round) : cell;
     }
 

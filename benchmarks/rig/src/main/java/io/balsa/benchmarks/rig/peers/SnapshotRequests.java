@@ -1,5 +1,6 @@
 package io.balsa.benchmarks.rig.peers;
 
+import java.nio.file.NoSuchFileException;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -41,6 +42,29 @@ public final class SnapshotRequests {
         }
     }
 
+    /** Waits until each node has taken the two snapshots that warm its code. */
+    public static void awaitFirst(Setting setting) throws InterruptedException {
+        for (int id = 0; id < Subject.NODES; id++) {
+            while (!Files.exists(begun(setting, id))) { // the rig ends a turn that lasts too long
+                requireServed(setting);
+                TimeUnit.MILLISECONDS.sleep(POLL_MS);
+            }
+        }
+    }
+
+    private static Path begun(Setting setting, int id) {
+        return setting.memory().resolve("snapshots-begun-" + id);
+    }
+
+    /** Returns 0 while there is no request. */
+    private static long requestedNs(Setting setting) throws IOException {
+        try {
+            return Files.exists(file(setting)) ? Long.parseLong(Files.readString(file(setting))) : 0;
+        } catch (NoSuchFileException withdrawn) {
+            return 0;
+        }
+    }
+
     private static Path failure(Setting setting) {
         return setting.memory().resolve("snapshots-failed");
     }
@@ -55,8 +79,9 @@ public final class SnapshotRequests {
             try {
                 while (true) {
                     TimeUnit.MILLISECONDS.sleep(POLL_MS);
-                    if (Files.exists(file(setting))) {
-                        serve(id, file(setting), new Board(setting), node);
+                    final long everyNs = requestedNs(setting);
+                    if (everyNs > 0) {
+                        serve(id, setting, everyNs, node);
                     }
                 }
             } catch (Exception e) {
@@ -70,12 +95,13 @@ public final class SnapshotRequests {
      * Takes two snapshots at once, while the load settles: they warm the code and drop the log of the closed loops,
      * which SOFAJRaft keeps until the second. Then the nodes alternate, by the clock of the board.
      */
-    private static void serve(int id, Path request, Board board, Node node) throws Exception {
-        final long everyNs = Long.parseLong(Files.readString(request));
+    private static void serve(int id, Setting setting, long everyNs, Node node) throws Exception {
+        final Board board = new Board(setting);
         node.snapshot();
         TimeUnit.NANOSECONDS.sleep(everyNs / 20);
         node.snapshot();
-        for (long dueNs = dueAfter(board.clockNs(System.nanoTime()), id, everyNs); Files.exists(request);) {
+        Files.createDirectories(begun(setting, id));
+        for (long dueNs = dueAfter(board.clockNs(System.nanoTime()), id, everyNs); requestedNs(setting) == everyNs;) {
             final long leftNs = dueNs - board.clockNs(System.nanoTime());
             if (leftNs > everyNs) { // the clock was set back
                 dueNs -= everyNs;

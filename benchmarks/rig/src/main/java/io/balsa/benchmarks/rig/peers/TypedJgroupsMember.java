@@ -31,7 +31,7 @@ final class TypedJgroupsMember implements Member {
     }
 
     static byte[] encode(Command command) {
-        return COMMANDS.encode(TypedMap.put(command));
+        return COMMANDS.encode(TypedMap.change(command));
     }
 
     @Override

@@ -8,13 +8,14 @@ import java.util.function.LongConsumer;
 
 import io.balsa.benchmarks.rig.load.Command;
 import io.balsa.typed.TypedMachine;
-import org.pcollections.TreePMap;
 
 /** Keeps the replicated map of all typed rows, so that Balsa and its peer do the same work. */
 final class TypedMap implements TypedMachine<TypedMap.Change, Long, TypedMap.State> {
-    /** With {@code --keys} this is a persistent map, which a snapshot need not copy. */
-    private Map<Long, String> values;
     private final LongConsumer applied;
+    private final KeySpace space;
+    private Map<Long, String> values = new TreeMap<>();
+    /** Takes the place of {@code values} with {@code --keys}. */
+    private Sums sums;
     private long count;
 
     TypedMap() {
@@ -28,7 +29,8 @@ final class TypedMap implements TypedMachine<TypedMap.Change, Long, TypedMap.Sta
 
     TypedMap(LongConsumer applied, KeySpace space) {
         this.applied = applied;
-        values = space.keys() == 0 ? new TreeMap<>() : space.filled();
+        this.space = space;
+        sums = space.filled();
     }
 
     sealed interface Change {}
@@ -36,37 +38,45 @@ final class TypedMap implements TypedMachine<TypedMap.Change, Long, TypedMap.Sta
     /** Carries as many bytes as the other systems' commands, before it is encoded. */
     record Put(long key, String value) implements Change {}
 
-    record State(Map<Long, String> values, long count) {}
+    /** Adds to a sum. The {@code memo} brings the command to that length too, and is not stored. */
+    record Add(String name, long amount, String memo) implements Change {}
 
-    static Put put(Command command) {
+    record State(Map<Long, String> values, Map<String, Long> sums, long count) {}
+
+    static Change change(Command command) {
+        if (KeySpace.OF_THIS_JVM.keys() == 0) {
+            return new Put(command.key(), textAfter(Long.BYTES, command));
+        }
+        final String name = KeySpace.OF_THIS_JVM.anyName(ThreadLocalRandom.current());
+        return new Add(name, 1, textAfter(Long.BYTES + name.length(), command));
+    }
+
+    private static String textAfter(int skipped, Command command) {
         final byte[] bytes = command.bytes();
-        final String value = new String(bytes, Long.BYTES, bytes.length - Long.BYTES, StandardCharsets.ISO_8859_1);
-        return new Put(KeySpace.OF_THIS_JVM.keyFor(command, ThreadLocalRandom.current()), value);
+        final int from = Math.min(skipped, bytes.length);
+        return new String(bytes, from, bytes.length - from, StandardCharsets.ISO_8859_1);
     }
 
     @Override
     public Long apply(Change change) {
-        return switch (change) {
-            case Put put -> {
-                if (values instanceof TreePMap<Long, String> persistent) {
-                    values = persistent.plus(put.key(), put.value());
-                } else {
-                    values.put(put.key(), put.value());
-                }
-                applied.accept(++count);
-                yield count;
-            }
-        };
+        switch (change) {
+            case Put put -> values.put(put.key(), put.value());
+            case Add add -> sums.add(add.name(), add.amount());
+        }
+        applied.accept(++count);
+        return count;
     }
 
     @Override
     public State snapshot() {
-        return new State(values instanceof TreePMap ? values : new TreeMap<>(values), count);
+        return new State(new TreeMap<>(values), sums.freeze(), count);
     }
 
     @Override
     public void restore(State state) {
-        values = values instanceof TreePMap ? TreePMap.from(state.values()) : new TreeMap<>(state.values());
+        values = new TreeMap<>(state.values());
+        sums = space.empty();
+        state.sums().forEach(sums::add);
         count = state.count();
         applied.accept(count);
     }

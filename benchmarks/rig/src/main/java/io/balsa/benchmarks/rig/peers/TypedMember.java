@@ -28,7 +28,12 @@ public final class TypedMember implements Member {
     private Optional<CommandStream<Change, Long>> stream = Optional.empty();
 
     TypedMember(int id, Setting setting, Answers answers, boolean streams, MmapConfig log) {
-        this(BalsaMember.described(id, setting, false, log, raft -> {}), setting.counter(id), answers, streams);
+        this(BalsaMember.described(id, setting, false, log, raft -> {
+            // The peer writes a large state only when it is asked to.
+            if (KeySpace.OF_THIS_JVM.keys() > 0) {
+                raft.snapshotEveryBytes(0);
+            }
+        }), setting.counter(id), answers, streams);
     }
 
     public TypedMember(BalsaNode member, LongConsumer applied, Answers answers, boolean streams) {
@@ -45,7 +50,7 @@ public final class TypedMember implements Member {
     @Override
     public boolean propose(int slot, Command command) {
         if (streams) {
-            ClientSubject.tell(answers, slot, stream().submitAsync(TypedMap.put(command), TIMEOUT));
+            ClientSubject.tell(answers, slot, stream().submitAsync(TypedMap.change(command), TIMEOUT));
         } else {
             BlockingCallers.onOwnThread(() -> submit(command), answers, slot);
         }
@@ -65,7 +70,7 @@ public final class TypedMember implements Member {
     }
 
     private void submit(Command command) {
-        node.submit(TypedMap.put(command), TIMEOUT).orElseThrow();
+        node.submit(TypedMap.change(command), TIMEOUT).orElseThrow();
     }
 
     @Override

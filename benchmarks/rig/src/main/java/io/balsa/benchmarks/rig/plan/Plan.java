@@ -1,5 +1,6 @@
 package io.balsa.benchmarks.rig.plan;
 
+import io.balsa.benchmarks.rig.peers.MapKind;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
@@ -30,7 +31,7 @@ import org.agrona.SystemUtil;
  * @param warmCapNs   the time after which a warm-up ends although the system is not steady; likewise
  * @param measureNs   how long each figure is measured
  * @param rateNs      how long each open loop is measured, in all its turns together
- * @param snapshotNs  the time between the snapshots of a node in an open loop; 0: none are asked for
+ * @param snapshotsNs the times between the snapshots of a node, each for its own open loops; 0: none are asked for
  * @param trimNs      the same for all writes, with the log dropped behind each snapshot; 0: the logs may grow
  * @param from        the files of earlier runs, which are reported together instead of measuring
  * @param dir         where the nodes' data goes
@@ -44,13 +45,14 @@ import org.agrona.SystemUtil;
  * @param syscalls    whether a further turn of each closed loop counts system calls
  * @param emulations  what is emulated while the writes are measured, one after the other; all have the same disks
  * @param keys        the size of the typed systems' state, which is updated at random; 0: the small map of all systems
+ * @param maps        how that state is kept; each gets its own start of each system
  */
 public record Plan(List<Contender> systems, List<Integer> outstanding, List<Integer> sizes, List<Layout> layouts,
                    List<Boolean> durable, List<Integer> rates, boolean reads, boolean writesOnly, int kills,
                    List<Contender> killed, boolean shortTimeouts, int repeats, int rounds, long warmNs, long warmCapNs,
-                   long measureNs, long rateNs, long snapshotNs, long trimNs, List<Path> from, Path dir, Path out,
-                   List<String> jvmOptions, HostsPlan hosts, int mtu, int retries, long batchNs,
-                   List<Path> baselines, boolean syscalls, List<Emulation> emulations, int keys) {
+                   long measureNs, long rateNs, List<Long> snapshotsNs, long trimNs, List<Path> from, Path dir,
+                   Path out, List<String> jvmOptions, HostsPlan hosts, int mtu, int retries, long batchNs,
+                   List<Path> baselines, boolean syscalls, List<Emulation> emulations, int keys, List<MapKind> maps) {
     /** A sample is distrusted when other processes and the hypervisor together took more. */
     public static final double MAX_FOREIGN_CORES = 0.3;
 

@@ -1,5 +1,6 @@
 package io.balsa.benchmarks.rig.plan;
 
+import io.balsa.benchmarks.rig.peers.MapKind;
 import static io.balsa.benchmarks.rig.plan.OptionParser.require;
 import static io.balsa.benchmarks.rig.plan.OptionParser.requireWithin;
 
@@ -56,10 +57,13 @@ public final class PlanOptions {
     List<Integer> outstanding = List.of(1, 16, 64, 256, 1024);
     @Option(names = "--size", paramLabel = "BYTES", description = "of a command; hosts: of a small value" + DEFAULT)
     List<Integer> sizes = List.of(64, 1024);
-    @Option(names = "--keys", paramLabel = "N", description = "fills a persistent map with so many keys, and updates "
+    @Option(names = "--keys", paramLabel = "N", description = "keeps a sum for each of so many names, and updates "
         + "them at random; for the typed systems (default: typed,jgroupstyped) and one --size (default: 64). A million "
-        + "take about 200 MB in each member, so raise the heap by --jvm")
+        + "take about 120 MB in each member, so raise the heap by --jvm")
     int keys;
+    @Option(names = "--map", paramLabel = "NAME", description = "how each system keeps those sums: persistent; "
+        + "copy-on-write; small (persistent, with only 1,024 of the keys)" + DEFAULT)
+    List<MapKind> maps = List.of(MapKind.PERSISTENT);
     @Option(names = "--rates", paramLabel = "N", description = "operations a second in an open loop of the first size")
     List<Integer> rates = List.of();
     @Option(names = "--rate-seconds", paramLabel = "S",
@@ -67,8 +71,9 @@ public final class PlanOptions {
     double rateSeconds;
     @Mixin
     final EmulationOptions emulation = new EmulationOptions();
-    @Option(names = "--snapshots", paramLabel = "S", description = "between the snapshots of a node in an open loop")
-    double snapshotSeconds;
+    @Option(names = "--snapshots", paramLabel = "S", description = "between the snapshots of a node in an open loop; "
+        + "0,10 measures each rate without them and then with them")
+    List<Double> snapshotSeconds = List.of(0.0);
     @Option(names = "--trim", paramLabel = "S",
         description = "the same for all writes, with the log dropped behind each; in one JVM and as processes")
     double trimSeconds;
@@ -175,6 +180,9 @@ public final class PlanOptions {
         for (String name : hosts ? NOT_HOSTS : ONLY_HOSTS) {
             require(!given.hasMatchedOption(name), name + (hosts ? " does not go with" : " needs") + " --layout hosts");
         }
+        require(!given.hasMatchedOption("--map") || (given.hasMatchedOption("--keys") && !maps.isEmpty()),
+            "--map takes a name, and needs --keys");
+        require(warmCap > 0 || snapshotSeconds.size() <= 1, "--warmup-cap 0 takes one time for --snapshots");
         if (hosts) {
             fitToHosts(given, durable);
         } else if (given.hasMatchedOption("--keys")) {
@@ -189,11 +197,13 @@ public final class PlanOptions {
             rateSeconds = rounds * seconds;
         }
         require(rounds > 0, "--rounds takes 1 or more, not " + rounds);
-        require(seconds > 0 && rateSeconds > 0 && snapshotSeconds >= 0,
+        require(seconds > 0 && rateSeconds > 0 && !snapshotSeconds.isEmpty()
+            && snapshotSeconds.stream().allMatch(every -> every >= 0),
             "--seconds, --rate-seconds and --snapshots take a time");
         if (given.hasMatchedOption("--trim")) {
             require(trimSeconds > 0, "--trim takes a time above 0, not " + trimSeconds);
-            require(snapshotSeconds == 0, "--trim takes snapshots in open loops too: leave out --snapshots");
+            require(snapshotSeconds.equals(List.of(0.0)),
+                "--trim takes snapshots in open loops too: leave out --snapshots");
             require(!layouts.contains(Layout.SOCKETS), "--trim needs --layout jvm or processes");
         }
         if (given.hasMatchedOption("--mtu")) {
@@ -208,10 +218,12 @@ public final class PlanOptions {
         final Plan plan = new Plan(systems, outstanding, sizes, layouts, durable, rates,
             OptionParser.is("--reads", reads, "yes", "no"), writesOnly, kills, killed,
             OptionParser.is("--kill-timeouts", killTimeouts, "short", "default"), repeats, rounds, nanos(warm),
-            nanos(warmCap), nanos(seconds), nanos(rateSeconds), nanos(snapshotSeconds), nanos(trimSeconds), from,
+            nanos(warmCap), nanos(seconds), nanos(rateSeconds), 
+            snapshotSeconds.stream().map(PlanOptions::nanos).distinct().toList(), nanos(trimSeconds), from,
             dir.toAbsolutePath(), out.toAbsolutePath(),
             jvmOptions.isBlank() ? List.of() : List.of(jvmOptions.trim().split(" +")), hostsPlan(given), mtu, retries,
-            nanos(batchMs / 1e3), baselines, syscalls, emulation.emulations(given), keys);
+            nanos(batchMs / 1e3), baselines, syscalls, emulation.emulations(given), keys,
+            maps.stream().distinct().toList());
         emulation.requireFit(plan);
         return plan;
     }
@@ -221,7 +233,7 @@ public final class PlanOptions {
         systems = given.hasMatchedOption("--systems") ? systems : List.of(Contender.TYPED, Contender.JGROUPSTYPED);
         sizes = given.hasMatchedOption("--size") ? sizes : List.of(64);
         require(sizes.size() == 1 && !given.hasMatchedOption("--trim"),
-            "--keys takes one --size and no --trim, since commands of other lengths would change the state's size");
+            "--keys takes one --size and no --trim: ask for snapshots by --snapshots");
         require(!layouts.contains(Layout.SOCKETS), "--keys needs --layout jvm or processes");
         for (Contender system : systems) {
             require(system.takesKeys() || system.isFloor(), "--keys is for the typed systems: leave out " + system);

@@ -22,6 +22,8 @@ public record Cell(Map<String, String> values) {
     public static final String ROUND = "round";
     /** Names the file with the latencies of an open loop's turn. */
     public static final String TIMELINE = "timeline";
+    /** Names the {@linkplain RowName#ofSnapshots part of the row's name} that only the measuring process knows. */
+    public static final String SNAPSHOTS = "snapshots";
     /** Names the {@link Emulation#label}, which only emulated figures have. */
     static final String EMULATED = "emulated";
 

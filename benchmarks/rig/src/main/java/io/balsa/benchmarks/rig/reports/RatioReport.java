@@ -7,11 +7,9 @@ import java.util.List;
 import java.util.TreeMap;
 import java.util.stream.Collectors;
 
-import io.balsa.benchmarks.rig.peers.Contender;
-import io.balsa.benchmarks.rig.plan.Build;
 import io.balsa.harness.report.Table;
 
-/** Prints Balsa's ratios to jgroups-raft with the same work, to other builds, and between its log writers. */
+/** Prints Balsa's ratios to jgroups-raft with the same work, to other builds, and between its own variants. */
 public final class RatioReport {
     /** Samples are compared where they agree in all of these. */
     private static final List<String> LOAD =
@@ -34,7 +32,7 @@ public final class RatioReport {
             .collect(Collectors.groupingBy(RatioReport::load, LinkedHashMap::new,
                 Collectors.groupingBy(cell -> cell.values().get("system"), TreeMap::new, Collectors.toList())))
             .forEach((load, systems) -> systems.forEach((one, ours) -> systems.forEach((other, theirs) -> {
-                if (isCompared(one, other)) {
+                if (RowName.parse(one).isComparedWith(RowName.parse(other))) {
                     rows.add(new Row(load, one + " : " + other, new Ratio(ours, theirs)));
                 }
             })));
@@ -59,14 +57,5 @@ public final class RatioReport {
             case "load" -> Math.round(cell.number(name)) + (cell.is("kind", "rate") ? " a second" : " under way");
             default -> cell.values().get(name);
         }).collect(Collectors.joining(", "));
-    }
-
-    private static boolean isCompared(String one, String other) {
-        if ((one.equals(Contender.TYPEDCALLS.toString()) || one.equals(Contender.TYPEDZGC.toString()))
-            && other.equals(Contender.TYPED.toString())) {
-            return true;
-        }
-        return other.startsWith(one + Build.MARK) || Contender.named(one.split(Build.MARK, -1)[0]).counterpart()
-            .filter(peer -> peer.toString().equals(other)).isPresent();
     }
 }

@@ -35,13 +35,13 @@ public final class Report {
     }
 
     /** Holds the figures of one system under one load. */
-    private record Row(Results results, Topic topic, Contender system, String build, int load) {
+    private record Row(Results results, Topic topic, Contender system, String suffix, int load) {
         Row in(Results other) {
-            return new Row(other, topic, system, build, load);
+            return new Row(other, topic, system, suffix, load);
         }
 
         List<Cell> samples() {
-            return results.samples(topic, system + build, load);
+            return results.samples(topic, system + suffix, load);
         }
 
         double[] values(String name) {
@@ -74,7 +74,7 @@ public final class Report {
         }
 
         private String to(Contender peer, String name) {
-            return new Ratio(samples(), results.samples(topic, peer.toString(), load)).of(name);
+            return new Ratio(samples(), results.samples(topic, RowName.parse(system + suffix).of(peer), load)).of(name);
         }
     }
 
@@ -159,7 +159,7 @@ public final class Report {
     }
 
     private static Table<Row> systems() {
-        return new Table<Row>().text("system", row -> row.system().label() + row.build());
+        return new Table<Row>().text("system", row -> row.system().label() + row.suffix());
     }
 
     private static Table<Row> systemAndLoad(Topic topic) {
@@ -207,7 +207,8 @@ public final class Report {
 
     private void printCalls(PrintStream out, Topic topic) {
         final List<Contender> measured = plan.systems().stream().filter(system -> !system.isFloor()
-            && results.any(cell -> topic.covers(cell) && cell.is("system", system))).toList();
+            && results.any(cell -> topic.covers(cell) && RowName.parse(cell.values().get("system")).system()
+                .equals(system.toString()))).toList();
         if (!measured.isEmpty()) {
             out.println(Calls.line(measured, topic.layout(), topic.kind()));
             Results.medianOf(results.values(topic::covers, Trimming.FIGURE))
@@ -262,7 +263,7 @@ public final class Report {
     /** Returns the rows that have the named figure. */
     private List<Row> rows(Topic topic, List<Contender> systems, List<Integer> loads, String name) {
         return loads.stream().flatMap(load -> systems.stream().flatMap(
-            system -> results.builds(system).stream().map(build -> new Row(results, topic, system, build, load))))
+            system -> results.suffixes(system).stream().map(suffix -> new Row(results, topic, system, suffix, load))))
             .filter(row -> row.has(name)).toList();
     }
 

@@ -10,7 +10,6 @@ import java.util.stream.Stream;
 
 import io.balsa.benchmarks.rig.peers.Contender;
 import io.balsa.benchmarks.rig.peers.Layout;
-import io.balsa.benchmarks.rig.plan.Build;
 import io.balsa.benchmarks.rig.plan.Plan;
 import io.balsa.harness.report.Spread;
 
@@ -79,10 +78,10 @@ public record Results(List<Cell> cells) {
             .toList();
     }
 
-    /** Returns the {@link Build#suffix} of this build, and of each other in which the system was measured. */
-    List<String> builds(Contender system) {
-        return Stream.concat(Stream.of(""), cells.stream().map(cell -> cell.values().get("system"))
-            .filter(name -> name.startsWith(system + Build.MARK)).map(name -> name.substring(name.indexOf(Build.MARK))))
+    /** Returns the empty suffix, and the {@link RowName#suffix} of each row of the system. */
+    List<String> suffixes(Contender system) {
+        return Stream.concat(Stream.of(""), cells.stream().map(cell -> RowName.parse(cell.values().get("system")))
+            .filter(name -> name.system().equals(system.toString())).map(RowName::suffix))
             .distinct().sorted().toList();
     }
 

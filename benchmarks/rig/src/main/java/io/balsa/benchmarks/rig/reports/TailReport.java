@@ -23,10 +23,10 @@ record TailReport(Plan plan, Results results, Topic topic, int rate) {
     private static final List<Double> SHOWN_NET = List.of(99.0, 99.9, 99.99);
     private static final int STALLS_SHOWN = 3;
 
-    /** Names a system in one build. */
-    private record Row(Contender contender, String build) {
+    /** Names a system in one of its {@linkplain RowName variants}. */
+    private record Row(Contender contender, String suffix) {
         String label() {
-            return contender.label() + build;
+            return contender.label() + suffix;
         }
 
         boolean isFloor() {
@@ -46,7 +46,7 @@ record TailReport(Plan plan, Results results, Topic topic, int rate) {
     /** Returns the systems that were measured; the floors stand beside those of every layout. */
     private List<Row> systems() {
         final List<Row> measured = plan.systems().stream()
-            .flatMap(system -> results.builds(system).stream().map(build -> new Row(system, build)))
+            .flatMap(system -> results.suffixes(system).stream().map(suffix -> new Row(system, suffix)))
             .filter(system -> values(system, Tails.name(50, false)).length > 0).toList();
         return topic.layout() != Layout.JVM && measured.stream().allMatch(Row::isFloor) ? List.of() : measured;
     }
@@ -127,10 +127,10 @@ record TailReport(Plan plan, Results results, Topic topic, int rate) {
         for (Row system : systems()) {
             for (double at : Tails.PERCENTILES) {
                 final double ms = Math.max(1, median(system, Tails.name(at, net))) / 1e3;
-                if (system.build().isEmpty()) {
+                if (system.suffix().isEmpty()) {
                     chart.percentile(system.contender().colour(), system.label(), at, ms);
                 } else {
-                    chart.percentile(system.contender() + system.build(), at, ms);
+                    chart.percentile(system.contender() + system.suffix(), at, ms);
                 }
             }
         }
@@ -166,6 +166,6 @@ record TailReport(Plan plan, Results results, Topic topic, int rate) {
     private List<Cell> samples(Row system, Cell.Kind kind) {
         final Layout layout = system.isFloor() ? Layout.JVM : topic.layout();
         return results.samples(new Topic(layout, topic.forced(), kind, topic.bytes()),
-            system.contender() + system.build(), rate);
+            system.contender() + system.suffix(), rate);
     }
 }

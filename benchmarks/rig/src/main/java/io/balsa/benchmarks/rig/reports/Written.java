@@ -72,7 +72,7 @@ public final class Written {
         final String name =
             String.format(Locale.ROOT, "%s-%s-%s-%d", prefix(), layout, Plan.durability(forced), bytes);
         final Topic topic = new Topic(layout, forced, Cell.Kind.WRITE, bytes);
-        if (plan.outstanding().size() > 1 && results.any(topic::covers)) {
+        if (plan.outstanding().size() > 1 && plan.maps().size() == 1 && results.any(topic::covers)) {
             files.add(Files.writeString(Path.of(name + ".svg"), chart(topic)));
         }
         for (TailReport tails : TailReport.all(plan, results, new Topic(layout, forced, Cell.Kind.RATE, bytes))) {

@@ -1,5 +1,6 @@
 package io.balsa.benchmarks.rig.scenarios;
 
+import io.balsa.benchmarks.rig.reports.RowName;
 import java.io.IOException;
 import java.util.List;
 import java.util.Locale;
@@ -105,7 +106,9 @@ final class Loads {
             for (Emulation emulation : plan.emulations()) {
                 closedLoops(Cell.Kind.WRITE, bytes, emulation, closedWrites(Command.all(bytes)));
                 if (bytes == plan.sizes().getFirst() && !plan.startsCold()) {
-                    openLoops(emulation);
+                    for (long snapshotNs : plan.snapshotsNs()) {
+                        openLoops(emulation, snapshotNs);
+                    }
                 }
             }
         }
@@ -151,13 +154,13 @@ final class Loads {
         final Caller.Operation write = openWrites();
         for (int rate : plan.rates()) {
             System.out.println(Watch.REQUEST);
-            requestSnapshots(true);
+            requestSnapshots(plan.snapshotsNs().getFirst());
             Measure.print(emulator.during(plan.emulations().getFirst(), 0, () -> openLoop(write, rate, plan.rateNs())));
-            requestSnapshots(false);
+            withdrawSnapshots();
         }
     }
 
-    private void openLoops(Emulation emulation) throws Exception {
+    private void openLoops(Emulation emulation, long snapshotNs) throws Exception {
         final Caller.Operation write = openWrites();
         final long ns = plan.rateNs() / plan.rounds();
         for (int rate : plan.rates()) {
@@ -166,23 +169,31 @@ final class Loads {
                 System.out.println(Watch.REQUEST);
                 if (round == 0) {
                     System.gc(); // moves what the start left behind out of the young generation, as a long life would
-                    requestSnapshots(true);
+                    requestSnapshots(snapshotNs);
+                    if (snapshotNs > 0 && plan.keys() > 0) {
+                        SnapshotRequests.awaitFirst(setting); // a large state takes longer than the load to settle
+                    }
                 }
                 final long settleNs = Plan.rateSettleNs(round == 0 ? plan.rateNs() : ns);
                 Measure.print(leastDisturbed(emulation, round, () -> {
                     caller.openLoop(write, new Timeline(System.nanoTime(), rate, settleNs));
                     sampler.resumeSnapshots();
                     return openLoop(write, rate, ns);
-                }));
+                }).with(Cell.SNAPSHOTS, RowName.ofSnapshots(plan, snapshotNs)));
             }
-            requestSnapshots(false);
+            withdrawSnapshots();
         }
     }
 
-    private void requestSnapshots(boolean wanted) throws IOException {
-        if (plan.snapshotNs() > 0 && wanted) {
-            SnapshotRequests.make(setting, plan.snapshotNs());
-        } else if (plan.snapshotNs() > 0) {
+    private void requestSnapshots(long everyNs) throws IOException {
+        if (everyNs > 0) {
+            SnapshotRequests.make(setting, everyNs);
+        }
+    }
+
+    private void withdrawSnapshots() throws IOException {
+        if (!setting.trims()) {
+            SnapshotRequests.requireServed(setting);
             SnapshotRequests.withdraw(setting);
         }
     }

@@ -1,5 +1,6 @@
 package io.balsa.benchmarks.rig.scenarios;
 
+import io.balsa.benchmarks.rig.reports.RowName;
 import java.io.IOException;
 import java.lang.management.ManagementFactory;
 import java.nio.file.Path;
@@ -189,15 +190,23 @@ public final class Rig {
             "--jvm", pause + ' ' + String.join(" ", plan.jvmOptions()));
     }
 
-    /** Returns a job for each build of a system. The {@code more} options narrow what it measures. */
+    /** Returns a job for each map and build of a system. The {@code more} options narrow what it measures. */
     private List<Job> jobs(Contender system, Layout layout, boolean forced, List<String> more) {
+        if (plan.keys() == 0 || system.isFloor()) {
+            return jobs(system, "", layout, forced, more);
+        }
+        return plan.maps().stream().flatMap(kind -> jobs(system, RowName.ofMap(plan, kind), layout, forced,
+            Launch.of("--map", kind).with(more).words()).stream()).toList();
+    }
+
+    private List<Job> jobs(Contender system, String map, Layout layout, boolean forced, List<String> more) {
         final List<String> arguments =
             Launch.of(Plan.narrowed(args, system, layout, forced)).with("--kills", 0).with(more).words();
         final String title = ", " + layout + ", " + Plan.durability(forced)
             + (more.isEmpty() ? "" : ", " + String.join(" ", more));
         return Build.of(system, plan.baselines()).stream().map(build -> new Job(system + build.suffix() + title,
-            Measure.class, system, build, memory -> jvmOptions(Plan.parse(arguments), memory), arguments, this::around,
-            plan.calm().hasDisks())).toList();
+            Measure.class, system, map, build, memory -> jvmOptions(Plan.parse(arguments), memory), arguments,
+            this::around, plan.calm().hasDisks())).toList();
     }
 
     private static List<String> jvmOptions(Plan narrowed, Path memory) {
@@ -210,7 +219,7 @@ public final class Rig {
             options.add("-D" + Ports.ADDRESS_PROPERTY + '=' + OwnNetwork.ADDRESS);
         }
         if (narrowed.keys() > 0) {
-            options.addAll(new KeySpace(narrowed.keys(), narrowed.sizes().getFirst()).jvmOptions());
+            options.addAll(new KeySpace(narrowed.keys(), narrowed.maps().getFirst()).jvmOptions());
         }
         if (narrowed.kills() == 0) {
             // A heap's first use costs page faults, which no warm-up of a few seconds gets past.

@@ -97,7 +97,7 @@ final class JobRunnerTest {
     }
 
     private static Job job(Contender system, int turns) {
-        return new Job(system.toString(), Clocked.class, system, Build.OWN, memory -> List.of("-Xms16m"),
+        return new Job(system.toString(), Clocked.class, system, "", Build.OWN, memory -> List.of("-Xms16m"),
             List.of(String.valueOf(turns)), command -> command, false);
     }
 }

@@ -46,7 +46,7 @@ public final class GroupsJob {
             for (Contender system : runner.shuffled(systems)) {
                 // Only the builds of one system take turns: a peer's hundreds of threads are never idle.
                 final List<Job> jobs = Build.of(system, plan.baselines()).stream()
-                    .map(build -> new Job(system + build.suffix(), GroupsJob.class, system, build,
+                    .map(build -> new Job(system + build.suffix(), GroupsJob.class, system, "", build,
                         memory -> options, Launch.of(system).with(words).words(),
                         command -> plan.mtu() > 0 ? OwnNetwork.around(command, plan.mtu()) : command, false))
                     .toList();

@@ -1,0 +1,18 @@
+package io.balsa.benchmarks.rig.peers;
+
+import java.util.Locale;
+
+/** Names how a typed system keeps the state of {@code --keys}. */
+public enum MapKind {
+    /** Keeps one {@code TreePMap}. */
+    PERSISTENT,
+    /** Keeps many mutable maps, and copies each at its first write after a snapshot. */
+    COPY_ON_WRITE,
+    /** Keeps only 1,024 of the keys in a {@code TreePMap}, which shows the tail of a small state in the same run. */
+    SMALL;
+
+    @Override
+    public String toString() {
+        return name().toLowerCase(Locale.ROOT).replace('_', '-');
+    }
+}
