@@ -7,8 +7,8 @@ package io.balsa.raft.core;
 public final class Administration {
     /**
      * {@link #change} returns this if the caller should retry in the next cycle. The newest configuration is
-     * uncommitted or joint, this leader has not committed an entry of its term, the log lacks room, or the voters have
-     * yet to answer.
+     * uncommitted or joint, this leader has not committed an entry of its term, the log lacks room, the voters have
+     * yet to answer, or a successor campaigns.
      */
     public static final long NOT_NOW = -2;
     /** {@link #change} returns this if a majority of the present voters or of the future voters is unavailable. */
@@ -41,8 +41,8 @@ public final class Administration {
     }
 
     /**
-     * Returns whether this server leads, has committed an entry of its term and the newest configuration, and is
-     * outside a joint phase.
+     * Returns whether this server leads, has committed an entry of its term and the newest configuration, is
+     * outside a joint phase, and waits for no successor's campaign.
      */
     public boolean mayChange() {
         return state.is(Role.LEADER) && leadership.mayChange();

@@ -228,6 +228,11 @@ final class HandOver {
         return step == Step.DRAINING || step == Step.SENT;
     }
 
+    /** Returns whether the successor was told to campaign. A further entry would cost it this server's vote. */
+    boolean isCalling() {
+        return step == Step.SENT;
+    }
+
     /** Returns the id of the successor, or {@link RaftState#NOBODY} if no transfer is under way. */
     int target() {
         return step == Step.NONE ? RaftState.NOBODY : rows.id(target);

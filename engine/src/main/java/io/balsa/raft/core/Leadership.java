@@ -37,12 +37,12 @@ final class Leadership {
         replication = new LeaderReplication(state, log, peers, electorate, group, effects, settings);
         rounds = new Rounds(rows, peers, electorate, settings.electionTimeoutNs());
         catchUp = new CatchUp(log, rows, peers, settings.electionTimeoutNs());
-        reconfiguration = new Reconfiguration(state, log, rows, peers, electorate, group, rounds, catchUp, effects,
-            settings);
         lease = new Lease(state, log, rows, peers, electorate, group, rounds, effects);
         stalls = new Stalls(state, log, peers, electorate, ownDisk, settings);
         final Successors successors = new Successors(rows, peers, group, stalls);
         handOver = new HandOver(state, log, rows, peers, electorate, successors, catchUp, lease, effects, settings);
+        reconfiguration = new Reconfiguration(state, log, rows, peers, electorate, group, rounds, catchUp, handOver,
+            effects, settings);
         priorities = new Priorities(state, rows, peers, group, successors, catchUp, settings.electionTimeoutNs());
         resignation = new Resignation(stalls, handOver, effects, settings);
     }

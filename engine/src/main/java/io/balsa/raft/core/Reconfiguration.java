@@ -25,6 +25,7 @@ final class Reconfiguration implements Rows.Table {
     private final Group group;
     private final Rounds rounds;
     private final CatchUp catchUp;
+    private final HandOver handOver;
     private final QuorumProbe quorumProbe;
     private final Effects effects;
     private final long timeoutNs;
@@ -44,7 +45,7 @@ final class Reconfiguration implements Rows.Table {
     private boolean hadNoRoom;
 
     Reconfiguration(RaftState state, LogTerms log, Rows rows, Peers peers, Electorate electorate, Group group,
-                    Rounds rounds, CatchUp catchUp, Effects effects, Settings settings) {
+                    Rounds rounds, CatchUp catchUp, HandOver handOver, Effects effects, Settings settings) {
         this.state = state;
         this.log = log;
         this.rows = rows;
@@ -53,6 +54,7 @@ final class Reconfiguration implements Rows.Table {
         this.group = group;
         this.rounds = rounds;
         this.catchUp = catchUp;
+        this.handOver = handOver;
         this.effects = effects;
         timeoutNs = settings.electionTimeoutNs();
         quorumProbe = new QuorumProbe(state, log, rows, peers, rounds, settings);
@@ -97,7 +99,7 @@ final class Reconfiguration implements Rows.Table {
     }
 
     boolean isPossible() {
-        return isNextPossible() && group.newest().outgoing().length == 0;
+        return isNextPossible() && group.newest().outgoing().length == 0 && !handOver.isCalling();
     }
 
     private boolean isNextPossible() {
@@ -158,7 +160,7 @@ final class Reconfiguration implements Rows.Table {
         if (leaving != 0) {
             releaseRemoved(leaving, nowNs);
         }
-        if (!group.isSettled()) {
+        if (!group.isSettled() && !handOver.isCalling()) {
             appendNextStep(group.newest(), nowNs);
         }
         quorumProbe.onTime();

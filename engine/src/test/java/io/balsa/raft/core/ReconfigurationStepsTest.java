@@ -136,7 +136,8 @@ class ReconfigurationStepsTest {
     @DisplayName("a leader that adds itself along with a newcomer waits only for that one")
     void aLeaderDoesNotWaitForItself() {
         final LeadershipFixture leader = new LeadershipFixture(Roster.of(2, 3).to(1, 2, 3, 4));
-        assertVoters(leader.beats(3, 2, 3), 2, 3);
+        // As no voter it first calls a successor, and the change waits until that transfer is given up.
+        assertVoters(leader.beats(3 + (int) (TIMEOUT_NS / HEARTBEAT_NS), 2, 3), 2, 3);
         assertVoters(leader.beats(3, 2, 3, 4), 1, 2, 3, 4);
     }
 

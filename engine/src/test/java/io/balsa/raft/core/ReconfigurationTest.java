@@ -83,6 +83,40 @@ class ReconfigurationTest {
         candidate.hears(grant(4, 2), grant(5, 2)).hasRole(Role.CANDIDATE).hears(grant(2, 2)).hasRole(Role.LEADER);
     }
 
+    @Test
+    @DisplayName("a change waits while a successor campaigns, since its entry would outdate that server's log")
+    void aChangeWaitsWhileASuccessorCampaigns() {
+        final Server leader = calling(leader(), 1);
+        leader.forgets().changesTo(Roster.of(1, 2, 3).with(4)).says("not now");
+        assertEquals(1, leader.core().lastIndex());
+
+        leader.waits(TIMEOUT_MS).changesTo(Roster.of(1, 2, 3).with(4));
+        assertEquals(2, leader.core().lastIndex(), "the transfer was given up");
+    }
+
+    @Test
+    @DisplayName("the next step of a change waits while a successor campaigns")
+    void theNextStepWaitsWhileASuccessorCampaigns() {
+        final Server leader = leader().changesTo(1, 2, 3, 4).persists().hears(ack(2, 2), ack(3, 2)).committed(2);
+        assertEquals(2, withNewcomerClose(calling(leader, 2)).core().lastIndex());
+        assertEquals(3, withNewcomerClose(leader.waits(TIMEOUT_MS)).core().lastIndex(), "the transfer was given up");
+    }
+
+    private static Server calling(Server leader, long lastIndex) {
+        leader.handsOverTo(2);
+        for (int round = 0; round < 2; round++) {
+            leader.waits(1).hears(ack(2, lastIndex), ack(3, lastIndex));
+        }
+        return leader.saysAmongOthers("to 2: campaign now, term 2, last " + lastIndex + "/2");
+    }
+
+    private static Server withNewcomerClose(Server leader) {
+        for (int round = 0; round < 5; round++) {
+            leader.waits(1).hears(ack(2, 2), ack(3, 2), ack(4, 2));
+        }
+        return leader;
+    }
+
     /** Server 1 has removed itself: entry 3 says so, and 2 and 3 decide. */
     private Server removedLeader() {
         final Server leader = leader().changesTo(2, 3).persists().hears(ack(2, 2), ack(3, 2)).committed(2).persists();
