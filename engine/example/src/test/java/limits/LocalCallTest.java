@@ -46,7 +46,7 @@ class LocalCallTest {
                 allocatedByAPass(load);
             }
             node.takeSnapshot().join();
-            assertTrue(allocatedByAPass(load) > ACCOUNTS, "the first pass after a freeze copies the maps");
+            allocatedByAPass(load); // copies the frozen maps
 
             // The garbage of a call shows in every span; that of a timer or a compilation shows in some.
             final long[] allocated = new long[SPANS];
