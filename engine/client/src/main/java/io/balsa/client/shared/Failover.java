@@ -5,6 +5,8 @@ import java.util.Optional;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Supplier;
 
+import org.jspecify.annotations.Nullable;
+
 /**
  * Decides when a request goes to the next member of its {@link SearchOrder}: after a silence or a refusal. It has no
  * thread and no clock, and is for one thread at a time.
@@ -21,7 +23,8 @@ public final class Failover<A> {
 
     private final Supplier<List<A>> members;
     private final long attemptNs;
-    private final SearchOrder<A> order = new SearchOrder<>();
+    /** Null until a second attempt needs it, since most requests are answered at the first. */
+    private @Nullable SearchOrder<A> order;
     private Attempt<A> latest;
     /** Where the next attempt goes; empty while the latest one awaits its answer. */
     private Optional<A> next;
@@ -100,10 +103,17 @@ public final class Failover<A> {
     }
 
     private Optional<A> follow(Optional<A> hint) {
-        return hint.isPresent() && order.tryFollow(latest.member, hint.get()) ? hint : Optional.empty();
+        return hint.isPresent() && order().tryFollow(latest.member, hint.get()) ? hint : Optional.empty();
     }
 
     private A nextInTurn() {
-        return order.after(latest.member, members.get());
+        return order().after(latest.member, members.get());
+    }
+
+    private SearchOrder<A> order() {
+        if (order == null) {
+            order = new SearchOrder<>();
+        }
+        return order;
     }
 }

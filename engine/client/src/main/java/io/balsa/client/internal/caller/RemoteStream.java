@@ -153,7 +153,13 @@ final class RemoteStream<R extends @Nullable Object> implements StreamAgent.Dire
         while (agent.doWork(nowNs) > 0) {
             // a session that has just been taken lets commands go
         }
-        underWay.removeIf(this::cancelIfDone);
+        for (int place = 0; place < underWay.size();) { // removeIf allocates, and each command causes a turn
+            if (cancelIfDone(underWay.get(place))) {
+                underWay.remove(place);
+            } else {
+                place++;
+            }
+        }
         while (!unsent.isEmpty() && underWay.size() < (unsent.size() < MANY_COMMANDS ? FEW_BATCHES : MAX_BATCHES)) {
             sendBatch();
         }
@@ -184,8 +190,9 @@ final class RemoteStream<R extends @Nullable Object> implements StreamAgent.Dire
     /** Sends the first consecutive attempts of {@code unsent} in one request, and discards cancelled ones. */
     @SuppressWarnings("FutureReturnValueIgnored") // the action answers the attempts
     private void sendBatch() {
-        final List<Attempt<R>> attempts = new ArrayList<>();
-        final List<byte[]> commands = new ArrayList<>();
+        final int maxCommands = Math.min(unsent.size(), StreamAgent.WINDOW);
+        final List<Attempt<R>> attempts = new ArrayList<>(maxCommands);
+        final List<byte[]> commands = new ArrayList<>(maxCommands);
         for (int bytes = 0; takesMore(commands.size(), bytes) && !unsent.isEmpty();) {
             final Attempt<R> attempt = unsent.element();
             if (!attempt.isDone) {
