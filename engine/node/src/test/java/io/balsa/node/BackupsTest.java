@@ -37,6 +37,7 @@ import io.balsa.raft.SubmitOutcome;
 import io.balsa.raft.spi.Codec;
 import io.balsa.raft.spi.Durability;
 import io.balsa.raft.spi.LogCorruptException;
+import io.balsa.raft.spi.Membership;
 import io.balsa.raft.spi.RaftException;
 import io.balsa.raft.spi.StateMachine;
 import io.balsa.raft.testkit.MemoryDir;
@@ -315,6 +316,9 @@ final class BackupsTest {
             .clusterId(clusterId).start(counter());
         try (RaftNode<Long> first = start.apply(0); RaftNode<Long> leader = start.apply(1)) {
             assertEquals(1, first.submit(ONE, PATIENCE).orElseThrow());
+            // An entry after TimeoutNow would cost member 1 its election. It then refuses pre-votes for its timeout.
+            Poll.await("the leader has logged both storage ids", () -> first.status().members().membership().members()
+                .stream().noneMatch(one -> one.store() == Membership.ANY_STORE));
             Poll.await("member 1 leads", () -> {
                 first.handOver(OptionalInt.of(1), PATIENCE);
                 return leader.leadership().leads();
