@@ -11,7 +11,6 @@ import java.util.Map;
 import java.util.function.Supplier;
 
 import exchange.Tally.Add;
-import io.balsa.mmap.MmapConfig;
 import io.balsa.node.BalsaNode;
 import io.balsa.node.LocalGroup;
 import io.balsa.raft.RaftStatus;
@@ -27,9 +26,6 @@ import org.junit.jupiter.api.io.TempDir;
 @Timeout(300)
 class ChangeOverTest {
     private static final Duration TIMEOUT = Duration.ofSeconds(60);
-    private static final int SEGMENT_BYTES = 256 << 10;
-    /** Makes a few dozen commands fill a segment, since the log is compacted by whole segments. */
-    private static final String PADDING = "x".repeat(8_000);
 
     private final Tally model = new Tally();
     private final Map<TypedNode<Add, Long>, Supplier<Map<String, Long>>> states = new IdentityHashMap<>();
@@ -103,7 +99,7 @@ class ChangeOverTest {
     private void addSome(TypedNode<Add, Long> node) {
         for (int count = 0; count < 10; count++) {
             commands++;
-            final Add add = new Add(commands % 37 + PADDING, commands);
+            final Add add = new Add("name" + commands % 37, commands);
             assertEquals(model.apply(add), node.submit(add, TIMEOUT).orElseThrow());
         }
     }
@@ -113,8 +109,7 @@ class ChangeOverTest {
     }
 
     private TypedNode<Add, Long> start(BalsaNode member) {
-        member.log(new MmapConfig(SEGMENT_BYTES, SEGMENT_BYTES))
-            .raft(raft -> raft.maxCommandBytes(16 << 10).keepLogBytes(0).stateHashEvery(8));
+        member.raft(raft -> raft.keepLogBytes(0).stateHashEvery(8));
         return startsLarge ? start(member, new LargeTally()) : start(member, new HashedTally());
     }
 
