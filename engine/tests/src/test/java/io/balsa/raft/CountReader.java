@@ -2,7 +2,7 @@ package io.balsa.raft;
 
 import java.util.function.LongConsumer;
 
-/** Answers the sum of two mutable counts, or -1. The manual shows this class. */
+/** Answers the sum of two mutable counts, or -1. */
 final class CountReader implements ReadCompletion {
     private final long[] counts; // the state machine changes them in place
     private final LongConsumer answer;
