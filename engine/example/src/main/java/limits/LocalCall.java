@@ -32,16 +32,21 @@ final class LocalCall implements Completion<Reply>, ReadCompletion {
         this.limits = limits;
     }
 
-    /** Starts a command, which only the leader accepts. */
+    /** Starts a command. At a follower, {@code node.offer} returns {@code ACCEPTED}, and {@code onRejected} follows. */
     void offer(Operation operation, long account, long amount) {
         begin();
-        Command.write(command, operation, account, amount);
-        if (node.offer(command, 0, Command.LENGTH, this) != RaftNode.ACCEPTED) {
-            finish(Reply.REJECTED);
+        boolean accepted = false;
+        try {
+            Command.write(command, operation, account, amount);
+            accepted = node.offer(command, 0, Command.LENGTH, this) == RaftNode.ACCEPTED;
+        } finally {
+            if (!accepted) {
+                finish(Reply.REJECTED); // no completion follows a refusal or an exception
+            }
         }
     }
 
-    /** Starts a linearizable read, which any member accepts. */
+    /** Starts a linearizable read, which a follower serves too. */
     void offerRead(long account) {
         begin();
         readAccount = account;

@@ -30,9 +30,10 @@ import org.junit.jupiter.api.io.TempDir;
 @Timeout(300)
 class LocalCallTest {
     private static final ThreadMXBean THREADS = ManagementFactory.getPlatformMXBean(ThreadMXBean.class);
-    private static final int ACCOUNTS = 64;
-    private static final int WARM_UP = 100;
-    private static final int SPANS = 51;
+    /** Gives each span two state hashes, since a member takes one every 1,024 entries. */
+    private static final int ACCOUNTS = 2_048;
+    private static final int WARM_UP = 50;
+    private static final int SPANS = 21;
 
     private final Limits limits = new Limits(ACCOUNTS);
     @TempDir
@@ -43,17 +44,22 @@ class LocalCallTest {
         try (RaftNode<Reply> node = start(limits)) {
             final LocalLoad load = new LocalLoad(node, limits);
             for (int pass = 0; pass < WARM_UP; pass++) {
-                allocatedByAPass(load);
+                assertEquals(ACCOUNTS, load.pass(ACCOUNTS));
             }
             node.takeSnapshot().join();
-            allocatedByAPass(load); // copies the frozen maps
+            // The thread that prepares the log's files allocates as time passes, whatever the calls do.
+            final long[] threads = Thread.getAllStackTraces().keySet().stream()
+                .filter(thread -> thread.getName().startsWith("balsa-0-") && !thread.getName().endsWith("-preparer"))
+                .mapToLong(Thread::threadId).toArray();
+            assertTrue(allocatedByAPass(load, threads) > ACCOUNTS, "the count includes the copies of the frozen maps");
 
-            // The garbage of a call shows in every span; that of a timer or a compilation shows in some.
+            // The garbage of a call or a hash shows in every span; a late compilation shows in few.
             final long[] allocated = new long[SPANS];
             for (int span = 0; span < SPANS; span++) {
-                allocated[span] = allocatedByAPass(load);
+                allocated[span] = allocatedByAPass(load, threads);
             }
-            assertTrue(Arrays.stream(allocated).anyMatch(bytes -> bytes == 0), Arrays.toString(allocated));
+            Arrays.sort(allocated);
+            assertEquals(0, allocated[SPANS / 2], "the median of these bytes: " + Arrays.toString(allocated));
         }
     }
 
@@ -61,6 +67,7 @@ class LocalCallTest {
     void oneCallCarriesCommandsAndReadsUntilItsMemberStops() throws InterruptedException {
         try (RaftNode<Reply> node = start(limits)) {
             final LocalCall call = new LocalCall(node, limits);
+            assertThrows(NullPointerException.class, () -> call.offer(null, 7, 5)); // leaves the call free
             call.offerRead(7);
             assertEquals(Reply.NO_ACCOUNT, call.await());
             call.offer(GRANT, 7, 5);
@@ -84,20 +91,29 @@ class LocalCallTest {
         final CompletableFuture<Reply> held = new CompletableFuture<>();
         try (RaftNode<Reply> node = start((index, term, command, offset, length) -> held.join())) {
             final LocalCall call = new LocalCall(node, limits);
-            call.offer(GRANT, 7, 5);
-            Thread.currentThread().interrupt();
-            assertThrows(InterruptedException.class, call::await);
-            assertThrows(IllegalStateException.class, () -> call.offerRead(7));
-            held.complete(Reply.OK);
+            try {
+                call.offer(GRANT, 7, 5);
+                Thread.currentThread().interrupt();
+                assertThrows(InterruptedException.class, call::await);
+                assertThrows(IllegalStateException.class, () -> call.offerRead(7));
+            } finally {
+                held.complete(Reply.OK); // the member's close waits for apply
+            }
             assertEquals(Reply.OK, call.await());
         }
     }
 
-    /** Counts the bytes of all threads, from the offers to the completions. */
-    private static long allocatedByAPass(LocalLoad load) throws InterruptedException {
-        final long before = THREADS.getTotalThreadAllocatedBytes();
+    /** Counts the bytes of the caller and of the member's threads, from the offers to the completions. */
+    private static long allocatedByAPass(LocalLoad load, long[] memberThreads) throws InterruptedException {
+        final long[] before = THREADS.getThreadAllocatedBytes(memberThreads);
+        final long callerBefore = THREADS.getCurrentThreadAllocatedBytes();
         assertEquals(ACCOUNTS, load.pass(ACCOUNTS));
-        return THREADS.getTotalThreadAllocatedBytes() - before;
+        long bytes = THREADS.getCurrentThreadAllocatedBytes() - callerBefore;
+        final long[] after = THREADS.getThreadAllocatedBytes(memberThreads);
+        for (int i = 0; i < after.length; i++) {
+            bytes += Math.max(0, after[i] - before[i]); // a thread that has ended reports -1
+        }
+        return bytes;
     }
 
     private RaftNode<Reply> start(StateMachine<Reply> machine) {
