@@ -73,8 +73,9 @@
  * generational ZGC.
  * <li>With {@code --keys}, each member of a typed system starts with a sum for each of so many names, and each command
  * adds to one at random. {@code --map} says how the sums are kept; each of its names gets its own start of each system,
- * and all take turns. Snapshots are taken only for {@code --snapshots}. Collections are rare, so give an open loop a
- * minute or more, and check the report's safepoints.
+ * and they take turns as far as the memory allows. Such a run draws only its percentiles. No state keeps a hash.
+ * Snapshots are taken only for {@code --snapshots}, so each member freezes its state when it writes. Collections are
+ * rare, so give an open loop a minute or more, and check the report's safepoints.
  * <li>The system {@code batched} is {@code balsa} with the {@code batchInterval} of {@code --batch-ms}. Compare their
  * flushes and p99 with {@code rig --systems balsa,batched --rates 10000}.
  * <li>The system {@code client} calls {@code submitAsync} of one stream, with a client key. After each loop with one

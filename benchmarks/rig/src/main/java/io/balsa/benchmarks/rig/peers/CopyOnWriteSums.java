@@ -13,8 +13,8 @@ import java.util.stream.Stream;
 import org.agrona.collections.Object2IntHashMap;
 
 /**
- * Keeps the sums in place, with the layout of the manual's {@code LargeTally}. That class lies in a project outside this
- * build, so a change there belongs here too.
+ * Keeps the sums in place, with the layout of the manual's {@code LargeTally}. That class lies in a project outside
+ * this build, so a change there belongs here too.
  */
 final class CopyOnWriteSums implements Sums {
     private static final int PART_BITS = 12;

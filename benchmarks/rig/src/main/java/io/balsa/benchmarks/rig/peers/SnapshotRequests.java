@@ -1,5 +1,6 @@
 package io.balsa.benchmarks.rig.peers;
 
+import java.util.stream.IntStream;
 import java.nio.file.NoSuchFileException;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -27,7 +28,7 @@ public final class SnapshotRequests {
 
     /** Asks each node for a snapshot every {@code ns}, until the request is withdrawn. */
     public static void make(Setting setting, long ns) throws IOException {
-        Files.move(Files.writeString(setting.memory().resolve("request"), String.valueOf(ns)), file(setting),
+        Files.move(Files.writeString(setting.memory().resolve("request"), ns + "@" + System.nanoTime()), file(setting),
             StandardCopyOption.ATOMIC_MOVE);
     }
 
@@ -42,26 +43,23 @@ public final class SnapshotRequests {
         }
     }
 
-    /** Waits until each node has taken the two snapshots that warm its code. */
-    public static void awaitFirst(Setting setting) throws InterruptedException {
-        for (int id = 0; id < Subject.NODES; id++) {
-            while (!Files.exists(begun(setting, id))) { // the rig ends a turn that lasts too long
-                requireServed(setting);
-                TimeUnit.MILLISECONDS.sleep(POLL_MS);
-            }
-        }
+    /** Tells whether each node has taken the two first snapshots of the present request. */
+    public static boolean haveBegun(Setting setting) throws IOException {
+        requireServed(setting);
+        final String request = request(setting);
+        return IntStream.range(0, Subject.NODES).allMatch(id -> Files.exists(begun(setting, id, request)));
     }
 
-    private static Path begun(Setting setting, int id) {
-        return setting.memory().resolve("snapshots-begun-" + id);
+    private static Path begun(Setting setting, int id, String request) {
+        return setting.memory().resolve("snapshots-begun-" + id + '-' + request);
     }
 
-    /** Returns 0 while there is no request. */
-    private static long requestedNs(Setting setting) throws IOException {
+    /** Returns the interval and the time of the request, which tells it from the last one; empty if there is none. */
+    private static String request(Setting setting) throws IOException {
         try {
-            return Files.exists(file(setting)) ? Long.parseLong(Files.readString(file(setting))) : 0;
+            return Files.exists(file(setting)) ? Files.readString(file(setting)) : "";
         } catch (NoSuchFileException withdrawn) {
-            return 0;
+            return "";
         }
     }
 
@@ -79,9 +77,9 @@ public final class SnapshotRequests {
             try {
                 while (true) {
                     TimeUnit.MILLISECONDS.sleep(POLL_MS);
-                    final long everyNs = requestedNs(setting);
-                    if (everyNs > 0) {
-                        serve(id, setting, everyNs, node);
+                    final String request = request(setting);
+                    if (!request.isEmpty()) {
+                        serve(id, setting, request, node);
                     }
                 }
             } catch (Exception e) {
@@ -95,13 +93,15 @@ public final class SnapshotRequests {
      * Takes two snapshots at once, while the load settles: they warm the code and drop the log of the closed loops,
      * which SOFAJRaft keeps until the second. Then the nodes alternate, by the clock of the board.
      */
-    private static void serve(int id, Setting setting, long everyNs, Node node) throws Exception {
+    private static void serve(int id, Setting setting, String request, Node node) throws Exception {
+        final long everyNs = Long.parseLong(request.substring(0, request.indexOf('@')));
         final Board board = new Board(setting);
         node.snapshot();
         TimeUnit.NANOSECONDS.sleep(everyNs / 20);
         node.snapshot();
-        Files.createDirectories(begun(setting, id));
-        for (long dueNs = dueAfter(board.clockNs(System.nanoTime()), id, everyNs); requestedNs(setting) == everyNs;) {
+        Files.createDirectories(begun(setting, id, request));
+        long dueNs = dueAfter(board.clockNs(System.nanoTime()), id, everyNs);
+        while (request(setting).equals(request)) {
             final long leftNs = dueNs - board.clockNs(System.nanoTime());
             if (leftNs > everyNs) { // the clock was set back
                 dueNs -= everyNs;

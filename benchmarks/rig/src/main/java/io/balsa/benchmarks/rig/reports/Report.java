@@ -65,16 +65,25 @@ public final class Report {
         }
 
         String toLeastPeer(String name) {
-            return toPeerWith(name, results.leastOfPeers(topic, load, name));
+            return peersBy(name).stream().findFirst().map(peer -> to(peer, name)).orElse("");
         }
 
-        String toPeerWith(String name, OptionalDouble median) {
-            return Results.peers(topic).filter(peer -> results.medianOf(topic, peer, load, name).equals(median))
-                .findFirst().map(peer -> to(peer, name)).orElse("");
+        String toGreatestPeer(String name) {
+            return peersBy(name).reversed().stream().findFirst().map(peer -> to(peer, name)).orElse("");
+        }
+
+        private List<Contender> peersBy(String name) {
+            return results.peersBy(topic, work(), load, name);
         }
 
         private String to(Contender peer, String name) {
-            return new Ratio(samples(), results.samples(topic, RowName.parse(system + suffix).of(peer), load)).of(name);
+            return new Ratio(samples(), results.samples(topic, peer + work(), load)).of(name);
+        }
+
+        /** Returns the suffix of the peers' rows with the same state and snapshots. */
+        private String work() {
+            final RowName own = RowName.parse(system + suffix);
+            return own.map() + own.snapshots();
         }
     }
 
@@ -174,7 +183,7 @@ public final class Report {
             .text("p50 : floor", row -> ratio(row.values("p50us"), results.floor(topic)))
             .text("p50 : best peer", row -> row.toLeastPeer("p50us"))
             .text("p99 : best peer", row -> row.toLeastPeer("p99us"))
-            .text("ops/s : best peer", row -> row.toPeerWith(RATE, results.mostOfPeers(topic, row.load(), RATE)))
+            .text("ops/s : best peer", row -> row.toGreatestPeer(RATE))
             .text("ops/s : jgroups-raft, same work", Row::toCounterpart)
             .number("cpu us/op", "%.1f", row -> row.spread("cpuUsPerOp").median())
             .text("UDP reads/1,000", row -> row.median(KernelCalls.UDP_READS))

@@ -1,11 +1,12 @@
 package io.balsa.benchmarks.rig.reports;
 
+import java.util.Comparator;
+import java.util.function.Function;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Locale;
 import java.util.OptionalDouble;
 import java.util.function.Predicate;
-import java.util.stream.DoubleStream;
 import java.util.stream.Stream;
 
 import io.balsa.benchmarks.rig.peers.Contender;
@@ -121,19 +122,15 @@ public record Results(List<Cell> cells) {
         return disk.isEmpty() ? disk : OptionalDouble.of(wire.getAsDouble() + disk.getAsDouble());
     }
 
-    OptionalDouble leastOfPeers(Topic topic, int load, String name) {
-        return peers(topic, load, name).min();
+    /** Returns the peers that have a figure in their rows with this suffix, in the order of its medians. */
+    List<Contender> peersBy(Topic topic, String suffix, int load, String name) {
+        final Function<Contender, OptionalDouble> median =
+            peer -> medianOf(new Results(samples(topic, peer + suffix, load)).values(any -> true, name));
+        return peers(topic).filter(peer -> median.apply(peer).isPresent())
+            .sorted(Comparator.comparingDouble(peer -> median.apply(peer).orElseThrow())).toList();
     }
 
-    OptionalDouble mostOfPeers(Topic topic, int load, String name) {
-        return peers(topic, load, name).max();
-    }
-
-    private DoubleStream peers(Topic topic, int load, String name) {
-        return peers(topic).map(peer -> medianOf(topic, peer, load, name)).flatMapToDouble(OptionalDouble::stream);
-    }
-
-    static Stream<Contender> peers(Topic topic) {
+    private static Stream<Contender> peers(Topic topic) {
         return Arrays.stream(Contender.values()).filter(Contender::isPeer)
             .filter(peer -> topic.kind() != Cell.Kind.READ || peer.confirmsReads());
     }

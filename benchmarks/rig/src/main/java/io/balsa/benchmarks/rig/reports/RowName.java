@@ -43,11 +43,6 @@ public record RowName(String system, String map, String snapshots, String build)
         return map + snapshots + build;
     }
 
-    /** Returns the name of the peer's row with the same state and snapshots. */
-    String of(Contender peer) {
-        return peer + map + snapshots;
-    }
-
     /** Tells whether a report gives the ratio of this row to the other. */
     boolean isComparedWith(RowName other) {
         if (!snapshots.equals(other.snapshots)) {

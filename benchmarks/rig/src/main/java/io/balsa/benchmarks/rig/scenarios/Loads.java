@@ -170,8 +170,9 @@ final class Loads {
                 if (round == 0) {
                     System.gc(); // moves what the start left behind out of the young generation, as a long life would
                     requestSnapshots(snapshotNs);
-                    if (snapshotNs > 0 && plan.keys() > 0) {
-                        SnapshotRequests.awaitFirst(setting); // a large state takes longer than the load to settle
+                    // The first snapshots of a large state outlast the settling below.
+                    while (snapshotNs > 0 && plan.keys() > 0 && !SnapshotRequests.haveBegun(setting)) {
+                        caller.closedLoop(write, 1, SETTLE_NS);
                     }
                 }
                 final long settleNs = Plan.rateSettleNs(round == 0 ? plan.rateNs() : ns);

@@ -161,6 +161,10 @@ public final class Rig {
         final List<List<Job>> sets = new ArrayList<>(alone.stream().map(List::of).toList());
         final int most = mostAtOnce(layout);
         for (List<Job> family : families.values()) {
+            if (plan.maps().size() > 1 && family.size() > most) {
+                System.err.printf(Locale.ROOT, "rig: the memory holds %d of these %d groups at once, so some ratios "
+                    + "will lack pairs; lower the heap by --jvm%n", most, family.size());
+            }
             for (int from = 0; from < family.size(); from += most) {
                 sets.add(family.subList(from, Math.min(family.size(), from + most)));
             }

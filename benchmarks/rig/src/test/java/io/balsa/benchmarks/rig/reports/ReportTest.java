@@ -60,9 +60,9 @@ final class ReportTest {
         final Plan plan = Plan.parse(List.of("--size", "64", "--outstanding", "1,64"));
         final Results results = measured(plan);
         assertEquals(160, results.floor(DURABLE).orElseThrow());
-        assertEquals(480, results.leastOfPeers(DURABLE, 1, "p50us").orElseThrow());
-        assertEquals(2_000, results.mostOfPeers(DURABLE, 1, "opsPerSecond").orElseThrow());
-        assertTrue(results.leastOfPeers(DURABLE, 64, "p50us").isEmpty(), "no peer was measured there");
+        assertEquals(List.of(Contender.JGROUPS, Contender.AERON), results.peersBy(DURABLE, "", 1, "p50us"));
+        assertEquals(List.of(Contender.AERON, Contender.JGROUPS), results.peersBy(DURABLE, "", 1, "opsPerSecond"));
+        assertTrue(results.peersBy(DURABLE, "", 64, "p50us").isEmpty(), "no peer was measured there");
 
         final String text = printed(plan, results);
         assertTrue(text.contains(
@@ -195,8 +195,8 @@ final class ReportTest {
             Cell.of(Cell.circumstances(Contender.RATIS, plan, Cell.Kind.READ, 64, 1), Map.of("p50us", 10.0)),
             Cell.of(Cell.circumstances(Contender.JGROUPS, plan, Cell.Kind.READ, 64, 1), Map.of("p50us", 20.0)),
             Cell.of(Cell.circumstances(Contender.SOFAJRAFT, plan, Cell.Kind.READ, 64, 1), Map.of("p50us", 200.0))));
-        assertEquals(200,
-            reads.leastOfPeers(new Topic(Layout.JVM, true, Cell.Kind.READ, 64), 1, "p50us").orElseThrow());
+        assertEquals(List.of(Contender.SOFAJRAFT),
+            reads.peersBy(new Topic(Layout.JVM, true, Cell.Kind.READ, 64), "", 1, "p50us"));
     }
 
     private static String printed(Plan plan, Results results) {
