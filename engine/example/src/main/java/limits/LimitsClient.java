@@ -1,5 +1,6 @@
 package limits;
 
+import java.io.UncheckedIOException;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
@@ -9,6 +10,7 @@ import io.balsa.aeron.ClientKey;
 import io.balsa.client.BalsaClient;
 import io.balsa.raft.CommandStream;
 import io.balsa.raft.Reading;
+import io.balsa.raft.spi.RaftException;
 import limits.Command.Operation;
 
 /** Changes and reads a limit from another process. Unlike a local call, its command is retried and applied once. */
@@ -22,8 +24,17 @@ final class LimitsClient {
             System.err.println("usage: LimitsClient FIRST_PORT KEY_FILE ACCOUNT [GRANT AMOUNT | SPEND AMOUNT | CLOSE]");
             System.exit(2);
         }
+        try {
+            call(args);
+        } catch (IllegalArgumentException | UncheckedIOException | RaftException e) {
+            System.err.println(e.getMessage());
+            System.exit(1);
+        }
+    }
+
+    private static void call(String[] args) {
         final int first = Integer.parseInt(args[0]);
-        final List<String> ports = Stream.of(first, first + 1, first + 2).map(LimitsServer::address).toList();
+        final List<String> ports = Stream.of(0, 1, 2).map(id -> LimitsServer.address(id, first + id)).toList();
         final ClientKey key = ClientKey.read(Path.of(args[1]));
         final long account = Long.parseLong(args[2]);
         try (BalsaClient client = BalsaClient.of(ports).cluster("limits").key(key).open()) {

@@ -1,8 +1,10 @@
 package limits;
 
+import java.io.UncheckedIOException;
 import java.lang.management.ManagementFactory;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
@@ -17,29 +19,40 @@ import io.balsa.raft.ExactlyOnce;
 import io.balsa.raft.RaftConfig;
 import io.balsa.raft.RaftNode;
 import io.balsa.raft.spi.Codec;
+import io.balsa.raft.spi.RaftException;
 
 /** Runs one member with its client port. With {@code -Dlimits.load=N}, the leader makes local calls on N accounts. */
 final class LimitsServer {
     static final Query<Long, Long> LIMIT = new Query<>("limit", Codec.LONG, Codec.LONG);
     static final int MAX_ACCOUNTS = 10_000_000;
 
+    /** The host of each member. Give the members a cluster key before they leave loopback. */
+    private static final List<String> HOSTS = List.of("127.0.0.1", "127.0.0.1", "127.0.0.1");
+
     /** Arguments: id (0 to 2), directory, the first of nine ports, the key list, and {@code new} at the founding. */
     public static void main(String[] args) throws InterruptedException {
-        if (args.length < 4 || !args[0].matches("[012]") || !args[2].matches("\\d{1,5}")) {
+        if (args.length < 4 || !args[0].matches("[012]") || !args[2].matches("\\d{1,5}")
+            || (args.length > 4 && !args[4].equals("new"))) {
             System.err.println("usage: LimitsServer 0|1|2 DIRECTORY FIRST_PORT KEY_LIST [new]");
             System.exit(2);
         }
-        run(args, UnaryOperator.identity());
+        try {
+            run(args, UnaryOperator.identity());
+        } catch (IllegalArgumentException | UncheckedIOException | RaftException e) {
+            System.err.println(e.getMessage());
+            System.exit(1);
+        }
     }
 
     static void run(String[] args, UnaryOperator<RaftConfig.Builder> settings) throws InterruptedException {
         final int id = Integer.parseInt(args[0]);
         final int clients = Integer.parseInt(args[2]); // one port for each member
         final int peers = clients + 3; // two ports for each member
-        final Map<Integer, String> members = Map.of(0, address(peers), 1, address(peers + 2), 2, address(peers + 4));
+        final Map<Integer, String> members =
+            Map.of(0, address(0, peers), 1, address(1, peers + 2), 2, address(2, peers + 4));
         final BalsaNode member = BalsaNode.of(id, members, Path.of(args[1])).cluster("limits")
             .bootstrap(args.length > 4 && args[4].equals("new"))
-            .raft(config -> settings.apply(config).advertise(address(clients + id)));
+            .raft(config -> settings.apply(config).advertise(address(id, clients + id)));
         serve(member, ClientKeys.read(Path.of(args[3]))).ifPresent(failure -> {
             System.err.println(failure);
             System.exit(1);
@@ -66,8 +79,8 @@ final class LimitsServer {
         }
     }
 
-    static String address(int port) {
-        return "127.0.0.1:" + port;
+    static String address(int id, int port) {
+        return HOSTS.get(id) + ':' + port;
     }
 
     private static void passAndReport(LocalLoad load, int accounts) throws InterruptedException {
