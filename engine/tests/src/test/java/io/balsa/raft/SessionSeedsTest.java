@@ -55,6 +55,7 @@ class SessionSeedsTest {
         # seed  | newcomers | fault
         500083  | false     | a member slept on a submission that an idle transport had refused
         601283  | false     | the simulator let a sender sleep when its link widened
+        1000181 | true      | a member slept past the timeout of a submission that waited for a busy transport
         9075575 | true      | the simulator let a second founding meet a member that had yet to restore its snapshot
         """)
     void aSeedThatFoundAFaultHolds(long seed, boolean hasNewcomers, String fault) {

@@ -203,7 +203,15 @@ final class RunSender {
             return Long.MAX_VALUE;
         }
         // The backlog may widen its window in any cycle.
-        return route.isDelivering() && !isHoldingBack ? nowNs + route.roundTripNs() / 4 : nowNs;
+        final long retryNs = route.isDelivering() && !isHoldingBack ? nowNs + route.roundTripNs() / 4 : nowNs;
+        return Math.min(retryNs, nextDeadlineNs());
+    }
+
+    /** Returns when the next entry to send times out and makes way for the others, or {@code Long.MAX_VALUE}. */
+    private long nextDeadlineNs() {
+        final SubmissionRun run = unsent.peek();
+        return run == null || run.isEmpty() || run.header.stream() != null ? Long.MAX_VALUE
+            : run.at(run.next(0)).deadlineNs();
     }
 
     /** Abandons the submissions that are over, and schedules overdue runs again. */
