@@ -75,7 +75,8 @@
  * adds to one at random. {@code --map} says how the sums are kept; each of its names gets its own start of each system,
  * and they take turns as far as the memory allows. Such a run draws only its percentiles. No state keeps a hash.
  * Snapshots are taken only for {@code --snapshots}, so each member freezes its state when it writes. Collections are
- * rare, so give an open loop a minute or more, and check the report's safepoints.
+ * rare, so give an open loop a minute or more, and check the report's safepoints. As processes, the gate and the caller
+ * sleep instead of spinning, which leaves the cores room and adds up to 0.4 ms to a call. {@code --burst} leaves more.
  * <li>The system {@code batched} is {@code balsa} with the {@code batchInterval} of {@code --batch-ms}. Compare their
  * flushes and p99 with {@code rig --systems balsa,batched --rates 10000}.
  * <li>The system {@code client} calls {@code submitAsync} of one stream, with a client key. After each loop with one

@@ -88,6 +88,7 @@ final class RigCommandsTest {
         "--disk-us 0,--disk-us", "--stalls leader,needs --disk-us", "--disk-us 9 --stall-ms 5,needs --stalls",
         "--apply-ms NaN,--apply-ms", "--apply-ms 1 --layout sockets,--layout", "--disk-us 9 --systems etcd,etcd",
         "--kill-timeouts long,--kill-timeouts", "--keys 0,--keys", "--keys 9 --systems ratis,ratis",
+        "--burst 0,--burst", "--burst 10,--rates",
         "--map small,--keys", "--keys 9 --map cow,copy-on-write", "--snapshots -1,--snapshots",
         "--keys 9 --trim 1,--trim", "--keys 9 --layout sockets,--layout", "--keys 9 --layout hosts,--keys",
         "--disk-us 9 --kills 1,--kills", "--disk-us 9 --durability memory,forced", "--apply-ms 2 --rates 500,keep up",

@@ -147,7 +147,9 @@ public final class Caller implements Answers {
             slot.operation = sent;
             slot.startNs = planned.dueNs(sent);
             hand(operation, slot);
-            subject.poll(); // also while the caller is behind, and never waits
+            if (planned.dueNs(sent + 1) != slot.startNs) { // a burst travels together
+                subject.poll(); // also while the caller is behind, and never waits
+            }
         }
         drain();
         final long endNs = System.nanoTime();

@@ -23,16 +23,23 @@ public final class Timeline {
 
     private final long startNs;
     private final int perSecond;
+    private final int burst;
     private final long[] latencies;
 
     /** Plans {@code perSecond} operations a second for {@code ns}, and at least one. */
     public Timeline(long startNs, int perSecond, long ns) {
-        this(startNs, perSecond, new long[Math.max(1, (int) Math.ceil(perSecond * (ns / 1e9)))]);
+        this(startNs, perSecond, 1, ns);
     }
 
-    private Timeline(long startNs, int perSecond, long[] latencies) {
+    /** Plans the same, with {@code burst} operations due at each moment. */
+    public Timeline(long startNs, int perSecond, int burst, long ns) {
+        this(startNs, perSecond, burst, new long[Math.max(1, (int) Math.ceil(perSecond * (ns / 1e9)))]);
+    }
+
+    private Timeline(long startNs, int perSecond, int burst, long[] latencies) {
         this.startNs = startNs;
         this.perSecond = perSecond;
+        this.burst = burst;
         this.latencies = latencies;
     }
 
@@ -48,7 +55,7 @@ public final class Timeline {
             Arrays.sort(each);
             majority[operation] = each[each.length / 2];
         }
-        return new Timeline(first.startNs, first.perSecond, majority);
+        return new Timeline(first.startNs, first.perSecond, first.burst, majority);
     }
 
     public int count() {
@@ -56,12 +63,12 @@ public final class Timeline {
     }
 
     public long dueNs(int operation) {
-        return startNs + (long) (operation * 1e9 / perSecond);
+        return startNs + (long) ((operation - operation % burst) * 1e9 / perSecond);
     }
 
     /** Returns the time for which operations were planned. */
     public Span span() {
-        return new Span(startNs, dueNs(count()));
+        return new Span(startNs, dueNs(count() + burst - 1));
     }
 
     public void answered(int operation, long atNs) {
@@ -131,8 +138,8 @@ public final class Timeline {
 
     /** Writes a new file into this folder, and returns it. */
     public Path writeTo(Path memory) throws IOException {
-        final ByteBuffer bytes = ByteBuffer.allocate(Long.BYTES * (2 + count()));
-        bytes.asLongBuffer().put(startNs).put(perSecond).put(latencies);
+        final ByteBuffer bytes = ByteBuffer.allocate(Long.BYTES * (3 + count()));
+        bytes.asLongBuffer().put(startNs).put(perSecond).put(burst).put(latencies);
         return Files.write(memory.resolve("timeline-" + startNs), bytes.array());
     }
 
@@ -140,8 +147,9 @@ public final class Timeline {
         final ByteBuffer bytes = ByteBuffer.wrap(Files.readAllBytes(file));
         final long startNs = bytes.getLong();
         final int perSecond = (int) bytes.getLong();
+        final int burst = (int) bytes.getLong();
         final long[] latencies = new long[bytes.remaining() / Long.BYTES];
         bytes.asLongBuffer().get(latencies);
-        return new Timeline(startNs, perSecond, latencies);
+        return new Timeline(startNs, perSecond, burst, latencies);
     }
 }

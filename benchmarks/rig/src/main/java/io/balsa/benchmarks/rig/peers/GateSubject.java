@@ -10,11 +10,14 @@ import java.util.concurrent.TimeUnit;
 import io.balsa.benchmarks.rig.load.Answers;
 import io.balsa.benchmarks.rig.load.Command;
 import io.balsa.benchmarks.rig.load.Subject;
+import org.agrona.concurrent.IdleStrategy;
+import org.agrona.concurrent.SleepingIdleStrategy;
 
 /** Three node processes behind their {@link Gate}s; the caller keeps one connection, to the leader. */
 final class GateSubject implements Subject {
     private static final long POLL_NS = TimeUnit.MILLISECONDS.toNanos(2);
     private static final long TIMEOUT_NS = TimeUnit.MILLISECONDS.toNanos(50);
+    private static final long SLEEP_NS = TimeUnit.MICROSECONDS.toNanos(150);
     private static final int SEND_FROM_BYTES = 32 << 10;
 
     private final Nodes nodes;
@@ -71,6 +74,12 @@ final class GateSubject implements Subject {
     @Override
     public boolean isPolled() {
         return true;
+    }
+
+    /** Sleeps between all polls with {@code --keys}, since collectors and snapshots need the cores. */
+    @Override
+    public IdleStrategy polling() {
+        return KeySpace.OF_THIS_JVM.isGiven() ? new SleepingIdleStrategy(SLEEP_NS) : Subject.super.polling();
     }
 
     @Override

@@ -1,9 +1,11 @@
 package io.balsa.benchmarks.rig.peers;
 
 import java.util.List;
+import java.util.function.LongConsumer;
 import java.util.random.RandomGenerator;
 
 import io.balsa.benchmarks.rig.load.Command;
+import io.balsa.typed.TypedMachine;
 
 /**
  * Describes the state that {@code --keys} gives the typed systems. System properties carry it to all their JVMs.
@@ -13,10 +15,6 @@ import io.balsa.benchmarks.rig.load.Command;
 public record KeySpace(int keys, MapKind kind) {
     private static final String KEYS = "rig.keys";
     private static final String KIND = "rig.map";
-    /** Gives all names the same length. */
-    private static final int FIRST_NUMBER = 100_000_000;
-    /** Lies beyond the JDK's cache of boxes, so that each sum of a persistent map is an object from the start. */
-    private static final long FIRST_SUM = 1_000;
 
     static final KeySpace OF_THIS_JVM =
         new KeySpace(Integer.getInteger(KEYS, 0), MapKind.valueOf(System.getProperty(KIND, MapKind.PERSISTENT.name())));
@@ -29,26 +27,17 @@ public record KeySpace(int keys, MapKind kind) {
         return List.of("-D" + KEYS + '=' + keys, "-D" + KIND + '=' + kind.name());
     }
 
-    String anyName(RandomGenerator random) {
-        return name(random.nextInt(keys));
+    /** Tells whether the run has {@code --keys}. */
+    boolean isGiven() {
+        return keys > 0;
     }
 
-    Sums empty() {
-        return switch (kind) {
-            case PERSISTENT, SMALL -> new PersistentSums();
-            case COPY_ON_WRITE -> new CopyOnWriteSums();
-        };
+    long keyFor(Command command, RandomGenerator random) {
+        return isGiven() ? random.nextInt(keys) : command.key();
     }
 
-    Sums filled() {
-        final Sums all = empty();
-        for (int key = 0; key < keys; key++) {
-            all.add(name(key), FIRST_SUM);
-        }
-        return all;
-    }
-
-    private static String name(int key) {
-        return "key" + (FIRST_NUMBER + key);
+    /** Returns a typed member's state machine, which reports each new count of commands to {@code applied}. */
+    TypedMachine<TypedMap.Change, Long, ?> machine(LongConsumer applied) {
+        return isGiven() ? new TypedSums(applied, this) : new TypedMap(applied);
     }
 }

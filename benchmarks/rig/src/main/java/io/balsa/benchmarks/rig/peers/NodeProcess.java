@@ -34,7 +34,7 @@ public final class NodeProcess {
             Thread.ofPlatform().name("control").start(member::serve);
             gate.serve(id, member);
         } else if (contender.hasMembers()) {
-            final Gate gate = new Gate(false);
+            final Gate gate = new Gate(KeySpace.OF_THIS_JVM.isGiven());
             final Member member = contender.member(id, setting, gate);
             SnapshotRequests.follow(id, setting, member::snapshot);
             gate.serve(id, member);

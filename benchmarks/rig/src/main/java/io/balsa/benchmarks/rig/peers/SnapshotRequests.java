@@ -1,12 +1,12 @@
 package io.balsa.benchmarks.rig.peers;
 
-import java.util.stream.IntStream;
-import java.nio.file.NoSuchFileException;
 import java.io.IOException;
 import java.nio.file.Files;
+import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
 import java.util.concurrent.TimeUnit;
+import java.util.stream.IntStream;
 
 import io.balsa.benchmarks.rig.load.Subject;
 

@@ -1,5 +1,7 @@
 package io.balsa.benchmarks.rig.peers;
 
+import java.io.ByteArrayInputStream;
+import java.io.ByteArrayOutputStream;
 import java.io.DataInput;
 import java.io.DataOutput;
 import java.io.IOException;
@@ -13,12 +15,13 @@ import io.balsa.benchmarks.rig.load.BlockingCallers;
 import io.balsa.benchmarks.rig.load.Command;
 import io.balsa.raft.spi.Codec;
 import io.balsa.typed.RecordCodec;
+import io.balsa.typed.TypedMachine;
+import io.balsa.typed.TypedNode;
 import org.jgroups.raft.StateMachine;
 
 /** Gives a node of jgroups-raft the codec, the state machine and the two ways of waiting of {@link TypedMember}. */
 final class TypedJgroupsMember implements Member {
     private static final Codec<TypedMap.Change> COMMANDS = RecordCodec.of(TypedMap.Change.class).exact();
-    private static final Codec<TypedMap.State> STATES = RecordCodec.of(TypedMap.State.class).exact();
 
     private final Answers answers;
     private final JgroupsMember node;
@@ -27,11 +30,11 @@ final class TypedJgroupsMember implements Member {
     TypedJgroupsMember(int id, Setting setting, Answers answers, boolean streams) throws Exception {
         this.answers = answers;
         this.streams = streams;
-        node = new JgroupsMember(id, setting, answers, new Replica(new TypedMap(setting.counter(id))));
+        node = new JgroupsMember(id, setting, answers, new Replica(KeySpace.OF_THIS_JVM.machine(setting.counter(id))));
     }
 
     static byte[] encode(Command command) {
-        return COMMANDS.encode(TypedMap.change(command));
+        return COMMANDS.encode(TypedMap.put(command));
     }
 
     @Override
@@ -68,8 +71,13 @@ final class TypedJgroupsMember implements Member {
         node.close();
     }
 
-    /** Copies a command and encodes a reply only where it must. */
-    record Replica(TypedMap map) implements StateMachine {
+    /** Copies a command and encodes a reply only where it must. {@code stored} has the codec of the state. */
+    record Replica(TypedMachine<TypedMap.Change, Long, ?> map, io.balsa.raft.spi.StateMachine<Long> stored)
+        implements StateMachine {
+        Replica(TypedMachine<TypedMap.Change, Long, ?> map) {
+            this(map, TypedNode.stateMachine(map));
+        }
+
         @Override
         public byte[] apply(byte[] data, int offset, int length, boolean serializeResponse) {
             final byte[] command = length == data.length ? data : Arrays.copyOfRange(data, offset, offset + length);
@@ -79,12 +87,14 @@ final class TypedJgroupsMember implements Member {
 
         @Override
         public void readContentFrom(DataInput in) throws IOException {
-            map.restore(STATES.decode(JgroupsMember.readState(in)));
+            stored.restore(new ByteArrayInputStream(JgroupsMember.readState(in)));
         }
 
         @Override
         public void writeContentTo(DataOutput out) throws IOException {
-            JgroupsMember.writeState(STATES.encode(map.snapshot()), out);
+            final ByteArrayOutputStream state = new ByteArrayOutputStream();
+            stored.freeze().orElseThrow().writeTo(state);
+            JgroupsMember.writeState(state.toByteArray(), out);
         }
     }
 }

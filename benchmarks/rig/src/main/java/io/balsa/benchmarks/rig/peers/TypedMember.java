@@ -30,7 +30,7 @@ public final class TypedMember implements Member {
     TypedMember(int id, Setting setting, Answers answers, boolean streams, MmapConfig log) {
         this(BalsaMember.described(id, setting, false, log, raft -> {
             // The peer writes a large state only when it is asked to.
-            if (KeySpace.OF_THIS_JVM.keys() > 0) {
+            if (KeySpace.OF_THIS_JVM.isGiven()) {
                 raft.snapshotEveryBytes(0);
             }
         }), setting.counter(id), answers, streams);
@@ -39,7 +39,7 @@ public final class TypedMember implements Member {
     public TypedMember(BalsaNode member, LongConsumer applied, Answers answers, boolean streams) {
         this.answers = answers;
         this.streams = streams;
-        node = TypedNode.start(member, new TypedMap(applied));
+        node = TypedNode.start(member, KeySpace.OF_THIS_JVM.machine(applied));
     }
 
     @Override
@@ -50,7 +50,7 @@ public final class TypedMember implements Member {
     @Override
     public boolean propose(int slot, Command command) {
         if (streams) {
-            ClientSubject.tell(answers, slot, stream().submitAsync(TypedMap.change(command), TIMEOUT));
+            ClientSubject.tell(answers, slot, stream().submitAsync(TypedMap.put(command), TIMEOUT));
         } else {
             BlockingCallers.onOwnThread(() -> submit(command), answers, slot);
         }
@@ -70,7 +70,7 @@ public final class TypedMember implements Member {
     }
 
     private void submit(Command command) {
-        node.submit(TypedMap.change(command), TIMEOUT).orElseThrow();
+        node.submit(TypedMap.put(command), TIMEOUT).orElseThrow();
     }
 
     @Override

@@ -1,6 +1,5 @@
 package io.balsa.benchmarks.rig.plan;
 
-import io.balsa.benchmarks.rig.peers.MapKind;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
@@ -9,6 +8,7 @@ import java.util.concurrent.TimeUnit;
 import io.balsa.benchmarks.hosts.Link;
 import io.balsa.benchmarks.rig.peers.Contender;
 import io.balsa.benchmarks.rig.peers.Layout;
+import io.balsa.benchmarks.rig.peers.MapKind;
 import org.agrona.SystemUtil;
 
 /**
@@ -46,13 +46,15 @@ import org.agrona.SystemUtil;
  * @param emulations  what is emulated while the writes are measured, one after the other; all have the same disks
  * @param keys        the size of the typed systems' state, which is updated at random; 0: the small map of all systems
  * @param maps        how that state is kept; each gets its own start of each system
+ * @param burst       how many operations of an open loop are due at the same moment
  */
 public record Plan(List<Contender> systems, List<Integer> outstanding, List<Integer> sizes, List<Layout> layouts,
                    List<Boolean> durable, List<Integer> rates, boolean reads, boolean writesOnly, int kills,
                    List<Contender> killed, boolean shortTimeouts, int repeats, int rounds, long warmNs, long warmCapNs,
                    long measureNs, long rateNs, List<Long> snapshotsNs, long trimNs, List<Path> from, Path dir,
                    Path out, List<String> jvmOptions, HostsPlan hosts, int mtu, int retries, long batchNs,
-                   List<Path> baselines, boolean syscalls, List<Emulation> emulations, int keys, List<MapKind> maps) {
+                   List<Path> baselines, boolean syscalls, List<Emulation> emulations, int keys, List<MapKind> maps,
+                   int burst) {
     /** A sample is distrusted when other processes and the hypervisor together took more. */
     public static final double MAX_FOREIGN_CORES = 0.3;
 

@@ -1,6 +1,5 @@
 package io.balsa.benchmarks.rig.plan;
 
-import io.balsa.benchmarks.rig.peers.MapKind;
 import static io.balsa.benchmarks.rig.plan.OptionParser.require;
 import static io.balsa.benchmarks.rig.plan.OptionParser.requireWithin;
 
@@ -13,6 +12,7 @@ import io.balsa.benchmarks.hosts.Link;
 import io.balsa.benchmarks.rig.load.Timeline;
 import io.balsa.benchmarks.rig.peers.Contender;
 import io.balsa.benchmarks.rig.peers.Layout;
+import io.balsa.benchmarks.rig.peers.MapKind;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.ParseResult;
@@ -66,6 +66,8 @@ public final class PlanOptions {
     List<MapKind> maps = List.of(MapKind.PERSISTENT);
     @Option(names = "--rates", paramLabel = "N", description = "operations a second in an open loop of the first size")
     List<Integer> rates = List.of();
+    @Option(names = "--burst", paramLabel = "N", description = "how many of those are due at the same moment" + DEFAULT)
+    int burst = 1;
     @Option(names = "--rate-seconds", paramLabel = "S",
         description = "for each open loop, which --rounds divides into turns (default: --seconds for each turn)")
     double rateSeconds;
@@ -209,6 +211,9 @@ public final class PlanOptions {
         if (given.hasMatchedOption("--mtu")) {
             requireWithin("--mtu", mtu, 1280, 65_536);
         }
+        requireWithin("--burst", burst, 1, 1024);
+        require(burst == 1 || (!rates.isEmpty() && systems.stream().noneMatch(Contender::isFloor)),
+            "--burst needs --rates, and --systems without the floors");
         requireWithin("--retries", retries, 0, 10);
         require(batchMs > 0 && batchMs <= 50, "--batch-ms takes a time above 0 and up to 50, not " + batchMs);
         for (int rate : rates) {
@@ -218,12 +223,12 @@ public final class PlanOptions {
         final Plan plan = new Plan(systems, outstanding, sizes, layouts, durable, rates,
             OptionParser.is("--reads", reads, "yes", "no"), writesOnly, kills, killed,
             OptionParser.is("--kill-timeouts", killTimeouts, "short", "default"), repeats, rounds, nanos(warm),
-            nanos(warmCap), nanos(seconds), nanos(rateSeconds), 
+            nanos(warmCap), nanos(seconds), nanos(rateSeconds),
             snapshotSeconds.stream().map(PlanOptions::nanos).distinct().toList(), nanos(trimSeconds), from,
             dir.toAbsolutePath(), out.toAbsolutePath(),
             jvmOptions.isBlank() ? List.of() : List.of(jvmOptions.trim().split(" +")), hostsPlan(given), mtu, retries,
             nanos(batchMs / 1e3), baselines, syscalls, emulation.emulations(given), keys,
-            maps.stream().distinct().toList());
+            maps.stream().distinct().toList(), burst);
         emulation.requireFit(plan);
         return plan;
     }

@@ -217,7 +217,8 @@ public final class Report {
     private void printCalls(PrintStream out, Topic topic) {
         final List<Contender> measured = plan.systems().stream().filter(system -> !system.isFloor()
             && results.any(cell -> topic.covers(cell) && RowName.parse(cell.values().get("system")).system()
-                .equals(system.toString()))).toList();
+                .equals(system.toString())))
+            .toList();
         if (!measured.isEmpty()) {
             out.println(Calls.line(measured, topic.layout(), topic.kind()));
             Results.medianOf(results.values(topic::covers, Trimming.FIGURE))

@@ -1,11 +1,11 @@
 package io.balsa.benchmarks.rig.reports;
 
-import java.util.Comparator;
-import java.util.function.Function;
 import java.util.Arrays;
+import java.util.Comparator;
 import java.util.List;
 import java.util.Locale;
 import java.util.OptionalDouble;
+import java.util.function.Function;
 import java.util.function.Predicate;
 import java.util.stream.Stream;
 

@@ -1,6 +1,5 @@
 package io.balsa.benchmarks.rig.scenarios;
 
-import io.balsa.benchmarks.rig.reports.RowName;
 import java.io.IOException;
 import java.util.List;
 import java.util.Locale;
@@ -29,6 +28,7 @@ import io.balsa.benchmarks.rig.plan.Emulation;
 import io.balsa.benchmarks.rig.plan.Plan;
 import io.balsa.benchmarks.rig.reports.Attempts;
 import io.balsa.benchmarks.rig.reports.Cell;
+import io.balsa.benchmarks.rig.reports.RowName;
 import io.balsa.benchmarks.rig.watch.KernelCalls;
 import io.balsa.benchmarks.rig.watch.Machine;
 import io.balsa.benchmarks.rig.watch.Watch;
@@ -177,7 +177,7 @@ final class Loads {
                 }
                 final long settleNs = Plan.rateSettleNs(round == 0 ? plan.rateNs() : ns);
                 Measure.print(leastDisturbed(emulation, round, () -> {
-                    caller.openLoop(write, new Timeline(System.nanoTime(), rate, settleNs));
+                    caller.openLoop(write, new Timeline(System.nanoTime(), rate, plan.burst(), settleNs));
                     sampler.resumeSnapshots();
                     return openLoop(write, rate, ns);
                 }).with(Cell.SNAPSHOTS, RowName.ofSnapshots(plan, snapshotNs)));
@@ -202,7 +202,7 @@ final class Loads {
     private Cell openLoop(Caller.Operation write, int rate, long ns) throws Exception {
         final Machine before = Machine.now();
         final long otherNs = subject.otherCpuNs();
-        final Timeline timeline = new Timeline(System.nanoTime() + Timeline.LEAD_NS, rate, ns);
+        final Timeline timeline = new Timeline(System.nanoTime() + Timeline.LEAD_NS, rate, plan.burst(), ns);
         final int unsent = caller.openLoop(write, timeline);
         final Cell cell =
             Measure.openLoopCell(plan, setting, rate, timeline, unsent, before, subject.otherCpuNs() - otherNs);

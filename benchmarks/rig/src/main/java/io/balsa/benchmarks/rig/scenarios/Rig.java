@@ -1,6 +1,5 @@
 package io.balsa.benchmarks.rig.scenarios;
 
-import io.balsa.benchmarks.rig.reports.RowName;
 import java.io.IOException;
 import java.lang.management.ManagementFactory;
 import java.nio.file.Path;
@@ -30,6 +29,7 @@ import io.balsa.benchmarks.rig.reports.Attempts;
 import io.balsa.benchmarks.rig.reports.Cell;
 import io.balsa.benchmarks.rig.reports.Report;
 import io.balsa.benchmarks.rig.reports.Results;
+import io.balsa.benchmarks.rig.reports.RowName;
 import io.balsa.benchmarks.rig.reports.Surroundings;
 import io.balsa.benchmarks.rig.reports.Written;
 import io.balsa.benchmarks.rig.watch.KernelCalls;

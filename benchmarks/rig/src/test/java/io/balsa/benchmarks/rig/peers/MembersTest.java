@@ -134,8 +134,7 @@ final class MembersTest {
         first.writeContentTo(new DataOutputStream(state));
         final TypedJgroupsMember.Replica second = new TypedJgroupsMember.Replica(new TypedMap());
         second.readContentFrom(new DataInputStream(new ByteArrayInputStream(state.toByteArray())));
-        final TypedMap.Put put = (TypedMap.Put) TypedMap.change(command);
-        assertEquals(new TypedMap.State(Map.of(5L, put.value()), Map.of(), 2), second.map().snapshot());
+        assertEquals(new TypedMap.State(Map.of(5L, TypedMap.put(command).value()), 2), second.map().snapshot());
     }
 
     @Test
