@@ -1,11 +1,9 @@
 /**
  * Assembles and runs a member. This package and those below it are no API: their types are public only for each other.
  *
- * <p>{@code Wiring} builds the parts in steps: {@code Startup} recovers the storage, and each {@code *Parts} class
- * builds one subject. {@code SingleRunner} gives them threads, or {@code PooledNodeRunner} those of a
- * {@code HostRunner}. Begin with {@code DutyCycle}, which is one cycle of the loop.
- * {@link io.balsa.raft.core.RaftCore} decides at every step and does no IO. {@code Inbox} hands it the peers'
- * messages, and {@code NodeEffects} carries out each decision at once.
+ * <p>Begin with {@code DutyCycle}, which is one cycle of the loop. {@link io.balsa.raft.core.RaftCore} decides at every
+ * step and does no IO. {@code Inbox} hands it the peers' messages, and {@code NodeEffects} carries out each decision at
+ * once. "The path of a submit" in {@code docs/design.md} follows one command from its caller to its reply.
  *
  * <p>Only one thread at a time runs the loop, so its state needs no locks.
  *
@@ -14,6 +12,29 @@
  * interrupt flag that the code may have left, and lets nothing that it throws end a thread.
  *
  * <p>There is no {@code module-info} to hide these packages: Aeron, Agrona and Chronicle Queue are automatic modules.
+ *
+ * <h2>The classes of this package</h2>
+ * <table class="striped">
+ * <tr><th>job <th>classes
+ * <tr><td>build a member <td>{@code Wiring} connects {@code PeerParts}, {@code IdentityParts}, {@code CallParts},
+ * {@code SessionParts} and {@code StateParts}
+ * <tr><td>recover <td>{@code Startup} reads the storage; {@code ReplayTrust} decides when a replayed state may go into
+ * a snapshot
+ * <tr><td>give it threads <td>{@code NodeRunner} is the base of {@code SingleRunner} and of {@code PooledNodeRunner},
+ * which runs on a {@code HostRunner}
+ * <tr><td>run a cycle <td>{@code DutyCycle} calls the parts, and {@code HostedCycle} fits it to a host; {@code Inbox}
+ * feeds the core, and {@code NodeEffects} acts for it
+ * <tr><td>time a leader's messages <td>{@code LeaderBatches} and {@code Burst} for entries; {@code CommitNotices} for a
+ * commit that no entry follows
+ * <tr><td>force the log <td>{@code ForceOrder} chooses the thread and the order; {@code LoopForces} forces on the loop
+ * <tr><td>bound memory <td>{@code Resources} holds the sizes; {@code MemberMemory} keeps a member within its host's
+ * budgets
+ * <tr><td>retry a query <td>{@code RetriedRead} repeats it across elections
+ * <tr><td>report <td>{@code NodeReports} and {@code PeerMeters} for status and metrics; {@code Warnings} and
+ * {@code ReplayNotices} for log lines; {@code StartSpace} checks the disk space for the next start
+ * <tr><td>stop <td>{@code StopPreparation} has a {@code StopSnapshot} written, then {@code Drain} awaits the
+ * outstanding commands, and {@code NodeRunner} ends the member; {@code HostStop} stops all members of a host
+ * </table>
  *
  * <h2>Layers</h2>
  * A row uses only the rows beneath it.
