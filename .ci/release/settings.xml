@@ -1,5 +1,5 @@
 <?xml version="1.0" encoding="UTF-8"?>
-<!-- Lets the examples take Balsa from the release in target/repository: see "Release" in CONTRIBUTING.md. -->
+<!-- Lets the examples take Balsa from the release in target/repository: see docs/release.md. -->
 <settings xmlns="http://maven.apache.org/SETTINGS/1.0.0">
   <profiles>
     <profile>

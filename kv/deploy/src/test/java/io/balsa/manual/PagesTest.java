@@ -23,6 +23,8 @@ final class PagesTest {
     private static final List<String> JAVA = Page.sources(".java").stream().map(Page::read).toList();
     private static final List<JavaSource> CODE = JAVA.stream().map(JavaSource::of).toList();
     private static final Pattern OLD_COMMIT = Pattern.compile("f1143fa|98f7ee6|fcb8a45");
+    private static final Set<String> PAGES_ABOUT_THE_CODE = Set.of("docs/design.md", "docs/performance.md",
+        "CONTRIBUTING.md", "docs/harnesses.md", "docs/compatibility.md");
 
     @ParameterizedTest
     @MethodSource(PAGES)
@@ -68,7 +70,7 @@ final class PagesTest {
     @ParameterizedTest
     @MethodSource(PAGES)
     void usersAreNotSentToPackagePages(Page page) {
-        if (!Set.of("docs/design.md", "docs/performance.md", "CONTRIBUTING.md").contains(page.toString())) {
+        if (!PAGES_ABOUT_THE_CODE.contains(page.toString())) {
             assertEquals(List.of(), page.links().stream().filter(link -> link.contains("package-info.java")).toList(),
                 "put what users need into docs/");
         }
