@@ -115,6 +115,15 @@ final class FeeGroup implements AutoCloseable {
         return copy;
     }
 
+    /** Deletes the snapshots of a stopped member. */
+    void deleteSnapshots(int id) throws IOException {
+        try (Stream<Path> files = Files.walk(directory(id))) {
+            for (final Path file : files.filter(any -> any.toString().endsWith(".snapshot")).toList()) {
+                Files.delete(file);
+            }
+        }
+    }
+
     RaftNode<Long> node(int id) {
         return running.get(id).raft();
     }

@@ -183,6 +183,8 @@ class WaysOutTest {
         final Commit rightDatabase = group.database(2).get();
         THREE.forEach(id -> group.database(id).set(Commit.EMPTY));
         for (final int id : PAIR) {
+            // A leader may have written a snapshot for member 2, and would start from it with the same wrong state.
+            group.deleteSnapshots(id);
             assertSays(assertThrows(RaftException.class, () -> group.start(id, RIGHT)).getMessage(), "rebuild(true)");
         }
 
