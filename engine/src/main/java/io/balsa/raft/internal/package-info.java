@@ -31,9 +31,10 @@
  * budgets
  * <tr><td>retry a query <td>{@code RetriedRead} repeats it across elections
  * <tr><td>report <td>{@code NodeReports} and {@code PeerMeters} for status and metrics; {@code Warnings} and
- * {@code ReplayNotices} for log lines; {@code StartSpace} checks the disk space for the next start
- * <tr><td>stop <td>{@code StopPreparation} has a {@code StopSnapshot} written, then {@code Drain} awaits the
- * outstanding commands, and {@code NodeRunner} ends the member; {@code HostStop} stops all members of a host
+ * {@code ReplayNotices} for log lines
+ * <tr><td>stop <td>{@code StopPreparation} has a {@code StopSnapshot} written, if {@code StartSpace} finds room for the
+ * next start; then {@code Drain} awaits the outstanding commands, and {@code NodeRunner} ends the member;
+ * {@code HostStop} stops all members of a host
  * </table>
  *
  * <h2>Layers</h2>
