@@ -4,14 +4,18 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import java.lang.management.ManagementFactory;
 import java.util.Arrays;
+import java.util.function.IntConsumer;
 
 import com.sun.management.ThreadMXBean;
+import io.balsa.raft.spi.StateMachine;
 import org.agrona.concurrent.UnsafeBuffer;
 import org.junit.jupiter.api.DisplayName;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
-/** A committed entry costs no garbage, from the offer to the completion, on all three nodes together. */
+/** A committed entry or a read costs no garbage, from the offer to the completion, on all three nodes together. */
 @Tag("slow")
 class AllocationTest {
     private static final ThreadMXBean THREADS = (ThreadMXBean) ManagementFactory.getThreadMXBean();
@@ -21,27 +25,61 @@ class AllocationTest {
     private static final int MEASURED = 1_000;
     private static final int SPANS = 7;
     private static final Long REPLY = 1L;
+    private static final StateMachine<Long> MACHINE = (index, term, command, offset, length) -> REPLY;
 
-    private final AgentGroup group = new AgentGroup(3, 4 * BATCH, 128, 1 << 20,
-        (index, term, command, offset, length) -> REPLY);
+    private final AgentGroup group = new AgentGroup(3, 4 * BATCH, 128, 1 << 20, MACHINE);
     private final UnsafeBuffer command = new UnsafeBuffer(new byte[100]);
     private final AgentGroup.Answers answers = new AgentGroup.Answers();
+    private int served;
+    private final ReadCompletion reader = new CountReader(new long[2], sum -> {
+        assertEquals(0, sum, "the read was refused");
+        served++;
+    });
 
     @Test
     @DisplayName("0 bytes per committed entry: offer, append, replicate, acknowledge, commit, apply, complete")
     void noGarbagePerCommittedEntry() {
         final RaftAgent<Long> leader = group.elect(1);
-        commit(leader, WARM_UP);
+        final long bytes = medianBytes(batches -> commit(leader, batches));
+        assertEquals(BATCH * (WARM_UP + SPANS * MEASURED), answers.committed);
+        assertEquals(0, bytes, "median bytes for " + BATCH * MEASURED + " entries on three nodes");
+    }
+
+    @ParameterizedTest
+    @ValueSource(ints = {1, 2})
+    void noGarbagePerLinearizableReadAtALeaderOrAFollower(int id) {
+        for (int member = 1; member <= 3; member++) {
+            group.restarts(member, MACHINE, MemoryStorage::foundedToday);
+        }
+        group.elect(1);
+        group.runsFor(500); // the group leaves level 1, at which a follower refuses such reads
+        assertEquals(0, medianBytes(batches -> read(group.agent(id), batches)),
+            "median bytes for " + BATCH * MEASURED + " reads on three nodes");
+    }
+
+    private static long medianBytes(IntConsumer batches) {
+        batches.accept(WARM_UP);
         // Garbage of entries, cycles or heartbeats shows in every span; a late compilation shows in one.
         final long[] allocated = new long[SPANS];
         for (int span = 0; span < SPANS; span++) {
             final long before = THREADS.getCurrentThreadAllocatedBytes();
-            commit(leader, MEASURED);
+            batches.accept(MEASURED);
             allocated[span] = THREADS.getCurrentThreadAllocatedBytes() - before;
         }
         Arrays.sort(allocated);
-        assertEquals(BATCH * (WARM_UP + SPANS * MEASURED), answers.committed);
-        assertEquals(0, allocated[SPANS / 2], "median bytes for " + BATCH * MEASURED + " entries on three nodes");
+        return allocated[SPANS / 2];
+    }
+
+    private void read(RaftAgent<Long> member, int batches) {
+        for (int batch = 0; batch < batches; batch++) {
+            final int wanted = served + BATCH;
+            for (int i = 0; i < BATCH; i++) {
+                assertEquals(RaftNode.ACCEPTED, member.offerRead(Reading.ANYWHERE, reader));
+            }
+            while (served < wanted) {
+                group.cycle();
+            }
+        }
     }
 
     private void commit(RaftAgent<Long> leader, int batches) {
