@@ -69,8 +69,8 @@ public final class LargeTally implements TypedMachine<Tally.Add, Long, Map<Strin
 
     @Override
     public void restore(Map<String, Long> state) {
-        // A view may still hold the old parts. With "false", threads that iterate over one map share no iterator.
-        Arrays.setAll(parts, at -> new Part(new Object2IntHashMap<>(8, 0.65f, ABSENT, false), new long[4]));
+        // A view may still hold the old parts.
+        Arrays.setAll(parts, at -> new Part(new Object2IntHashMap<>(ABSENT), new long[4]));
         sharedSlots.clear();
         sharedSums.clear();
         hash = 0;
@@ -112,7 +112,10 @@ public final class LargeTally implements TypedMachine<Tally.Add, Long, Map<Strin
 
         /** Returns the entries by name, since the order of a hash map depends on its history. */
         Stream<Map.Entry<String, Long>> entries() {
-            return slots.keySet().stream().sorted().map(name -> Map.entry(name, sum(name)));
+            final Stream.Builder<Map.Entry<String, Long>> entries = Stream.builder();
+            // Agrona reuses a map's iterator, so two views would share it.
+            slots.forEachInt((name, slot) -> entries.add(Map.entry(name, sums[slot])));
+            return entries.build().sorted(Map.Entry.comparingByKey());
         }
     }
 
