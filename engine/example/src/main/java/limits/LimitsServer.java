@@ -93,6 +93,6 @@ final class LimitsServer {
 
     private static void stop(ClientPort port, RaftNode<Reply> node) {
         port.close(); // first, so that its clients move on at once
-        node.stop(Duration.ofSeconds(20)); // leaves time for a snapshot of MAX_ACCOUNTS
+        node.stop(Duration.ofSeconds(20)); // the default 5 s are too short for a snapshot of MAX_ACCOUNTS
     }
 }
