@@ -37,6 +37,7 @@ final class CopyOnWriteTable {
 
     CopyOnWriteTable() {
         clear();
+        freeze(); // a JVM's first call links the view's code, for milliseconds in which commands would wait
     }
 
     long get(long key) {
