@@ -121,7 +121,7 @@ final class SharedCommitsTest extends AtLevel2 {
         final int before = cluster.offered.get();
         final List<Integer> batches = run(leader, growth.replace("LONG", LONG) + "; " + repeat(3, "LREM k 1 none"));
         assertEquals(4, cluster.offered.get() - before);
-        assertEquals(List.of(1, 1), batches.subList(batches.size() - 2, batches.size()));
+        assertEquals(List.of(1, 1), batches.subList(Math.max(0, batches.size() - 2), batches.size()));
     }
 
     @Test
