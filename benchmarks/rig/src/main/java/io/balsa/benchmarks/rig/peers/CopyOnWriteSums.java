@@ -14,7 +14,8 @@ import org.agrona.collections.Object2IntHashMap;
 
 /**
  * Keeps the sums in place, with the layout of the manual's {@code LargeTally}. That class lies in a project outside
- * this build, so a change there belongs here too.
+ * this build, so a change of its layout belongs here too. The views differ: this one sorts a part's names and looks up
+ * their sums, where {@code LargeTally} sorts the entries.
  */
 final class CopyOnWriteSums implements Sums {
     private static final int PART_BITS = 12;
