@@ -1,5 +1,6 @@
 package io.balsa.mmap;
 
+import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
@@ -7,13 +8,17 @@ import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.MappedByteBuffer;
 import java.nio.channels.FileChannel;
+import java.nio.file.Files;
 import java.nio.file.Path;
 
 import io.balsa.harness.FullHeap;
 import io.balsa.harness.Jvm;
+import io.balsa.mmap.internal.directory.FileWatch;
 import io.balsa.mmap.internal.directory.LogLength;
 import io.balsa.mmap.internal.disk.ForwardingDisk;
 import io.balsa.mmap.internal.disk.RealDisk;
+import io.balsa.mmap.internal.segment.SegmentTable;
+import io.balsa.mmap.internal.tail.Progress;
 import io.balsa.raft.spi.RaftLog;
 import io.balsa.raft.spi.StorageException;
 import org.junit.jupiter.api.Tag;
@@ -27,6 +32,46 @@ class FullHeapLogTest {
     void anAllocationIsRepeatedAndAForceFailsTheLog(@TempDir Path dir) throws Exception {
         Jvm.withFlags(TrappedDisk.class, "-Xmx24m", "-XX:MaxDirectMemorySize=256m", "-XX:+UseSerialGC", Jvm.QUICK_START)
             .with(dir).run().expect(0);
+    }
+
+    @Test
+    void aLossIsSeenAlthoughTheFirstChecksMetAFullHeap(@TempDir Path dir) throws Exception {
+        Directories.use(Directories.formatted(dir), storage -> {});
+        Jvm.withFlags(StarvedWatch.class, "-Xmx8m", "-XX:+UseSerialGC", "-XX:MarkSweepAlwaysCompactCount=1",
+            Jvm.QUICK_START).with(dir).run().expect(0);
+    }
+
+    /** Checks the files with a little more room each time, so that the heap runs out at each step of a first check. */
+    static final class StarvedWatch {
+        private static final int PIECES = 4096;
+        private static final int PIECE_BYTES = 256;
+
+        public static void main(String[] args) throws IOException {
+            final Path dir = Path.of(args[0]);
+            final SegmentTable segments = new SegmentTable();
+            final FileWatch watch = new FileWatch(dir, segments, null, new Progress(), 0);
+            final Path segment = Files.createFile(dir.resolve("segment"));
+            segments.begin(0, segment);
+            final byte[][] room = new byte[PIECES][PIECE_BYTES];
+            int freed = 0;
+            FullHeap.fill();
+            while (freed < PIECES && !checks(watch)) {
+                room[freed++] = null;
+            }
+            FullHeap.free();
+            assertTrue(freed > 0, "the heap was not full for the first check");
+            assertTrue(watch.checkFiles());
+            Files.delete(segment);
+            assertFalse(watch.checkFiles());
+        }
+
+        private static boolean checks(FileWatch watch) {
+            try {
+                return watch.checkFiles();
+            } catch (RuntimeException | Error e) {
+                return false; // as checkWhenDue does
+            }
+        }
     }
 
     /** Runs out of heap in the preparer's first allocation, and in one force of the writer. */

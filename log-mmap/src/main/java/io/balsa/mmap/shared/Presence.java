@@ -6,9 +6,7 @@ import java.nio.file.LinkOption;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.nio.file.attribute.BasicFileAttributes;
-import java.util.Objects;
 import java.util.Optional;
-import java.util.stream.Stream;
 
 import io.balsa.raft.shared.FileFailures;
 import io.balsa.raft.spi.StorageException;
@@ -36,7 +34,13 @@ public final class Presence {
 
     /** Returns whether a regular file is known to stand where {@code path} needs a folder. */
     public static boolean liesBelowAFile(Path path) {
-        return Stream.iterate(path.getParent(), Objects::nonNull, Path::getParent).anyMatch(Files::isRegularFile);
+        // A stream's lambdas would be linked at the first loss, which may meet a full heap.
+        for (Path folder = path.getParent(); folder != null; folder = folder.getParent()) {
+            if (Files.isRegularFile(folder)) {
+                return true;
+            }
+        }
+        return false;
     }
 
     private static Optional<BasicFileAttributes> attributes(Path file, LinkOption... options) {

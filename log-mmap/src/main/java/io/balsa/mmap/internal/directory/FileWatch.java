@@ -13,7 +13,6 @@ import java.util.NavigableMap;
 import java.util.Optional;
 import java.util.TreeMap;
 import java.util.concurrent.TimeUnit;
-import java.util.function.Function;
 
 import io.balsa.mmap.internal.segment.SegmentFiles;
 import io.balsa.mmap.internal.segment.SegmentTable;
@@ -28,6 +27,9 @@ import io.balsa.mmap.shared.Presence;
  * <p>It watches the directory, the lock, the vote file and the segments that are needed. It reads only their
  * attributes, which takes no descriptor and works on a frozen volume. An error that leaves the answer open counts for
  * nothing. Any thread; the log thread calls it only once it has met a loss.
+ *
+ * <p>{@link #checkFiles} uses no lambda, since a lambda that is first used in a full heap can fail until the JVM
+ * restarts. No loss would be seen again.
  */
 public final class FileWatch {
     private static final long PERIOD_NANOS = TimeUnit.SECONDS.toNanos(1);
@@ -136,16 +138,25 @@ public final class FileWatch {
         if (isLost) {
             return false;
         }
-        fixed.forEach((path, before) -> find(path, before, now -> now.changeSince(before, before.bytes))
-            .ifPresent(what -> lose(path, what)));
+        for (final Map.Entry<Path, Found> file : fixed.entrySet()) {
+            loseIfChanged(file.getKey(), changeOfFixed(file.getKey(), file.getValue()));
+        }
         known.headMap(firstNeeded).clear();
         complete.headMap(firstNeeded).clear();
-        segments.forEachFrom(firstNeeded, this::checkSegment);
+        for (final Map.Entry<Integer, Path> segment : segments.filesFrom(firstNeeded)) {
+            final Optional<String> change = changeOfSegment(segment.getKey(), segment.getValue());
+            if (segment.getKey() >= firstNeeded) { // or the preparer may have freed it meanwhile
+                loseIfChanged(segment.getValue(), change);
+            }
+        }
         return !isLost;
     }
 
     private synchronized void noteNewSegments() {
-        segments.forEachFrom(known.isEmpty() ? firstNeeded : known.lastKey() + 1, this::note);
+        final int first = known.isEmpty() ? firstNeeded : known.lastKey() + 1;
+        for (final Map.Entry<Integer, Path> segment : segments.filesFrom(first)) {
+            note(segment.getKey(), segment.getValue());
+        }
     }
 
     private void note(int segment, Path file) {
@@ -156,41 +167,44 @@ public final class FileWatch {
         }
     }
 
-    private void checkSegment(int segment, Path file) {
-        final boolean isComplete = segments.endOrMost(segment) != Integer.MAX_VALUE;
-        final Optional<String> change = find(file, known.get(segment), now -> {
-            // FUSE, SMB and FAT may renumber a file that nobody has open.
-            final Found last = isComplete ? complete.put(segment, now) : null;
-            if (last != null && now.looksLike(last)) {
-                known.put(segment, now);
-            }
-            final Found before = known.computeIfAbsent(segment, first -> now);
-            // The unused end is cut off once the table has the end, so the table is asked last.
-            return now.changeSince(before, Math.min(before.bytes, segments.endOrMost(segment)));
-        });
-        if (segment >= firstNeeded) { // or the preparer may have freed it meanwhile
-            change.ifPresent(what -> lose(file, what));
-        }
-    }
-
-    /**
-     * Returns what has happened to a file; nothing if it is in place, or the system does not tell. {@code before} is
-     * what the path led to earlier, or null, and only saves work. {@code change} judges a file that exists.
-     */
-    private static Optional<String> find(Path path, Found before, Function<Found, Optional<String>> change) {
+    private static Optional<String> changeOfFixed(Path path, Found before) {
         try {
-            return change.apply(before == null ? Found.at(path) : before.readAgain(path));
-        } catch (NoSuchFileException e) {
-            return Optional.of(GONE);
+            return before.readAgain(path).changeSince(before, before.bytes);
         } catch (IOException e) {
-            return Presence.liesBelowAFile(path) ? Optional.of(GONE) : Optional.empty();
+            return lossShownBy(e, path);
         }
     }
 
-    private void lose(Path path, String what) {
-        progress.poison(path + " " + what + " while this node ran: it stops, since a restart would lack what it has "
-            + "acknowledged; put the files back, or start it with BalsaNode.rebuild(true), so that its peers restore "
-            + "them", null);
+    private Optional<String> changeOfSegment(int segment, Path file) {
+        final boolean isComplete = segments.endOrMost(segment) != Integer.MAX_VALUE;
+        final Found noted = known.get(segment);
+        final Found now;
+        try {
+            now = noted == null ? Found.at(file) : noted.readAgain(file);
+        } catch (IOException e) {
+            return lossShownBy(e, file);
+        }
+        // FUSE, SMB and FAT may renumber a file that nobody has open.
+        final Found last = isComplete ? complete.put(segment, now) : null;
+        final Found before = noted == null || (last != null && now.looksLike(last)) ? now : noted;
+        known.put(segment, before);
+        // The unused end is cut off once the table has the end, so the table is asked last.
+        return now.changeSince(before, Math.min(before.bytes, segments.endOrMost(segment)));
+    }
+
+    /** Returns what has happened to a file whose attributes cannot be read; nothing if the system does not tell. */
+    private static Optional<String> lossShownBy(IOException failure, Path path) {
+        return failure instanceof NoSuchFileException || Presence.liesBelowAFile(path) ? Optional.of(GONE)
+            : Optional.empty();
+    }
+
+    private void loseIfChanged(Path path, Optional<String> change) {
+        if (change.isEmpty()) {
+            return;
+        }
+        progress.poison(path + " " + change.get() + " while this node ran: it stops, since a restart would lack what "
+            + "it has acknowledged; put the files back, or start it with BalsaNode.rebuild(true), so that its peers "
+            + "restore them", null);
         isLost = true; // last: it ends the checks, and there may be no memory for the message
     }
 }

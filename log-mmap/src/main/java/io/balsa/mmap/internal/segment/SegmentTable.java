@@ -1,11 +1,12 @@
 package io.balsa.mmap.internal.segment;
 
 import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.ConcurrentNavigableMap;
 import java.util.concurrent.ConcurrentSkipListMap;
-import java.util.function.BiConsumer;
 
 /**
  * Maps the numbers of a log's segments to their files, and to their {@code end}, the file offset after the last record.
@@ -79,9 +80,16 @@ public final class SegmentTable {
         return found == null || found.end == OPEN ? Integer.MAX_VALUE : found.end;
     }
 
-    /** Visits number and file of this segment and all later ones. */
-    public void forEachFrom(int segment, BiConsumer<Integer, Path> visitor) {
-        segments.tailMap(segment).forEach((number, found) -> visitor.accept(number, found.file));
+    /**
+     * Returns the numbers and files of this segment and all later ones. It uses no lambda, for the reason given in
+     * {@code FileWatch}.
+     */
+    public List<Map.Entry<Integer, Path>> filesFrom(int segment) {
+        final List<Map.Entry<Integer, Path>> files = new ArrayList<>();
+        for (final Map.Entry<Integer, Segment> found : segments.tailMap(segment).entrySet()) {
+            files.add(Map.entry(found.getKey(), found.getValue().file));
+        }
+        return files;
     }
 
     /** Returns what the segments before this one take on the disk, when their unused ends are cut off. */
