@@ -92,6 +92,8 @@ public final class SegmentPreparer implements Runnable {
     private long givenBack;
     /** Whether the last step of {@code tidy} failed, whatever its kind. */
     private boolean tidyFailed;
+    /** Whether the current run of such failures got a warning. A full heap gets none, and must not hide a later one. */
+    private boolean isTidyFailureLogged;
     private volatile boolean stopped;
 
     public SegmentPreparer(Path runDirectory, int segmentBytes, Recovered recovered, SpareSpace disk, ZeroedAhead zeros,
@@ -439,8 +441,10 @@ public final class SegmentPreparer implements Runnable {
             tidyFailed = false;
             return true;
         } catch (IOException | RuntimeException | Error e) {
-            if (!tidyFailed && !ThreadGuard.isFullHeap(e)) {
+            isTidyFailureLogged &= tidyFailed;
+            if (!isTidyFailureLogged && !ThreadGuard.isFullHeap(e)) {
                 warn("the space of compacted entries cannot be freed; it will be tried again", e);
+                isTidyFailureLogged = true;
             }
             tidyFailed = true;
             return false;

@@ -14,10 +14,12 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicLong;
 
 import io.balsa.harness.Poll;
 import io.balsa.mmap.Directories;
+import io.balsa.mmap.LogLines;
 import io.balsa.mmap.MmapConfig;
 import io.balsa.mmap.MmapStorage;
 import io.balsa.mmap.PlainDisk;
@@ -75,6 +77,27 @@ class GivingBackTest {
         }
         assertEquals(List.of(STEP - 4, 2 * STEP - 4), ends.subList(0, 2));
         assertOpensWhole(compacted);
+    }
+
+    @Test
+    @Tag("system")
+    void aFailureThatFollowsAFullHeapIsLoggedOnce() {
+        final AtomicInteger attempts = new AtomicInteger();
+        final KeepingSegments disk = new KeepingSegments() {
+            @Override
+            public void giveBack(Path file, long from, long to) {
+                throw attempts.incrementAndGet() == 1 ? new OutOfMemoryError("Java heap space")
+                    : new BootstrapMethodError("planted");
+            }
+        };
+        try (LogLines warnings = new LogLines(SegmentPreparer.class)) {
+            try (MmapStorage storage = compacted(COMPACTED, disk)) {
+                Directories.pollUntil(storage.log(), "the third attempt", () -> attempts.get() >= 3);
+            }
+            final List<String> lines = warnings.all();
+            assertEquals(1, lines.size(), lines::toString);
+            assertTrue(lines.getFirst().contains("planted"), lines::toString);
+        }
     }
 
     @Test
