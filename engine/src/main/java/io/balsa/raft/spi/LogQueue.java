@@ -19,6 +19,14 @@ final class LogQueue {
     static final int MAX_LINES = 1_000;
     private static final long FLUSH_NS = TimeUnit.SECONDS.toNanos(1);
 
+    /** Reports dropped lines. A lambda that is first used in a full heap could fail every later line. */
+    private record Gap(LongConsumer report, long count) implements Runnable {
+        @Override
+        public void run() {
+            report.accept(count);
+        }
+    }
+
     private final LongConsumer gaps;
     /** Never grows, since a growth that fails loses all lines. The report of a gap takes one more place. */
     private final Queue<Runnable> lines = new ArrayDeque<>(MAX_LINES + 1);
@@ -64,9 +72,8 @@ final class LogQueue {
     }
 
     private void queueGap() {
-        final long count = dropped;
-        if (count > 0) {
-            lines.add(() -> gaps.accept(count));
+        if (dropped > 0) {
+            lines.add(new Gap(gaps, dropped));
             dropped = 0;
         }
     }

@@ -92,9 +92,13 @@ public final class Threads {
 
     /** Runs a task without a result, as {@link #uninterrupted(Supplier)} does. */
     public static void uninterrupted(Runnable task) {
-        uninterrupted(() -> {
-            task.run();
-            return task;
+        // A lambda that is first used in a full heap can fail for good, and this runs after a failed force.
+        uninterrupted(new Supplier<Runnable>() {
+            @Override
+            public Runnable get() {
+                task.run();
+                return task;
+            }
         });
     }
 }

@@ -18,8 +18,8 @@ import io.balsa.raft.spi.Threads;
  * then knows that the disk may also have lost writes which it had reported as durable.
  */
 public final class WatchedDisk extends ForwardingDisk {
-    private final Path dir;
-    private final Disk disk;
+    /** Is made ahead, since a lambda that is first used in a full heap can fail until the JVM restarts. */
+    private final Runnable distrust;
     // Setting the flag needs heap. A lack of it must neither lose the flag nor replace the disk's error.
     @SuppressWarnings("UnnecessaryLambda")
     private final Consumer<Throwable> flag = failure -> flagFailedForce();
@@ -32,8 +32,7 @@ public final class WatchedDisk extends ForwardingDisk {
 
     public WatchedDisk(Path dir, Disk disk) {
         super(disk);
-        this.dir = dir;
-        this.disk = disk;
+        this.distrust = () -> LogLength.distrust(dir, disk);
         HeapReserve.renew();
     }
 
@@ -79,6 +78,6 @@ public final class WatchedDisk extends ForwardingDisk {
     }
 
     private void flagFailedForce() {
-        Threads.uninterrupted(() -> LogLength.distrust(dir, disk));
+        Threads.uninterrupted(distrust);
     }
 }

@@ -168,9 +168,9 @@ public final class SnapshotFiles implements SnapshotStore, AutoCloseable {
             makeFolderAgain();
         }
         if (!wasInPlace && lacksFile) {
+            all.getLast().isMissing = true; // first: there may be no memory for the message
             LOGGER.log(System.Logger.Level.WARNING, all.getLast().file + " was removed, moved or hidden by a mount: "
                 + "this node writes another snapshot if a restart needs one; keep it running until then");
-            all.getLast().isMissing = true;
         }
         wasInPlace = !lacksFolder && !lacksFile;
     }
