@@ -157,7 +157,7 @@ class MixedVersionsIT {
     }
 
     @ParameterizedTest
-    @ValueSource(strings = {"fcb8a450", "25bf9b79", "7d278b01"})
+    @ValueSource(strings = {"fcb8a450", "25bf9b79", "c795d7e9"})
     @DisplayName("former links, also those that connect back, and today's links answer each other")
     void linksAnswerEachOther(String commit) throws Exception {
         assertLinksAnswerEachOther(commit);
@@ -165,7 +165,7 @@ class MixedVersionsIT {
 
     /** Stands apart so that {@code .ci/run} builds only five former versions. */
     @ParameterizedTest
-    @ValueSource(strings = {"5df88623", "b8e52cdb", "e4ef2f68"})
+    @ValueSource(strings = {"5df88623", "b8e52cdb", "e4ef2f68", "7d278b01"})
     void theLinksOfOlderReleasesAnswerToo(String commit) throws Exception {
         assertLinksAnswerEachOther(commit);
     }
@@ -295,17 +295,17 @@ class MixedVersionsIT {
     }
 
     @ParameterizedTest(name = "{0}, with a cluster key: {1}")
-    @CsvSource({"25bf9b79, false", "25bf9b79, true", "7d278b01, false", "7d278b01, true"})
+    @CsvSource({"25bf9b79, false", "25bf9b79, true", "c795d7e9, false", "c795d7e9, true"})
     @DisplayName("releases of level 9 and today's version exchange large values, snapshots, leadership and directories")
     void levelNineServesInOneGroup(String commit, boolean sealed) throws Exception {
         assertServesTogetherAndUpgraded(commit, 9, sealed);
     }
 
-    @ParameterizedTest(name = "with a cluster key: {0}")
-    @ValueSource(booleans = {false, true})
-    @DisplayName("e4ef2f68 and today's version exchange large values, snapshots, leadership and directories")
-    void anOlderReleaseServesInOneGroup(boolean sealed) throws Exception {
-        assertServesTogetherAndUpgraded("e4ef2f68", 9, sealed);
+    @ParameterizedTest(name = "{0}, with a cluster key: {1}")
+    @CsvSource({"e4ef2f68, false", "e4ef2f68, true", "7d278b01, false", "7d278b01, true"})
+    @DisplayName("older releases and today's version exchange large values, snapshots, leadership and directories")
+    void anOlderReleaseServesInOneGroup(String commit, boolean sealed) throws Exception {
+        assertServesTogetherAndUpgraded(commit, 9, sealed);
     }
 
     @ParameterizedTest(name = "with a cluster key: {0}")
@@ -332,7 +332,7 @@ class MixedVersionsIT {
     }
 
     @ParameterizedTest
-    @CsvSource({"5df88623, 8", "b8e52cdb, 8", "25bf9b79, 9", "e4ef2f68, 9", "7d278b01, 9"})
+    @CsvSource({"5df88623, 8", "b8e52cdb, 8", "25bf9b79, 9", "e4ef2f68, 9", "7d278b01, 9", "c795d7e9, 9"})
     @DisplayName("at its level, a release finds all data in directories in which today's version was killed under load")
     void aKilledGroupReturnsToARelease(String commit, int level) throws Exception {
         assertKilledGroupReturns(commit, level);

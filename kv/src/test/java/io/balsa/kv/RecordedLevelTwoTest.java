@@ -29,7 +29,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 /** Opens groups and backups from level 2 on that hold all types, expiries, sessions, users and changed members. */
 @ParameterizedClass
 @CsvSource({"98f7ee6, 2", "fcb8a450, 5", "5df88623, 8", "b8e52cdb, 8", "25bf9b79, 9", "e4ef2f68, 9", "7d278b01, 9",
-    "c795d7e9, 9"})
+    "c795d7e9, 9", "d2ab1c2f, 9"})
 @Tag("system")
 class RecordedLevelTwoTest {
     @Parameter(0)

@@ -24,6 +24,7 @@ final class RecordedHostNamesTest {
         missing.addAll(Files.readAllLines(Path.of("src/test/resources/e4ef2f68/names.txt")));
         missing.addAll(Files.readAllLines(Path.of("src/test/resources/7d278b01/names.txt")));
         missing.addAll(Files.readAllLines(Path.of("src/test/resources/c795d7e9/names.txt")));
+        missing.addAll(Files.readAllLines(Path.of("src/test/resources/d2ab1c2f/names.txt")));
         try (HostNames hosts = new HostNames()) {
             hosts.start(dir, Poll.PATIENCE);
             assertDoesNotThrow(() -> Poll.await("all names appear", () -> { // the monitors sample at intervals

@@ -14,17 +14,25 @@ import io.balsa.node.BalsaNode;
 import io.balsa.raft.testkit.DirectoryArchive;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.Parameter;
+import org.junit.jupiter.params.ParameterizedClass;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
-/** Opens the groups in which commit c795d7e9 wrote snapshots of a {@link Depot} at a founding and at a stop. */
+/** Opens the groups in which former releases wrote snapshots of a {@link Depot} at a founding and at a stop. */
+@ParameterizedClass
+@ValueSource(strings = {"c795d7e9", "d2ab1c2f"})
 @Tag("system")
 class RecordedDepotTest {
+    @Parameter
+    private String commit;
+
     @ParameterizedTest(name = "{0}")
     @CsvSource({"founded, 0, 2", "stopped, 130, 0", "restarted, 130, 2"})
     void aGroupStartsFromItsSnapshotAndTakesMoreWrites(String group, int inSnapshot, int inLog, @TempDir Path dir)
         throws IOException {
-        try (InputStream archive = Files.newInputStream(Path.of("src/test/resources/c795d7e9/depots"))) {
+        try (InputStream archive = Files.newInputStream(Path.of("src/test/resources", commit, "depots"))) {
             DirectoryArchive.unpack(archive, dir);
         }
         final int parcels = inSnapshot + inLog;

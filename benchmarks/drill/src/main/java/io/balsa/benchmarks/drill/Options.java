@@ -42,8 +42,8 @@ final class Options {
 
     @Option(names = "--upgrade-from", paramLabel = "COMMIT", converter = CommitName.class,
         description = "the version that founds the store: 98f7ee6 (preview 2), fcb8a450 (preview 3),"
-            + " 5df88623 (version 1.0.0), b8e52cdb (1.1.0), 25bf9b79 (1.2.0), e4ef2f68 (1.3.0), 7d278b01 (1.4.0)"
-            + " or c795d7e9 (1.5.0); default: ${DEFAULT-VALUE}")
+            + " 5df88623 (version 1.0.0), b8e52cdb (1.1.0), 25bf9b79 (1.2.0), e4ef2f68 (1.3.0), 7d278b01 (1.4.0),"
+            + " c795d7e9 (1.5.0) or d2ab1c2f (1.6.0); default: ${DEFAULT-VALUE}")
     FormerVersion former = FormerVersion.ALL.getLast();
 
     @Option(names = "--plant", paramLabel = "BUG",

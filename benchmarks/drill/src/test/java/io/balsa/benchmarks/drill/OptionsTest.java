@@ -27,8 +27,8 @@ final class OptionsTest {
 
     @Test
     void theUpgradeBeginsAtTheLastFormerVersionUnlessAnotherIsNamed() {
-        assertEquals(new FormerVersion("c795d7e9", 9), parse("--seed 1").former);
-        assertEquals(new FormerVersion("7d278b01", 9), parse("--upgrade-from 7d278b01").former);
+        assertEquals(new FormerVersion("d2ab1c2f", 9), parse("--seed 1").former);
+        assertEquals(new FormerVersion("c795d7e9", 9), parse("--upgrade-from c795d7e9").former);
         assertEquals(new FormerVersion("fcb8a450", 5), parse("--upgrade-from fcb8a450").former);
         assertEquals(new FormerVersion("98f7ee6", 2), parse("--upgrade-from 98f7ee6").former);
     }

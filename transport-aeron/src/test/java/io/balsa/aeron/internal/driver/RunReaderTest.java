@@ -37,7 +37,7 @@ class RunReaderTest {
     @ParameterizedTest
     @ValueSource(strings = {"b8e52cdb/unsealed", "b8e52cdb/sealed", "25bf9b79/unsealed", "25bf9b79/sealed",
         "e4ef2f68/unsealed", "e4ef2f68/sealed", "7d278b01/unsealed", "7d278b01/sealed", "c795d7e9/unsealed",
-        "c795d7e9/sealed"})
+        "c795d7e9/sealed", "d2ab1c2f/unsealed", "d2ab1c2f/sealed"})
     void intactDatagramsComeOutAsSentInAnyOrder(String name) throws IOException {
         final List<byte[]> datagrams = new ArrayList<>(recorded(name));
         for (int seed = 0; seed < SEEDS; seed++) {
