@@ -5,7 +5,7 @@
   <parent>
     <groupId>io.balsa</groupId>
     <artifactId>balsa</artifactId>
-    <version>1.6.0</version>
+    <version>1.7.0</version>
   </parent>
   <artifactId>mapreduce</artifactId>
   <name>Balsa MapReduce</name>
