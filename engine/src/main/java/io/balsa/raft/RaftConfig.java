@@ -39,7 +39,8 @@ import org.jspecify.annotations.NullMarked;
  *                          callers are woken together, so a slow command among them can delay the answers before
  *                          it, by less than a heartbeat interval. While entries are left over, a member with threads of
  *                          its own stretches the default to four times the rest of its cycle, up to 10 ms and a quarter
- *                          of a heartbeat interval. Any other value stays as it is
+ *                          of a heartbeat interval. Any other value stays as it is. The completions of reads get a
+ *                          budget of their own, as long as the longest that entries can get
  * @param stateHashEvery    the members compare {@link StateMachine#stateHash() digests} of their states every so many
  *                          entries, and one that differs from a majority stops; equal on all members; 0: never;
  *                          1,024 by default
@@ -451,7 +452,10 @@ public record RaftConfig(int nodeId, SortedSet<Integer> members, Duration electi
             return this;
         }
 
-        /** Sets how long one duty cycle may spend applying entries; 500 microseconds by default. */
+        /**
+         * Sets how long one duty cycle may spend applying entries, and how long it may spend completing reads; 500
+         * microseconds each by default.
+         */
         public Builder applyBudget(Duration applyBudget) {
             this.applyBudget = applyBudget;
             return this;

@@ -18,6 +18,7 @@ import io.balsa.raft.internal.call.ForwardedChanges;
 import io.balsa.raft.internal.call.HandOvers;
 import io.balsa.raft.internal.call.PeerChanges;
 import io.balsa.raft.internal.call.Proposals;
+import io.balsa.raft.internal.call.ReadBudget;
 import io.balsa.raft.internal.call.Reads;
 import io.balsa.raft.internal.call.Slots;
 import io.balsa.raft.internal.thread.LoopOwner;
@@ -51,7 +52,8 @@ final class CallParts<R> {
         final long heartbeatNs = config.heartbeatInterval().toNanos();
         final long electionTimeoutNs = config.electionTimeout().toNanos();
         slots = new Slots(config.maxPending(), resources.firstSlots());
-        callers = new Callers(slots, new CallMeters(state.clock), core::statesDiffer, loopOwner);
+        callers = new Callers(slots, new CallMeters(state.clock), core::statesDiffer, loopOwner,
+            new ReadBudget(state.clock, state.applier::maxBatchNs));
         backlog = new Backlog(() -> configurations.newest().voters().length, electionTimeoutNs);
         reads = new Reads(core, configurations, peers.links, peers.outbox, callers, heartbeatNs, electionTimeoutNs);
         time = state.applier.call() instanceof TimedCall<R> call

@@ -64,6 +64,8 @@ final class AgentGroup {
     private long cycleNs = 100_000;
     private boolean nodesMayStop;
     private long elapsedNs;
+    /** The time of {@link #completionTakes} that has yet to fill a turn. */
+    private long completionsNs;
 
     /** @param stateMachine for all nodes; its result goes to the completion */
     AgentGroup(int nodes, int logEntries, int maxCommandBytes, int windowBytes, StateMachine<Long> stateMachine) {
@@ -142,6 +144,16 @@ final class AgentGroup {
         applyNs[id - 1] += millis * 1_000_000;
         elapsedNs += millis * 1_000_000;
         Arrays.setAll(nowNs, node -> nowNs[node] + millis * 1_000_000);
+    }
+
+    /** Lets a completion at this node take {@code ns}. Its loop stands meanwhile, and the other nodes run. */
+    void completionTakes(int id, long ns) {
+        applyNs[id - 1] += ns;
+        stopped[id - 1] = true;
+        for (completionsNs += ns; completionsNs >= cycleNs; completionsNs -= cycleNs) {
+            cycle();
+        }
+        stopped[id - 1] = false;
     }
 
     /** Works as {@link #callIsAway} but returns at once, so that the calls of several nodes can overlap. */

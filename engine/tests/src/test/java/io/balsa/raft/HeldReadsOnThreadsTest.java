@@ -5,12 +5,16 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertInstanceOf;
 
+import java.util.ArrayList;
+import java.util.Collections;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.UnaryOperator;
 
 import io.balsa.harness.OwnThread;
+import io.balsa.harness.Poll;
+import io.balsa.raft.spi.Threads;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
@@ -70,6 +74,26 @@ class HeldReadsOnThreadsTest {
     void theReadSeesTheWholeCommand() {
         released.complete(null);
         assertEquals(2, sum.join());
+    }
+
+    /** Each completion moves the real clock on, so that the reads take many cycles. */
+    @Test
+    void aBurstOfHeldReadsIsCompletedBeforeTheNextCommand() {
+        final int reads = 2000;
+        final List<Long> sums = new ArrayList<>();
+        final CountReader reader = new CountReader(machine.counts, seen -> {
+            sums.add(seen);
+            Threads.pause(20_000);
+        });
+        for (int i = 0; i < reads; i++) {
+            assertEquals(RaftNode.ACCEPTED, node.offerRead(Reading.STALE, reader));
+        }
+        assertEquals(RaftNode.ACCEPTED,
+            node.offer(NodeGroup.command(1), 0, Integer.BYTES, new AgentGroup.Answers()));
+        assertInstanceOf(ReadOutcome.Readable.class, node.awaitReadable(Reading.STALE, PATIENCE));
+        released.complete(null);
+        Poll.await("the next command is applied", () -> node.read(() -> machine.counts[0], PATIENCE) == 2);
+        assertEquals(Collections.nCopies(reads, 2L), sums);
     }
 
     @Test

@@ -49,6 +49,10 @@ final class Stopwatch {
         maxBatchNs = Math.max(budgetNs, limitNs);
     }
 
+    long maxBatchNs() {
+        return maxBatchNs;
+    }
+
     /** Starts the calls of one cycle, and sets their deadline. */
     void beginBatch() {
         final long lastEndNs = readNs;

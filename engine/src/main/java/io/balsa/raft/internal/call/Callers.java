@@ -16,7 +16,15 @@ import org.agrona.LangUtil;
  * exception from one affects neither the node nor other callers. Only the loop thread calls a method, unless its
  * comment says otherwise.
  *
- * <p>A read's completion may read the state, so it is held while a slow call {@linkplain LoopOwner#isAway is away}.
+ * <p>A read whose state is fresh enough may wait in two queues:
+ *
+ * <ul>
+ *   <li>{@code held}, while a slow call {@linkplain LoopOwner#isAway is away}, since its completion may read the state.
+ *       These reads come before the next call. The queue grows only during a call, so it delays commands for a bounded
+ *       time.
+ *   <li>{@code deferred}, while the cycle's {@link ReadBudget} is spent or earlier reads can use it. Commands never
+ *       wait for this queue, which a steady stream of reads can keep filled.
+ * </ul>
  */
 public final class Callers {
     private enum Answer { COMMITTED, REJECTED, INDETERMINATE, READABLE, NOT_READABLE }
@@ -30,14 +38,18 @@ public final class Callers {
     private final CallMeters meters;
     private final BooleanSupplier statesDiffer;
     private final LoopOwner loopOwner;
-    private final HeldReads held = new HeldReads();
+    private final ReadBudget budget;
+    private final ReadQueue held = new ReadQueue();
+    private final ReadQueue deferred = new ReadQueue();
     private boolean isolated;
     /** The completion that has lost its slot, and then failed to pass its answer on; or null. */
     private Object unanswered;
     private volatile Throwable thrown;
 
     /** While {@code statesDiffer}, a read is refused even at the end of its wait. */
-    public Callers(Slots slots, CallMeters meters, BooleanSupplier statesDiffer, LoopOwner loopOwner) {
+    public Callers(Slots slots, CallMeters meters, BooleanSupplier statesDiffer, LoopOwner loopOwner,
+                   ReadBudget budget) {
+        this.budget = budget;
         this.statesDiffer = statesDiffer;
         this.loopOwner = loopOwner;
         this.slots = slots;
@@ -76,9 +88,22 @@ public final class Callers {
         tell(slot, Answer.INDETERMINATE, 0, cause);
     }
 
+    ReadBudget readBudget() {
+        return budget;
+    }
+
     void readable(int slot, long readIndex) {
+        if (budget.isSpent() || areReadsDue()) {
+            deferred.add(slot, readIndex);
+        } else {
+            completeOrHold(slot, readIndex);
+        }
+    }
+
+    private void completeOrHold(int slot, long readIndex) {
         if (statesDiffer.getAsBoolean()) {
             notReadable(slot, Outcome.Reason.NOT_LEADER, Outcome.Rejected.NO_LEADER);
+            budget.onRead();
             return;
         }
         if (loopOwner.isAway() && tryHold(slot, readIndex)) {
@@ -86,6 +111,7 @@ public final class Callers {
         }
         meters.readable(slot);
         tell(slot, Answer.READABLE, readIndex, null);
+        budget.onRead();
     }
 
     /** Holds the read, unless its completion may run beside the call. Returns whether it is held. */
@@ -105,24 +131,41 @@ public final class Callers {
         return mustWait;
     }
 
-    /** Grows the queue of held reads to {@code capacity}, which must be a power of two. */
+    /** Grows the queues of reads to {@code capacity}, which must be a power of two. */
     void widen(int capacity) {
         held.widen(capacity);
+        deferred.widen(capacity);
     }
 
-    /** Completes the held reads if the slow call is over, and returns their number. */
-    int serveHeldReads() {
+    /** Returns whether reads are left over from a slow call whose result was picked up. The next call must wait. */
+    public boolean areHeldReadsDue() {
+        return !held.isEmpty() && !loopOwner.isAway();
+    }
+
+    /** Returns whether any read waits only for the loop's time. */
+    boolean areReadsDue() {
+        return !deferred.isEmpty() || areHeldReadsDue();
+    }
+
+    /** Serves the due reads, the held ones first, until the budget is spent. Returns their number. */
+    int serveDueReads() {
         int served = 0;
-        for (; !held.isEmpty() && !loopOwner.isAway(); served++) {
-            final long readIndex = held.readIndex();
-            readable(held.poll(), readIndex);
+        for (; areReadsDue() && !budget.isSpent(); served++) {
+            final ReadQueue queue = areHeldReadsDue() ? held : deferred;
+            final long readIndex = queue.readIndex();
+            completeOrHold(queue.poll(), readIndex);
         }
         return served;
     }
 
-    void stopHeldReads() {
-        while (!held.isEmpty()) {
-            notReadable(held.poll(), Outcome.Reason.STOPPED, Outcome.Rejected.NO_LEADER);
+    void stopQueuedReads() {
+        refuseAsStopped(held);
+        refuseAsStopped(deferred);
+    }
+
+    private void refuseAsStopped(ReadQueue queue) {
+        while (!queue.isEmpty()) {
+            notReadable(queue.poll(), Outcome.Reason.STOPPED, Outcome.Rejected.NO_LEADER);
         }
     }
 

@@ -84,8 +84,10 @@ public final class Reads {
     public void beginCycle(long cycleNowNs, long anAppliedIndex) {
         nowNs = cycleNowNs;
         appliedIndex = anAppliedIndex;
+        callers.readBudget().beginCycle();
         aged.poll(nowNs, appliedIndex, requests);
         leased.poll(nowNs, appliedIndex, atLeader);
+        callers.readBudget().beginStep();
     }
 
     /**
@@ -187,17 +189,19 @@ public final class Reads {
     }
 
     /**
-     * Completes the reads that a slow call has held up and those that {@code anAppliedIndex} satisfies, and returns
-     * their number.
+     * Completes the reads that earlier cycles have left and those that {@code anAppliedIndex} satisfies, as far as the
+     * {@link ReadBudget} allows. Returns the work count, which is positive while reads are left for the next cycle.
      */
     public int serve(long anAppliedIndex) {
         freshness.applied(anAppliedIndex);
-        int served = callers.serveHeldReads();
+        callers.readBudget().beginStep();
+        int served = callers.serveDueReads();
         for (; anAppliedIndex >= recoveredIndex && !early.isEmpty(); served++) {
             callers.readable(early.pollInt(), anAppliedIndex);
         }
         served += leased.serve(anAppliedIndex);
-        return served + atLeader.serve(anAppliedIndex) + requests.serve(anAppliedIndex);
+        served += atLeader.serve(anAppliedIndex) + requests.serve(anAppliedIndex);
+        return callers.areReadsDue() ? served + 1 : served;
     }
 
     /**
@@ -212,7 +216,7 @@ public final class Reads {
     }
 
     void stop() {
-        callers.stopHeldReads();
+        callers.stopQueuedReads();
         while (!early.isEmpty()) {
             callers.notReadable(early.pollInt(), Outcome.Reason.STOPPED, Outcome.Rejected.NO_LEADER);
         }

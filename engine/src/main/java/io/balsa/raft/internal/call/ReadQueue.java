@@ -1,10 +1,10 @@
 package io.balsa.raft.internal.call;
 
 /**
- * Queues the reads whose state is fresh enough, while a slow call of the state machine may be changing it. Each read
- * keeps its {@linkplain Slots slot}, so the number of slots bounds the queue.
+ * Queues reads whose state is fresh enough, until their completions may run. Each read keeps its
+ * {@linkplain Slots slot}, so the number of slots bounds the queue.
  */
-final class HeldReads {
+final class ReadQueue {
     private int[] slot = new int[1];
     private long[] readIndex = new long[1];
     private int mask;
