@@ -2,6 +2,7 @@ package exchange;
 
 import java.util.Comparator;
 import java.util.Iterator;
+import java.util.Objects;
 import java.util.TreeMap;
 
 import io.balsa.typed.TypedMachine;
@@ -11,10 +12,12 @@ import org.pcollections.TreePSet;
 final class OrderBook implements TypedMachine<OrderBook.Command, OrderBook.Receipt, OrderBook.State> {
     enum Side { BUY, SELL }
     sealed interface Command { String trader(); }
-    record Cancel(String trader, long order) implements Command {}
-    record Confirm(String trader, long fill) implements Command {} // the trader needs no fill up to this one again
+    record Cancel(String trader, long order) implements Command { Cancel { Objects.requireNonNull(trader); } }
+    /** Says that the trader needs no fill up to this one again. */
+    record Confirm(String trader, long fill) implements Command { Confirm { Objects.requireNonNull(trader); } }
     record Place(String trader, Side side, long price, long quantity) implements Command {
         Place {
+            Objects.requireNonNull(trader);
             if (side == null || price < 1 || quantity < 1) {
                 throw new IllegalArgumentException("an order needs a side, a positive price and a positive quantity");
             }

@@ -1,10 +1,8 @@
 package limits;
 
-import java.io.BufferedInputStream;
-import java.io.DataInputStream;
+import java.io.DataInput;
 import java.io.DataOutputStream;
 import java.io.IOException;
-import java.io.InputStream;
 import java.io.OutputStream;
 import java.nio.LongBuffer;
 import java.util.Arrays;
@@ -78,9 +76,11 @@ final class CopyOnWriteTable {
         return (OutputStream out) -> write(frozen, new DataOutputStream(out));
     }
 
-    /** Replaces the entries by those that a view wrote. It drops the old ones first, so that the heap holds one set. */
-    void restore(InputStream state) throws IOException {
-        final DataInputStream in = new DataInputStream(new BufferedInputStream(state));
+    /**
+     * Replaces the entries by those that a view wrote. It drops the old ones first, so that the heap holds one set. It
+     * reads only the view's bytes, so a snapshot may hold more behind them, such as a second table.
+     */
+    void restore(DataInput in) throws IOException {
         final int format = in.readInt();
         if (format != FORMAT) {
             throw new IOException("the snapshot has the unknown format " + format + "; run the release that wrote it");

@@ -2,6 +2,8 @@ package limits;
 
 import static limits.CopyOnWriteTable.MISSING;
 
+import java.io.BufferedInputStream;
+import java.io.DataInputStream;
 import java.io.IOException;
 import java.io.InputStream;
 import java.util.Optional;
@@ -42,7 +44,8 @@ final class Limits implements StateMachine<Reply> {
 
     @Override
     public void restore(InputStream state) throws IOException {
-        table.restore(state);
+        // The buffer reads ahead, so all parts of a snapshot must come through this one stream.
+        table.restore(new DataInputStream(new BufferedInputStream(state)));
     }
 
     @Override

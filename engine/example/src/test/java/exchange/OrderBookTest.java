@@ -2,6 +2,7 @@ package exchange;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertThrows;
 
 import java.io.ByteArrayInputStream;
 import java.io.IOException;
@@ -71,6 +72,14 @@ class OrderBookTest {
             Stream.of(new Cancel("ann", 1), new Cancel("bob", 2), new Cancel("ann", 2), new Cancel("ann", 2))
                 .map(cancel -> lagging.apply(cancel).cancelled()).toList());
         assertEquals(0, lagging.snapshot().orders().size());
+    }
+
+    /** In the log, such a command could throw in {@code apply}, and stop every member. */
+    @Test
+    void noCommandLacksItsTrader() {
+        assertThrows(NullPointerException.class, () -> new Place(null, Side.BUY, 100, 1));
+        assertThrows(NullPointerException.class, () -> new Cancel(null, 1));
+        assertThrows(NullPointerException.class, () -> new Confirm(null, 1));
     }
 
     @Test

@@ -9,6 +9,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import java.io.ByteArrayInputStream;
 import java.io.ByteArrayOutputStream;
+import java.io.DataInputStream;
 import java.io.FilterOutputStream;
 import java.io.IOException;
 import java.io.OutputStream;
@@ -46,7 +47,7 @@ class CopyOnWriteTableTest {
     @Test
     void aViewOutlastsARestoreWhileItIsWritten() throws IOException {
         assertArrayEquals(bytesOfAll(1), writtenAround(table.freeze(), () -> {
-            table.restore(new ByteArrayInputStream(bytesOfAll(2)));
+            table.restore(input(bytesOfAll(2)));
             assertEquals(2, table.get(KEYS[0]));
             fill(table, 3);
         }));
@@ -107,11 +108,29 @@ class CopyOnWriteTableTest {
     }
 
     @Test
+    void aSecondTableCanFollowInTheSameSnapshot() throws IOException {
+        final ByteArrayOutputStream snapshot = new ByteArrayOutputStream();
+        snapshot.write(bytesOfAll(2));
+        snapshot.write(bytesOfAll(3));
+        final DataInputStream in = input(snapshot.toByteArray());
+        final CopyOnWriteTable second = new CopyOnWriteTable();
+        table.restore(in);
+        second.restore(in);
+        assertArrayEquals(bytesOfAll(2), written(table.freeze()));
+        assertArrayEquals(bytesOfAll(3), written(second.freeze()));
+        assertEquals(-1, in.read());
+    }
+
+    @Test
     void aSnapshotOfAnotherFormatIsRefused() throws IOException {
         final byte[] state = bytesOfAll(1);
         state[3] = 2;
         assertEquals("the snapshot has the unknown format 2; run the release that wrote it",
-            assertThrows(IOException.class, () -> table.restore(new ByteArrayInputStream(state))).getMessage());
+            assertThrows(IOException.class, () -> table.restore(input(state))).getMessage());
+    }
+
+    private static DataInputStream input(byte[] bytes) {
+        return new DataInputStream(new ByteArrayInputStream(bytes));
     }
 
     private static CopyOnWriteTable fill(CopyOnWriteTable target, long value) {
