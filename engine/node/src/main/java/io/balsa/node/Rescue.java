@@ -73,6 +73,9 @@ public final class Rescue {
     /**
      * Skips the command in one log entry, as {@link BalsaNode#passOver} does. Name all entries that the members passed
      * over. The restored group needs none of them.
+     *
+     * <p>A rescue begins with the survivor's newest snapshot, or with its state on disk. An entry that this state
+     * covers is not replayed, so it cannot be skipped: the rescue logs a warning, and goes on.
      */
     public Rescue passOver(long index, long term) {
         passedOver.add(new EntryId(index, term));
@@ -180,6 +183,12 @@ public final class Rescue {
         if (lastIndex == 0) {
             throw new RaftException("directory " + survivor + " holds no entries; rescue another survivor");
         }
+        final long mark = agent.status().appliedIndex(); // a snapshot is restored only by the first cycle
+        if (mark > 0) {
+            warnOfCoveredEntries("state on disk", mark);
+        } else {
+            storage.snapshots().newest().ifPresent(snapshot -> warnOfCoveredEntries("snapshot", snapshot.index()));
+        }
         while (agent.status().appliedIndex() < lastIndex) {
             if (isCancelled.get()) {
                 throw new CancellationException();
@@ -197,6 +206,17 @@ public final class Rescue {
             throw new RaftException("nothing was rescued, since " + snapshot.exceptionNow().getMessage());
         }
         return snapshot.resultNow();
+    }
+
+    private void warnOfCoveredEntries(String origin, long coveredIndex) {
+        final List<Long> covered =
+            passedOver.stream().map(EntryId::index).filter(index -> index <= coveredIndex).distinct().sorted().toList();
+        if (!covered.isEmpty()) {
+            LOGGER.log(System.Logger.Level.WARNING, "passOver has no effect on the entries " + covered + ": the "
+                + origin + " of " + survivor + " covers all up to " + coveredIndex + ". If that member applied their"
+                + " commands, the rescued state holds them; to leave them out, rescue a directory whose " + origin
+                + " is older");
+        }
     }
 
     /** Returns the index and term of the last entry, committed or not; for an empty log, those of its base. */

@@ -6,12 +6,17 @@ import static org.junit.jupiter.api.Assertions.assertInstanceOf;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import java.io.IOException;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.UnaryOperator;
+import java.util.logging.Level;
+import java.util.logging.Logger;
 import java.util.stream.IntStream;
 
 import io.balsa.harness.Poll;
@@ -29,6 +34,7 @@ import io.balsa.raft.SubmitOutcome;
 import io.balsa.raft.spi.Codec;
 import io.balsa.raft.spi.RaftException;
 import io.balsa.raft.spi.StateMachine;
+import io.balsa.raft.spi.Trees;
 import io.balsa.typed.Sum.Add;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -174,6 +180,61 @@ class PassOverTest {
             assertEquals(0, node.read(() -> marked.applied, PATIENCE));
             assertEquals(List.of(5L, 2L), amountsAfter(node, index - 2));
         }
+    }
+
+    @Test
+    void aRescueWarnsOfAnEntryThatTheSnapshotCoversAndSkipsItWithoutThatSnapshot() throws IOException {
+        final long covered;
+        final long later;
+        try (RaftNode<Long> node = unguarded(new Total())) {
+            node.submit(CODEC.encode(new Add(1)), PATIENCE).orElseThrow();
+            covered = indexOf(node.submit(CODEC.encode(new Add(20)), PATIENCE));
+            assertEquals(covered, node.takeSnapshot().join());
+            later = indexOf(node.submit(CODEC.encode(new Add(300)), PATIENCE));
+        }
+        final Path survivor = dir.resolve("member");
+        final Rescue rescue = Rescue.of(survivor).oldMembersAreStopped(true).passOver(covered, 1).passOver(later, 1);
+        final Total fromSnapshot = new Total();
+        assertEquals(List.of("passOver has no effect on the entries [" + covered + "]: the snapshot of " + survivor
+            + " covers all up to " + covered + ". If that member applied their commands, the rescued state holds them;"
+            + " to leave them out, rescue a directory whose snapshot is older"),
+            warningsOf(() -> TypedNode.rescue(rescue, dir.resolve("first"), fromSnapshot)));
+        assertEquals(21, fromSnapshot.sum);
+
+        Trees.delete(survivor.resolve("snapshots"));
+        Files.createDirectory(survivor.resolve("snapshots"));
+        final Total fromLog = new Total();
+        assertEquals(List.of(), warningsOf(() -> TypedNode.rescue(rescue, dir.resolve("second"), fromLog)));
+        assertEquals(1, fromLog.sum);
+    }
+
+    @Test
+    void aRescueWarnsOfAnEntryThatTheStateOnDiskCovers() {
+        final long index;
+        try (RaftNode<Long> node = unguarded(new Sum(database))) {
+            index = indexOf(node.submit(CODEC.encode(new Add(5)), PATIENCE));
+        }
+        final Rescue rescue = Rescue.of(dir.resolve("member")).oldMembersAreStopped(true).passOver(index, 1);
+        final List<String> warnings =
+            warningsOf(() -> TypedNode.rescue(rescue, dir.resolve("saved"), new Sum(database)));
+        assertEquals(1, warnings.size());
+        assertTrue(warnings.getFirst().contains("[" + index + "]: the state on disk of "), warnings::toString);
+        assertEquals(5, database.get().sum());
+    }
+
+    /** Runs a rescue, and returns what it has logged about {@code passOver}. */
+    private static List<String> warningsOf(Runnable rescue) {
+        final List<String> lines = new CopyOnWriteArrayList<>();
+        final Logger logger = Logger.getLogger(Rescue.class.getName());
+        logger.setLevel(Level.WARNING);
+        logger.setFilter(line -> !lines.add(line.getMessage()));
+        try {
+            rescue.run();
+        } finally {
+            logger.setFilter(null);
+            logger.setLevel(null);
+        }
+        return lines.stream().filter(line -> line.startsWith("passOver")).toList();
     }
 
     @Test
