@@ -1,15 +1,22 @@
 package io.balsa.kv.server;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import java.io.IOException;
+import java.net.InetAddress;
+import java.net.InetSocketAddress;
+import java.net.Socket;
 import java.time.Duration;
+import java.util.Collections;
 import java.util.List;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicLong;
 
 import io.balsa.harness.OwnThread;
 import io.balsa.harness.Poll;
 import io.balsa.kv.ManualClock;
+import io.balsa.kv.server.net.ClientSocket;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -25,6 +32,7 @@ class LongPipelineTest {
     private final FakeCluster cluster = new FakeCluster(1);
     /** No client stalls until a test moves this clock. */
     private final AtomicLong stallClockNs = new AtomicLong(System.nanoTime());
+    private final AtomicBoolean isStallClockRead = new AtomicBoolean();
 
     @AfterEach
     void stop() {
@@ -95,9 +103,37 @@ class LongPipelineTest {
         }
     }
 
+    @Test
+    void aClientThatStillReadsGetsAllRepliesLongAfterAProtocolError() throws IOException {
+        final List<String> third = Collections.nCopies(75, VALUE); // the kernel's buffers hold less
+        try (RespServer server = start(Poll.NEVER, 128 << 20);
+             Socket socket = new Socket()) {
+            socket.setReceiveBufferSize(64 << 10);
+            socket.connect(new InetSocketAddress(InetAddress.getLoopbackAddress(), server.port()));
+            final RespSocket client = new RespSocket(socket);
+            assertEquals("+OK", client.ask("SET", "k", VALUE));
+            client.raw(("MGET" + " k".repeat(third.size()) + "\r\n").repeat(3) + "*1\r\n$abc\r\n").send();
+
+            assertTrue(third.equals(client.read()));
+            final long afterErrorNs = System.nanoTime();
+            assertTrue(third.equals(client.read()));
+            // By this clock the error is older than the limit, and the node's last write is younger.
+            stallClockNs.set(afterErrorNs + ClientSocket.ENDING_NS);
+            isStallClockRead.set(false);
+            Poll.await("the blocked write looks at the clock", isStallClockRead::get);
+
+            assertTrue(third.equals(client.read()), "the client was cut off");
+            GuardedNodes.assertStarts("-ERR Protocol error", client.read());
+            assertEquals("closed", client.read());
+        }
+    }
+
     private RespServer start(Duration timeout, long budget) {
         return FakeNodes.serve(cluster, 0, new RespServer.Settings(timeout, 4, budget), new ManualClock(),
-            stallClockNs::get);
+            () -> {
+                isStallClockRead.set(true);
+                return stallClockNs.get();
+            });
     }
 
     private static void send(RespSocket client) throws IOException {
