@@ -25,7 +25,8 @@ final class HashedTally implements TypedMachine<Tally.Add, Long, TreePMap<String
 
     @Override
     public long stateHash() {
-        return tally.sums.entrySet().stream()
+        final long sum = tally.sums.entrySet().stream()
             .mapToLong(entry -> StateHash.of(StateHash.of(entry.getKey()), entry.getValue())).sum();
+        return sum == 0 ? 1 : sum;
     }
 }

@@ -79,7 +79,7 @@ public final class LargeTally implements TypedMachine<Tally.Add, Long, Map<Strin
 
     @Override
     public long stateHash() {
-        return hash;
+        return hash == 0 ? 1 : hash; // 0 would mean "no hash"
     }
 
     private static int partOf(String name) {

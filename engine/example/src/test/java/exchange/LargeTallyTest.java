@@ -26,6 +26,12 @@ class LargeTallyTest {
     private final HashedTally model = new HashedTally();
 
     @Test
+    void anEmptyStateHasAHash() {
+        assertEquals(1, tally.stateHash());
+        assertEquals(1, model.stateHash());
+    }
+
+    @Test
     void everyLongIsALegalSum() {
         for (final long sum : List.of(0L, -1L, Long.MIN_VALUE, Long.MAX_VALUE)) {
             assertNull(tally.sum("n" + sum));

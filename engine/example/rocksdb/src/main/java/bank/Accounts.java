@@ -85,7 +85,7 @@ public final class Accounts implements TypedOnDisk<Accounts.Deposit, Long>, Auto
 
     @Override
     public long stateHash() {
-        return hash;
+        return hash == 0 ? 1 : hash; // 0 would mean "no hash"
     }
 
     @Override

@@ -42,7 +42,7 @@ class ExampleIT {
     void aPlainMavenProjectBuildsAndRuns() throws IOException, InterruptedException {
         final String said =
             build("engine/example", Stream.concat(LIBRARIES.stream(), Stream.of("engine/client")).toList(), "test");
-        assertTrue(said.contains("Tests run: 95, Failures: 0, Errors: 0, Skipped: 0"), said);
+        assertTrue(said.contains("Tests run: 99, Failures: 0, Errors: 0, Skipped: 0"), said);
     }
 
     @Test
@@ -58,7 +58,7 @@ class ExampleIT {
     @Tag("rocksdb")
     void aBankOnRocksDbBuildsAndRuns() throws IOException, InterruptedException {
         final String said = build("engine/example/rocksdb", LIBRARIES, "test");
-        assertTrue(said.contains("Tests run: 13, Failures: 0, Errors: 0"), said); // one of them needs root
+        assertTrue(said.contains("Tests run: 14, Failures: 0, Errors: 0"), said); // one of them needs root
     }
 
     /** Prints the times of restarts with a state on disk. */

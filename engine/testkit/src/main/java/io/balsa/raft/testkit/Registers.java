@@ -31,7 +31,7 @@ public final class Registers implements StateMachine<Long> {
 
     @Override
     public long stateHash() {
-        return stateHash;
+        return stateHash == NO_HASH ? 1 : stateHash;
     }
 
     @Override

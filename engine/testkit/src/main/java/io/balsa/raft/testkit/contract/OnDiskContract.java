@@ -114,6 +114,13 @@ public abstract class OnDiskContract<R> {
     }
 
     @Test
+    void anEmptyStateHasADigestIfAnyStateHas() {
+        if (states.getFirst().hash == StateMachine.NO_HASH) {
+            states.forEach(later -> StateMachineContract.assertNoHashEither(later.hash));
+        }
+    }
+
+    @Test
     void commandsWithoutACheckpointLeaveNothing() throws Exception {
         applyUpTo(COMMANDS);
         assertEquals(0, restart(), "the mark of a state that has had no checkpoint");

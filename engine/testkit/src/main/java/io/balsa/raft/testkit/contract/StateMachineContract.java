@@ -4,6 +4,7 @@ import static org.junit.jupiter.api.Assertions.assertArrayEquals;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertNotEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
+import static org.junit.jupiter.api.Assertions.fail;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import java.io.ByteArrayInputStream;
@@ -37,7 +38,8 @@ import org.junit.jupiter.api.Test;
  * What every {@link StateMachine} must do. A machine's own test extends this and says how one is made and what its
  * commands look like. Replies are compared by equals, states by their digest where there is one. The tests of views are
  * skipped if the machine offers none. A {@link io.balsa.raft.spi.Versioned} machine runs under its newest version,
- * except in the test of a raise.
+ * except in the test of a raise. A {@link io.balsa.raft.spi.Timed} machine is told the time only in the test that
+ * freezes it again and again.
  *
  * @param <R> the machine's result
  */
@@ -150,6 +152,24 @@ public abstract class StateMachineContract<R> {
     }
 
     @Test
+    void anEmptyStateHasADigestIfAnyStateHas() {
+        final Life life = new Life(newMachine());
+        final long empty = life.machine.stateHash();
+        for (int number = 1; number <= COMMANDS && empty == StateMachine.NO_HASH; number++) {
+            life.apply(number, number);
+            assertNoHashEither(life.machine.stateHash());
+        }
+    }
+
+    /** Fails if a machine whose empty state has no digest has one later. */
+    static void assertNoHashEither(long later) {
+        if (later != StateMachine.NO_HASH) {
+            fail("stateHash is 0 for the empty state only, and 0 means \"no hash\", so a member that has lost its state"
+                + " passes every check; return 1 in place of a sum of 0, which needs no new stateHashVersion");
+        }
+    }
+
+    @Test
     void anotherMachineInTheSameProcessDoesNotMatter() {
         final Life one = new Life(newMachine());
         final Life other = new Life(newMachine());
@@ -173,6 +193,11 @@ public abstract class StateMachineContract<R> {
         final byte[] now = written(viewOf(life.machine));
         assertArrayEquals(then, written(early), "a view that was written late");
         assertNotEquals(new UnsafeBuffer(then), new UnsafeBuffer(now), "half of the commands changed nothing");
+    }
+
+    @Test
+    void eachOfManyViewsOutlastsTheNextCommandsAndTimers() throws IOException {
+        new RepeatedFreezes(() -> new Life(newMachine()).machine, commands).check();
     }
 
     @Test
@@ -321,13 +346,13 @@ public abstract class StateMachineContract<R> {
         assertEquals(expected, seen);
     }
 
-    private StateMachine.View viewOf(StateMachine<R> machine) {
+    static StateMachine.View viewOf(StateMachine<?> machine) {
         final Optional<StateMachine.View> view = machine.freeze();
         assumeTrue(view.isPresent(), "this machine takes no snapshots");
         return view.orElseThrow();
     }
 
-    private static byte[] written(StateMachine.View view) throws IOException {
+    static byte[] written(StateMachine.View view) throws IOException {
         final ByteArrayOutputStream out = new ByteArrayOutputStream();
         view.writeTo(out);
         return out.toByteArray();
