@@ -66,7 +66,8 @@ final class Startup {
         this.storage = storage;
         this.votes = votes;
         final RaftLog log = storage.log();
-        onDisk = stateMachine.onDisk().map(disk -> new MarkedState(stateMachine, disk, storage.identity()));
+        onDisk = stateMachine.onDisk().map(disk -> new MarkedState(stateMachine, disk, storage.identity(),
+            storage.groupName() + "-" + config.nodeId()));
         mark = onDisk.flatMap(state -> mark(storage, state, votes.currentTerm()));
         final Optional<Storage.Committed> origin = origin(storage, mark);
         final RecoveredLog recovered = recoveredLog(log, origin, onDisk.isPresent());

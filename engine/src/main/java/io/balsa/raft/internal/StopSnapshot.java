@@ -132,7 +132,8 @@ public final class StopSnapshot {
         // Members stop at different entries, so each would keep the former release's rules up to another one.
         if ((config.stateHashEvery() == 0 || checks.lacksHash()) && !isAlone.getAsBoolean()) {
             return "the members' states are not compared, so a change of release could leave different ones"
-                + " unreported; implement stateHash, and keep stateHashEvery above 0";
+                + " unreported; implement stateHash if it is missing or was removed, let it return 1 in place of a sum"
+                + " of 0, and keep stateHashEvery above 0";
         }
         if (!trust.mayStoreAtStop(nowNs)) {
             return "it started less than an hour ago, and keeps the way back from a faulty release open";

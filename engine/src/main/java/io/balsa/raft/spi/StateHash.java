@@ -17,6 +17,9 @@ import org.jspecify.annotations.Nullable;
  * sum -= StateHash.of(StateHash.of(key), StateHash.of(oldValue));
  * sum += StateHash.of(StateHash.of(key), StateHash.of(newValue));
  * }</pre>
+ *
+ * <p>The sum of an empty collection is {@link StateMachine#NO_HASH}, so let {@code stateHash} return
+ * {@code sum == 0 ? 1 : sum}.
  */
 public final class StateHash {
     private static final VarHandle LONGS =

@@ -62,6 +62,9 @@ public interface StateMachine<R extends @Nullable Object> {
      * {@link StateHash} computes such digests. Never use {@code hashCode()}: that of an enum or array, and of a record
      * or collection that holds one, differs between processes.
      *
+     * <p>A running sum is 0 for an empty state, and 0 is {@link #NO_HASH}. So return {@code sum == 0 ? 1 : sum}, or a
+     * member that has lost its whole state passes every check.
+     *
      * @return the digest, or {@link #NO_HASH}: then the states are not compared
      */
     default long stateHash() {
@@ -73,6 +76,8 @@ public interface StateMachine<R extends @Nullable Object> {
      * computes another digest for the same state: members and snapshots are compared only within one version. Adding or
      * removing the digest needs no new version. Versions above 0 are compared from {@link Levels#HASH_VERSIONS} on, and
      * by 32 bits. The default is 0.
+     *
+     * <p>A raise makes a member accept its older snapshots unchecked, so it is no cure for a wrong snapshot.
      */
     default int stateHashVersion() {
         return 0;

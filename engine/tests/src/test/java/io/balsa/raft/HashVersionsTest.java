@@ -10,6 +10,7 @@ import java.io.DataOutputStream;
 import java.io.IOException;
 import java.io.InputStream;
 import java.time.Duration;
+import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 
@@ -164,9 +165,57 @@ class HashVersionsTest {
         restart(3, 1, version);
         await(group.agent(3).takeSnapshot());
         restart(3, 2, version);
-        assertTrue(group.failureOf(3).contains("raise stateHashVersion"), group.failureOf(3));
+        assertTrue(group.failureOf(3).contains("raise stateHashVersion, which accepts the snapshot unchecked"),
+            group.failureOf(3));
         restart(3, 2, version + 1);
         assertEquals("", group.failureOf(3));
+    }
+
+    @ParameterizedTest
+    @ValueSource(ints = {0, 5})
+    void aMemberWarnsOnceOfSnapshotsWhoseHashTheRestoredStateLacks(int version) {
+        found(Levels.HASH_VERSIONS);
+        for (int id = 1; id <= 3; id++) {
+            restart(id, 1, version);
+        }
+        final long index = await(group.agent(3).takeSnapshot());
+        final List<String> lines = LoggedLines.of(StateMachine.class, () -> {
+            restart(3, NONE, version);
+            catchUpBySnapshot();
+        });
+        assertEquals(List.of("balsa-3: the state after entry " + index + " was stored with a hash and has none now, so"
+            + " this node goes on with it unchecked; that is harmless if stateHash was removed; if stateHash is a sum"
+            + " of 0, the state may be lost: restart no other member, check the state, and return 1 in place of 0"),
+            lines);
+        assertEquals("", group.failureOf(3));
+    }
+
+    private void catchUpBySnapshot() {
+        final int other = 3 - leader;
+        group.network.cut(leader, 3);
+        group.network.cut(other, 3);
+        group.runsFor(400);
+        passChecks();
+        await(group.agent(leader).takeSnapshot());
+        passChecks();
+        group.network.heal();
+        group.runsUntil(() -> group.agent(3).status().snapshots().installed() > 0
+            && group.agent(3).status().appliedIndex() == group.agent(leader).status().appliedIndex(), "it catches up");
+    }
+
+    @Test
+    void theDigestOfTheSessionsAloneIsNoHashToWarnOf() {
+        found(Levels.HASH_VERSIONS);
+        await(group.agent(3).takeSnapshot());
+        assertEquals(List.of(), LoggedLines.of(StateMachine.class, () -> restart(3, NONE, 0)));
+    }
+
+    @Test
+    void aHashThatTheLevelHidesIsNotLost() {
+        found(Levels.SESSIONS);
+        restart(3, 1, 0);
+        await(group.agent(3).takeSnapshot());
+        assertEquals(List.of(), LoggedLines.of(StateMachine.class, () -> restart(3, 2, 1)));
     }
 
     @Test

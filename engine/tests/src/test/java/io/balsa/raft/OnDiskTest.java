@@ -291,6 +291,19 @@ class OnDiskTest {
     }
 
     @Test
+    void aStateThatHasLostTheHashOfItsMarkIsWarnedOf() {
+        start(1);
+        commits(10);
+        kills(1);
+        assertEquals(List.of(), LoggedLines.of(StateMachine.class, () -> restarts(1)));
+        kills(1);
+        database(1).committed = new Commit(database(1).committed.mark(), -1); // whose hash is 0
+        final List<String> lines = LoggedLines.of(StateMachine.class, () -> restarts(1));
+        assertEquals(1, lines.size(), lines::toString);
+        assertTrue(lines.getFirst().contains("was stored with a hash and has none now"), lines::toString);
+    }
+
+    @Test
     void aTimeThatWasNotCommittedWithTheDataIsRefused() {
         start(1);
         commits(10);

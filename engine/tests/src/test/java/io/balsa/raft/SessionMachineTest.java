@@ -14,17 +14,14 @@ import java.io.InputStream;
 import java.util.HexFormat;
 import java.util.List;
 import java.util.Optional;
-import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.UnaryOperator;
-import java.util.logging.Logger;
 import java.util.stream.IntStream;
 
 import io.balsa.raft.internal.session.BrokenRunException;
 import io.balsa.raft.internal.session.SessionEntry;
 import io.balsa.raft.internal.session.SessionMachine;
 import io.balsa.raft.spi.Codec;
-import io.balsa.raft.spi.GuardedLogger;
 import io.balsa.raft.spi.Levels;
 import io.balsa.raft.spi.StateMachine;
 import org.agrona.DirectBuffer;
@@ -377,20 +374,12 @@ class SessionMachineTest {
 
     /** Applies and repeats two commands in a new session, and returns the lines that were logged meanwhile. */
     private List<String> loggedByTwoCommands() {
-        final List<String> lines = new CopyOnWriteArrayList<>();
-        final Logger logger = Logger.getLogger(SessionMachine.class.getName());
-        GuardedLogger.flush();
-        logger.setFilter(line -> !lines.add(line.getMessage()));
-        try {
+        return LoggedLines.of(SessionMachine.class, () -> {
             final long session = open();
             for (int sequence = 1; sequence <= 2; sequence++) {
                 command(session, sequence).orElseThrow();
                 command(session, sequence);
             }
-            GuardedLogger.flush();
-        } finally {
-            logger.setFilter(null);
-        }
-        return lines;
+        });
     }
 }

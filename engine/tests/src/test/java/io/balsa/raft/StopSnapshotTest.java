@@ -192,7 +192,7 @@ class StopSnapshotTest {
         ledger.hasHash = false;
         start(3, config -> config);
         passMinutes(minutes);
-        assertStop("implement stateHash", 0);
+        assertStop("implement stateHash if it is missing or was removed, let it return 1 in place of a sum of 0", 0);
     }
 
     @Test

@@ -53,7 +53,8 @@ public interface TypedMachine<C, R, S> {
     /**
      * Returns a digest of the state, by which the members detect one that diverges. See
      * {@link StateMachine#stateHash()}. The default is {@code StateMachine.NO_HASH}, with which the states are not
-     * compared. Never use {@code hashCode()}, since that of an enum or array differs between processes.
+     * compared. That value is 0, as is a running sum over an empty state, so return {@code sum == 0 ? 1 : sum}. Never
+     * use {@code hashCode()}, since that of an enum or array differs between processes.
      */
     default long stateHash() {
         return StateMachine.NO_HASH;

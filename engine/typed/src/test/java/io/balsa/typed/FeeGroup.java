@@ -162,6 +162,24 @@ final class FeeGroup implements AutoCloseable {
         awaitAll("the charge", id -> machines.get(id).total > before);
     }
 
+    /** Lets a member whose program shares its state write a snapshot, while all members apply an amount. */
+    void storeWhileCharging(int id, long amount) {
+        final CompletableFuture<Void> writing = new CompletableFuture<>();
+        final CompletableFuture<Void> charged = new CompletableFuture<>();
+        machines.get(id).beforeWrite.set(() -> {
+            writing.complete(null);
+            charged.join();
+        });
+        final CompletableFuture<Long> written = node(id).takeSnapshot();
+        try {
+            Poll.await("the snapshot's write", writing::isDone);
+            charge(amount);
+        } finally {
+            charged.complete(null);
+        }
+        written.join();
+    }
+
     /** Takes a snapshot at all running members, if the state is kept in one. */
     void store() {
         running.keySet().forEach(this::store);
@@ -206,9 +224,14 @@ final class FeeGroup implements AutoCloseable {
     void assertServes(long total) {
         running.forEach((id, node) -> {
             Poll.await("a reply", () -> node.submit(new Add(0), PATIENCE) instanceof SubmitOutcome.Applied);
-            final Fees<?> machine = machines.get(id);
-            assertEquals(total, node.read(() -> machine.total, PATIENCE), "at member " + id);
+            assertEquals(total, read(id), "at member " + id);
         });
+    }
+
+    /** Returns the total that a member serves. */
+    long read(int id) {
+        final Fees<?> machine = machines.get(id);
+        return running.get(id).read(() -> machine.total, PATIENCE);
     }
 
     /** Asserts that all running members vote, pass a new check, and serve this total. */

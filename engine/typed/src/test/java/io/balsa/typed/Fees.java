@@ -4,6 +4,8 @@ import java.io.DataInputStream;
 import java.io.DataOutputStream;
 import java.io.IOException;
 import java.io.InputStream;
+import java.util.AbstractList;
+import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.atomic.AtomicReference;
 
@@ -19,12 +21,19 @@ abstract class Fees<S> implements TypedMachine<Add, Long, S> {
      *
      * @param rate the fee for an amount of 1
      * @param salt enters the hash once there are fees, as the {@code hashCode()} of an enum would
+     * @param sharesState whether a snapshot in memory shows the live total, as after a forgotten copy
      */
-    record Program(long rate, long salt, int hashVersion) {
+    record Program(long rate, long salt, int hashVersion, boolean sharesState) {
         static final Program RIGHT = new Program(1, 0, 0);
+
+        Program(long rate, long salt, int hashVersion) {
+            this(rate, salt, hashVersion, false);
+        }
     }
 
-    private final Program program;
+    final Program program;
+    /** Runs once, on the thread that writes a snapshot which shares the state. */
+    final AtomicReference<Runnable> beforeWrite = new AtomicReference<>(() -> {});
     volatile long total;
 
     private Fees(Program program) {
@@ -48,19 +57,30 @@ abstract class Fees<S> implements TypedMachine<Add, Long, S> {
         return program.hashVersion();
     }
 
-    static final class InMemory extends Fees<Long> {
+    static final class InMemory extends Fees<List<Long>> {
         InMemory(Program program) {
             super(program);
         }
 
         @Override
-        public Long snapshot() {
-            return total;
+        public List<Long> snapshot() {
+            return !program.sharesState() ? List.of(total) : new AbstractList<>() {
+                @Override
+                public Long get(int index) {
+                    beforeWrite.getAndSet(() -> {}).run();
+                    return total;
+                }
+
+                @Override
+                public int size() {
+                    return 1;
+                }
+            };
         }
 
         @Override
-        public void restore(Long state) {
-            total = state;
+        public void restore(List<Long> state) {
+            total = state.getFirst();
         }
     }
 

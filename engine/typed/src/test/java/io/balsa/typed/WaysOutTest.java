@@ -40,12 +40,13 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
-/** Follows each way out of "When states differ" in {@code docs/state-machines.md}, step by step. */
+/** Follows each way out of "When states differ" and "A changed snapshot" in {@code docs/state-machines.md}. */
 @Tag("system")
 class WaysOutTest {
     private static final long AMOUNT = 100;
     private static final Program WRONG = new Program(2, 0, 0);
     private static final Program NEW_HASH = new Program(1, 0, 1);
+    private static final Program SHARING = new Program(1, 0, 0, true);
     private static final Set<Integer> PAIR = Set.of(0, 1);
     private static final Set<Integer> THREE = Set.of(0, 1, 2);
     private static final SortedMap<Integer, String> ADDRESSES = new TreeMap<>();
@@ -247,6 +248,58 @@ class WaysOutTest {
             }
         }
         group.assertServes(AMOUNT);
+    }
+
+    @Test
+    void changedSnapshotsAreReplacedFromTheMemoryOfTheRunningMembers() throws IOException {
+        stopAtAChangedSnapshot();
+
+        PAIR.forEach(this::takeQuietSnapshot);
+        group.moveAside(2);
+        group.start(2, group.member(2).rebuild(true), RIGHT);
+        group.awaitAll("the rebuild", id -> group.status(id).voter() && group.status(id).appliedIndex() > 0);
+        assertTrue(group.status(2).snapshots().installed() > 0);
+        for (final int id : PAIR) {
+            group.start(id, RIGHT);
+            group.assertAgrees(3 * AMOUNT);
+        }
+    }
+
+    @Test
+    void theLastMemberThatRunsBesideChangedSnapshotsIsRescued() throws IOException {
+        stopAtAChangedSnapshot();
+        group.stop(1);
+
+        takeQuietSnapshot(0);
+        group.close();
+        restore(rescue(0, RIGHT), RIGHT);
+        group.assertAgrees(3 * AMOUNT);
+    }
+
+    @Test
+    void aNewHashVersionAcceptsAChangedSnapshot() {
+        stopAtAChangedSnapshot();
+
+        group.start(2, NEW_HASH);
+        assertEquals(4 * AMOUNT, group.read(2), "the last charge is in the snapshot, and is replayed too");
+    }
+
+    /** Lets a charge change the snapshot of each of three members, and restarts member 2 with the right program. */
+    private void stopAtAChangedSnapshot() {
+        found(Kept.SNAPSHOT, SHARING, SHARING, SHARING);
+        group.compact();
+        for (int id = 0; id < 3; id++) {
+            group.storeWhileCharging(id, AMOUNT);
+        }
+        group.start(2, RIGHT);
+        final String why = group.awaitStop(2);
+        assertSays(why, "keep the other members running, since the right state may be only in their memory");
+        assertSays(why, "if later commands changed the snapshot while it was written, follow \"A changed snapshot\"");
+    }
+
+    private void takeQuietSnapshot(int id) {
+        Poll.await("the same index twice",
+            () -> group.node(id).takeSnapshot().join().equals(group.node(id).takeSnapshot().join()));
     }
 
     private void create(Kept kept, Set<Integer> founders) {

@@ -6,7 +6,9 @@ import java.io.InputStream;
 import java.util.Optional;
 
 import io.balsa.raft.internal.session.SessionMachine;
+import io.balsa.raft.internal.thread.NodeLog;
 import io.balsa.raft.shared.FileFailures;
+import io.balsa.raft.spi.GuardedLogger;
 import io.balsa.raft.spi.Levels;
 import io.balsa.raft.spi.LogCorruptException;
 import io.balsa.raft.spi.Membership;
@@ -33,12 +35,15 @@ public final class MarkedState {
     private final OnDisk disk;
     private final Storage.Identity owner;
     private final StateDigests digests;
+    private final NodeLog log;
 
-    public MarkedState(StateMachine<?> machine, OnDisk disk, Storage.Identity owner) {
+    /** @param member the member's name for warnings */
+    public MarkedState(StateMachine<?> machine, OnDisk disk, Storage.Identity owner, String member) {
         this.machine = machine;
         this.disk = disk;
         this.owner = owner;
         digests = new StateDigests(machine);
+        log = new NodeLog(GuardedLogger.of(StateMachine.class), member);
     }
 
     /**
@@ -98,8 +103,9 @@ public final class MarkedState {
         if (digests.contradicts(hash, mark.stateHash())) {
             throw contradiction(mark, "its digest is " + Long.toHexString(hash) + ", not "
                 + Long.toHexString(mark.stateHash()),
-                "if stateHash has changed or differs between processes, correct it and raise stateHashVersion, since"
-                    + " stateHashEvery(0) leaves this check on; otherwise commit only in checkpoint");
+                "if stateHash has changed or differs between processes, correct it and raise stateHashVersion, which"
+                    + " accepts the state unchecked, since stateHashEvery(0) leaves this check on; otherwise commit"
+                    + " only in checkpoint");
         }
         if (machine instanceof Timed && time() != mark.time()) {
             throw contradiction(mark, "its time is " + time() + ", not " + mark.time(),
@@ -109,6 +115,7 @@ public final class MarkedState {
             throw contradiction(mark, "its date is " + date() + ", not " + mark.date(),
                 "commit the date with the data");
         }
+        digests.warnIfLost(hash, mark.stateHash(), mark.index(), log);
         // After kill -9 the mark may be in the page cache alone, and the log is about to rely on it.
         disk.checkpoint(withKeptReplies(mark).encode()).run();
     }

@@ -2,6 +2,7 @@ package io.balsa.raft.internal.apply;
 
 import io.balsa.raft.internal.session.SessionMachine;
 import io.balsa.raft.internal.status.HashVersions;
+import io.balsa.raft.internal.thread.NodeLog;
 import io.balsa.raft.spi.Levels;
 import io.balsa.raft.spi.StateMachine;
 
@@ -13,6 +14,7 @@ final class StateDigests {
     private final StateMachine<?> machine;
     /** The version of the state machine's hash function. Only digests of one version are comparable. */
     private final int version;
+    private boolean hasWarned;
 
     StateDigests(StateMachine<?> machine) {
         this.machine = machine;
@@ -28,8 +30,12 @@ final class StateDigests {
         if (version > 0 && level < Levels.HASH_VERSIONS) {
             return StateMachine.NO_HASH; // an older member would take it for one of version 0
         }
-        final long hash = machine instanceof SessionMachine<?> sessions ? sessions.comparedHash() : machine.stateHash();
+        final long hash = unmarked();
         return hash == StateMachine.NO_HASH ? hash : HashVersions.mark(hash, version);
+    }
+
+    private long unmarked() {
+        return machine instanceof SessionMachine<?> sessions ? sessions.comparedHash() : machine.stateHash();
     }
 
     /** Returns the digest for the header of a snapshot. */
@@ -44,6 +50,21 @@ final class StateDigests {
      */
     boolean contradicts(long compared, long stored) {
         return compared != stored && HashVersions.areComparable(compared, stored) && stored != ofSessionsAlone();
+    }
+
+    /**
+     * Warns, the first time, if the state after entry {@code index} was stored with a digest and has come back without
+     * one. The member goes on, since a release may remove its hash. But a running sum over a lost state looks the same.
+     */
+    void warnIfLost(long compared, long stored, long index, NodeLog log) {
+        final boolean hadHash = stored != StateMachine.NO_HASH && stored != ofSessionsAlone();
+        // At a low level, compared also lacks a digest that the state machine has.
+        if (hadHash && !hasWarned && compared == StateMachine.NO_HASH && unmarked() == StateMachine.NO_HASH) {
+            hasWarned = true;
+            log.warn("the state after entry " + index + " was stored with a hash and has none now, so this node goes on"
+                + " with it unchecked; that is harmless if stateHash was removed; if stateHash is a sum of 0, the state"
+                + " may be lost: restart no other member, check the state, and return 1 in place of 0");
+        }
     }
 
     /**
