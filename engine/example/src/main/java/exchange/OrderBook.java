@@ -13,13 +13,11 @@ final class OrderBook implements TypedMachine<OrderBook.Command, OrderBook.Recei
     enum Side { BUY, SELL }
     sealed interface Command { String trader(); }
     record Cancel(String trader, long order) implements Command { Cancel { Objects.requireNonNull(trader); } }
-    /** Says that the trader needs no fill up to this one again. */
     record Confirm(String trader, long fill) implements Command { Confirm { Objects.requireNonNull(trader); } }
     record Place(String trader, Side side, long price, long quantity) implements Command {
         Place {
-            Objects.requireNonNull(trader);
-            if (side == null || price < 1 || quantity < 1) {
-                throw new IllegalArgumentException("an order needs a side, a positive price and a positive quantity");
+            if (trader == null || side == null || price < 1 || quantity < 1) {
+                throw new IllegalArgumentException("an order needs a trader, a side, and price and quantity above 0");
             }
         }
     }
@@ -45,7 +43,7 @@ final class OrderBook implements TypedMachine<OrderBook.Command, OrderBook.Recei
                 final Order order = byId.get(id);
                 yield new Receipt(id, 0, order != null && order.trader.equals(trader) && rest(order, 0) == 0);
             }
-            case Confirm(String trader, long fill) -> {
+            case Confirm(String trader, long fill) -> { // the trader needs no fill up to this one again
                 fills.confirm(trader, fill);
                 yield new Receipt(0, 0, false);
             }

@@ -77,7 +77,7 @@ class OrderBookTest {
     /** In the log, such a command could throw in {@code apply}, and stop every member. */
     @Test
     void noCommandLacksItsTrader() {
-        assertThrows(NullPointerException.class, () -> new Place(null, Side.BUY, 100, 1));
+        assertThrows(IllegalArgumentException.class, () -> new Place(null, Side.BUY, 100, 1));
         assertThrows(NullPointerException.class, () -> new Cancel(null, 1));
         assertThrows(NullPointerException.class, () -> new Confirm(null, 1));
     }
