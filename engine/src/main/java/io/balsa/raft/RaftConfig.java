@@ -40,7 +40,8 @@ import org.jspecify.annotations.NullMarked;
  *                          it, by less than a heartbeat interval. While entries are left over, a member with threads of
  *                          its own stretches the default to four times the rest of its cycle, up to 10 ms and a quarter
  *                          of a heartbeat interval. Any other value stays as it is. The completions of reads get a
- *                          budget of their own, as long as the longest that entries can get
+ *                          budget of their own. Where the default can stretch, that is always the upper limit, even
+ *                          without a backlog; on a host, in an agent, or with any other value it is this value
  * @param stateHashEvery    the members compare {@link StateMachine#stateHash() digests} of their states every so many
  *                          entries, and one that differs from a majority stops; equal on all members; 0: never;
  *                          1,024 by default
@@ -454,7 +455,8 @@ public record RaftConfig(int nodeId, SortedSet<Integer> members, Duration electi
 
         /**
          * Sets how long one duty cycle may spend applying entries, and how long it may spend completing reads; 500
-         * microseconds each by default.
+         * microseconds by default. A member with threads of its own stretches the default up to 10 ms and a quarter of
+         * a heartbeat interval: for entries under a backlog, and for reads always.
          */
         public Builder applyBudget(Duration applyBudget) {
             this.applyBudget = applyBudget;

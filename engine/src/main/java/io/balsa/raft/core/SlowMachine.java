@@ -27,8 +27,8 @@ final class SlowMachine {
     private long lastOwnIndex;
     private long lastOthersIndex;
     private long lastCommitIndex;
-    /** Whether the leader's backlog dates from a snapshot. It is excused while it shrinks. */
-    private boolean followsSnapshot;
+    /** Whether the leader's backlog dates from an excused pause. It is excused too while it shrinks. */
+    private boolean followsExcuse;
     private boolean holdsCallersUp;
     /** Whether the leader applied nothing in the last whole lap, or since. */
     private boolean standsStill;
@@ -39,16 +39,16 @@ final class SlowMachine {
 
     /** Forgets what an earlier leadership has found. */
     void lead() {
-        followsSnapshot = false;
+        followsExcuse = false;
         sample(0);
     }
 
     /**
      * Lets {@code elapsedNs} pass. The leader has applied {@code ownIndex}, and a majority {@code othersIndex}. A lap
-     * stands still during a snapshot.
+     * stands still during an excused pause, such as a snapshot.
      */
-    void advance(long ownIndex, long othersIndex, long commitIndex, boolean isInSnapshot, long elapsedNs) {
-        followsSnapshot = isInSnapshot || (followsSnapshot && ownIndex < lastCommitIndex);
+    void advance(long ownIndex, long othersIndex, long commitIndex, boolean isExcused, long elapsedNs) {
+        followsExcuse = isExcused || (followsExcuse && ownIndex < lastCommitIndex);
         standsStill &= ownIndex == lastOwnIndex;
         if (ownIndex >= sampledIndex) {
             sample(commitIndex);
@@ -57,7 +57,7 @@ final class SlowMachine {
             if (othersIndex >= sampledIndex) {
                 beginLap();
             }
-        } else if (!isInSnapshot) {
+        } else if (!isExcused) {
             lapNs += elapsedNs;
             levelNs += othersIndex >= lastCommitIndex ? elapsedNs : 0;
             ownEntries += ownIndex - lastOwnIndex;
@@ -79,7 +79,7 @@ final class SlowMachine {
     }
 
     private boolean isOutpaced() {
-        if (followsSnapshot && ownEntries > othersEntries) {
+        if (followsExcuse && ownEntries > othersEntries) {
             return false;
         }
         return levelNs > lapNs / 2 || othersEntries > MUCH_SLOWER * ownEntries;

@@ -56,9 +56,10 @@ public final class Stalls {
      * Samples this server's progress. Call it once in a heartbeat interval, in every role.
      *
      * @param hasRefused whether the log has kept a command waiting since the last call
-     * @param isInSnapshot whether a snapshot is being taken or restored
+     * @param isExcused whether applying pauses for a snapshot that is being taken or restored, or for the reads that a
+     *     slow call has held up
      */
-    public void onTick(long forcedIndex, long appliedIndex, boolean hasRefused, boolean isInSnapshot, long nowNs) {
+    public void onTick(long forcedIndex, long appliedIndex, boolean hasRefused, boolean isExcused, long nowNs) {
         final long gapNs = nowNs - tickNs;
         final long elapsedNs = gapNs > PAUSE_HEARTBEATS * settings.heartbeatNs() ? settings.heartbeatNs() : gapNs;
         tickNs = nowNs;
@@ -76,17 +77,17 @@ public final class Stalls {
         }
         final long sound = updateSoundRows(nowNs);
         hasReachedTerm = appliedIndex >= firstIndexOfTerm;
-        // A leader that has yet to serve anybody is not excused by a snapshot, since it costs little to replace.
+        // A leader that has yet to serve anybody is never excused, since it costs little to replace.
         machineBesideQuickest.advance(appliedIndex, appliedByQuickest(sound), state.commitIndex,
-            isInSnapshot && hasReachedTerm, elapsedNs);
+            isExcused && hasReachedTerm, elapsedNs);
         hasSoundMajority = electorate.isMajority(sound);
         if (!hasSoundMajority) {
             return;
         }
         disk.measureOthers(reachedByOthers(peers.matchIndex), reportedLagNs(sound), elapsedNs);
-        disk.judge(hasRefused, isInSnapshot, elapsedNs);
+        disk.judge(hasRefused, isExcused, elapsedNs);
         final long othersIndex = Math.min(reachedByOthers(peers.appliedIndex), state.commitIndex);
-        machine.advance(appliedIndex, othersIndex, state.commitIndex, isInSnapshot, elapsedNs);
+        machine.advance(appliedIndex, othersIndex, state.commitIndex, isExcused, elapsedNs);
     }
 
     private long updateSoundRows(long nowNs) {

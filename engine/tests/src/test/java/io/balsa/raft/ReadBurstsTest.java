@@ -99,6 +99,21 @@ class ReadBurstsTest {
     }
 
     @Test
+    void aCommandThatWaitsBehindHeldReadsIsNoStallOfTheStateMachine() {
+        final long term = group.agent(1).status().term();
+        completionNs = 1_000_000; // seven seconds in all, and the stall timeout is five
+        holdReads(1, 7000);
+        final AgentGroup.Answers answers = commit(2);
+        awaitReads(6900);
+        assertEquals(1, answers.committed, "the second command waits");
+        awaitReads(7000);
+        group.runsFor(1000);
+        assertEquals(2, answers.committed);
+        assertEquals(Role.LEADER, group.agent(1).status().role());
+        assertEquals(term, group.agent(1).status().term());
+    }
+
+    @Test
     void allKindsOfReadsShareOneBudget() {
         read(1, Reading.LEADER); // makes the state's age known
         awaitReads(1);
