@@ -15,7 +15,11 @@ class DiskCounterTest extends OnDiskContract<Long> {
 
     @Override
     protected StateMachine<Long> newMachine(Path dir) {
-        return new DiskCounter(databases.computeIfAbsent(dir, first -> new Database()));
+        return counterOn(databases.computeIfAbsent(dir, first -> new Database()));
+    }
+
+    StateMachine<Long> counterOn(Database database) {
+        return new DiskCounter(database);
     }
 
     @Override

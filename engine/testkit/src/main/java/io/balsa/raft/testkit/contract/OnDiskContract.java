@@ -115,8 +115,9 @@ public abstract class OnDiskContract<R> {
 
     @Test
     void anEmptyStateHasADigestIfAnyStateHas() {
-        if (states.getFirst().hash == StateMachine.NO_HASH) {
-            states.forEach(later -> StateMachineContract.assertNoHashEither(later.hash));
+        raise(); // the machine may have no digest under version 0, or not know that version
+        if (machine.stateHash() == StateMachine.NO_HASH) {
+            states.stream().skip(1).forEach(later -> StateMachineContract.assertNoHashEither(later.hash));
         }
     }
 
@@ -334,10 +335,14 @@ public abstract class OnDiskContract<R> {
         applied = count;
     }
 
+    private void raise() {
+        final KnownVersions versions = new KnownVersions(machine);
+        versions.raise(0, versions.newest());
+    }
+
     private Object applyNext() {
         if (applied == 0) {
-            final KnownVersions versions = new KnownVersions(machine);
-            versions.raise(0, versions.newest());
+            raise();
         }
         final byte[] command = commands.get(applied++);
         if (machine instanceof Timed timed) {

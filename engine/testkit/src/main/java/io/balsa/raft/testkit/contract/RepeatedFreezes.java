@@ -22,6 +22,9 @@ import org.agrona.concurrent.UnsafeBuffer;
  * Finds a change that forgets to copy what a view shares. It holds one view after the other over a few <i>steps</i>,
  * which are commands and calls of {@link Timed#onTime}. Most holds are short, since a common command copies the part
  * and so hides a rare one that forgets to. Some are longer, since a mistake may need two changes.
+ *
+ * <p>A command's index is its number, as in the other tests, since later commands may name it by that. No two entries
+ * share an index, so a time takes the place of a command.
  */
 final class RepeatedFreezes {
     /** The longest hold has 2 to this power steps. */
@@ -30,6 +33,8 @@ final class RepeatedFreezes {
     private static final long BUDGET_BYTES = 64 << 20;
     /** A state of any size gets about so many holds. */
     private static final int MIN_HOLDS = 8;
+    /** A freeze of a database may be costly however small its state is. */
+    private static final int MAX_HOLDS_ON_DISK = 64;
     private static final long FIRST_MILLIS = 1_700_000_000_000L;
     /** A later timer never fires, so that the time stays a plausible date. */
     private static final long MAX_LEAP_MILLIS = Duration.ofDays(366).toMillis();
@@ -57,13 +62,14 @@ final class RepeatedFreezes {
         this.commands = commands;
     }
 
-    /** Applies all commands, and throws an {@code AssertionError} that names the steps which have changed a view. */
+    /** Takes all steps, and throws an {@code AssertionError} that names the steps which have changed a view. */
     void check() throws IOException {
         final RandomGenerator lengths = new SplittableRandom(2);
         final Run run = new Run();
+        final long minHoldBytes = run.machine.onDisk().isPresent() ? BUDGET_BYTES / MAX_HOLDS_ON_DISK : 0;
         long spentBytes = 0;
         while (run.hasCommands()) {
-            if (spentBytes > BUDGET_BYTES * run.applied / commands.size()) {
+            if (spentBytes > BUDGET_BYTES * run.steps / commands.size()) {
                 run.step();
                 continue;
             }
@@ -73,7 +79,7 @@ final class RepeatedFreezes {
                 throw shortest(hold).orElse(change.get());
             }
             passed.add(hold);
-            spentBytes += Math.min(2L * run.viewBytes, BUDGET_BYTES / MIN_HOLDS);
+            spentBytes += Math.clamp(2L * run.viewBytes, minHoldBytes, BUDGET_BYTES / MIN_HOLDS);
         }
     }
 
@@ -97,11 +103,10 @@ final class RepeatedFreezes {
         private final StateMachine<?> machine = machines.get();
         private final RandomGenerator times = new SplittableRandom(3);
         private int steps;
-        private int applied;
         private int viewBytes;
 
         boolean hasCommands() {
-            return applied < commands.size();
+            return steps < commands.size();
         }
 
         void stepTo(int count) {
@@ -113,12 +118,12 @@ final class RepeatedFreezes {
         /** Some commands come without a time, since {@code onTime} too may make the copy that they forget. */
         Step step() {
             steps++;
-            if (machine instanceof Timed timed && (steps == 1 || times.nextInt(3) == 0)) {
+            if (machine instanceof Timed timed && steps > 1 && times.nextInt(4) == 0) {
                 return tellTime(timed);
             }
-            final byte[] command = commands.get(applied++).clone();
+            final byte[] command = commands.get(steps - 1).clone();
             machine.apply(steps, 1, new UnsafeBuffer(command), 0, command.length);
-            return new Command(applied);
+            return new Command(steps);
         }
 
         /** Timers may be of milliseconds or of days, so the time now and then leaps to the next one. */

@@ -8,14 +8,19 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import java.io.IOException;
 import java.io.OutputStream;
+import java.util.ArrayList;
 import java.util.ConcurrentModificationException;
+import java.util.List;
 import java.util.Optional;
 import java.util.function.LongUnaryOperator;
 import java.util.function.Supplier;
 import java.util.random.RandomGenerator;
+import java.util.stream.LongStream;
 
+import io.balsa.raft.spi.OnDisk;
 import io.balsa.raft.spi.StateMachine;
 import io.balsa.raft.testkit.contract.Shelves.Mistake;
+import org.agrona.DirectBuffer;
 import org.junit.jupiter.api.Test;
 
 /** Gives the contract state machines with the mistakes that it must find, and right ones. */
@@ -80,6 +85,37 @@ class StateMachineContractTest {
         assertEquals(machine.frozen, machine.released);
     }
 
+    @Test
+    void aSmallStateOnDiskGetsFewViewsToo() throws IOException {
+        final Stored machine = new Stored();
+        checkViews(() -> machine);
+        assertEquals(2 * 64, machine.frozen, "a held view and one to compare it with");
+    }
+
+    @Test
+    void aCommandsIndexIsItsNumberAlsoBetweenTimes() throws IOException {
+        final List<byte[]> numbers = LongStream.rangeClosed(1, 100)
+            .mapToObj(number -> new byte[] {(byte) number}).toList();
+        final List<Long> indexes = new ArrayList<>();
+        final Shelves machine = new Shelves(Mistake.NONE) {
+            @Override
+            public Long apply(long index, long term, DirectBuffer command, int offset, int length) {
+                assertEquals(command.getByte(offset), index);
+                indexes.add(index);
+                return index;
+            }
+
+            @Override
+            public void onTime(long index, long millis) {
+                indexes.add(index);
+                super.onTime(index, millis);
+            }
+        };
+        new RepeatedFreezes(() -> machine, numbers).check();
+        assertEquals(LongStream.rangeClosed(1, 100).boxed().toList(), indexes);
+        assertTrue(machine.now() > 0, "no time was told");
+    }
+
     private static void assertChangedBy(Mistake mistake, String pattern) {
         final String said =
             assertThrows(AssertionError.class, () -> checkViews(() -> new Shelves(mistake))).getMessage();
@@ -113,6 +149,36 @@ class StateMachineContractTest {
         };
         contract.expectWhatOneMachineDoes();
         return contract;
+    }
+
+    /** Declares a state on disk, and counts its views. */
+    private static final class Stored extends Shelves implements OnDisk {
+        int frozen;
+
+        Stored() {
+            super(Mistake.NONE);
+        }
+
+        @Override
+        public Optional<View> freeze() {
+            frozen++;
+            return super.freeze();
+        }
+
+        @Override
+        public Optional<byte[]> open() {
+            throw new AssertionError("this contract opens no database");
+        }
+
+        @Override
+        public Force checkpoint(byte[] mark) {
+            throw new AssertionError("this contract takes no checkpoint");
+        }
+
+        @Override
+        public void clear() {
+            throw new AssertionError("this contract clears no database");
+        }
     }
 
     /** Has views of 1 MiB, and counts them. */
