@@ -185,9 +185,11 @@ public final class Rescue {
         }
         final long mark = agent.status().appliedIndex(); // a snapshot is restored only by the first cycle
         if (mark > 0) {
-            warnOfCoveredEntries("state on disk", mark);
+            warnOfCoveredEntries("state on disk", mark,
+                "rescue with an empty database, which needs the log from entry 1 or from an older snapshot");
         } else {
-            storage.snapshots().newest().ifPresent(snapshot -> warnOfCoveredEntries("snapshot", snapshot.index()));
+            storage.snapshots().newest().ifPresent(snapshot -> warnOfCoveredEntries("snapshot", snapshot.index(),
+                "rescue a directory whose snapshot is older"));
         }
         while (agent.status().appliedIndex() < lastIndex) {
             if (isCancelled.get()) {
@@ -208,14 +210,13 @@ public final class Rescue {
         return snapshot.resultNow();
     }
 
-    private void warnOfCoveredEntries(String origin, long coveredIndex) {
+    private void warnOfCoveredEntries(String origin, long coveredIndex, String cure) {
         final List<Long> covered =
             passedOver.stream().map(EntryId::index).filter(index -> index <= coveredIndex).distinct().sorted().toList();
         if (!covered.isEmpty()) {
             LOGGER.log(System.Logger.Level.WARNING, "passOver has no effect on the entries " + covered + ": the "
                 + origin + " of " + survivor + " covers all up to " + coveredIndex + ". If that member applied their"
-                + " commands, the rescued state holds them; to leave them out, rescue a directory whose " + origin
-                + " is older");
+                + " commands, the rescued state holds them; to leave them out, " + cure);
         }
     }
 

@@ -209,9 +209,10 @@ class PassOverTest {
     }
 
     @Test
-    void aRescueWarnsOfAnEntryThatTheStateOnDiskCovers() {
+    void aRescueWarnsOfAnEntryThatTheStateOnDiskCoversAndSkipsItWithAnEmptyDatabase() {
         final long index;
         try (RaftNode<Long> node = unguarded(new Sum(database))) {
+            node.submit(CODEC.encode(new Add(20)), PATIENCE).orElseThrow();
             index = indexOf(node.submit(CODEC.encode(new Add(5)), PATIENCE));
         }
         final Rescue rescue = Rescue.of(dir.resolve("member")).oldMembersAreStopped(true).passOver(index, 1);
@@ -219,7 +220,28 @@ class PassOverTest {
             warningsOf(() -> TypedNode.rescue(rescue, dir.resolve("saved"), new Sum(database)));
         assertEquals(1, warnings.size());
         assertTrue(warnings.getFirst().contains("[" + index + "]: the state on disk of "), warnings::toString);
-        assertEquals(5, database.get().sum());
+        assertTrue(warnings.getFirst().contains("rescue with an empty database"), warnings::toString);
+        assertEquals(25, database.get().sum());
+
+        database.set(Sum.Commit.EMPTY);
+        assertEquals(List.of(), warningsOf(() -> TypedNode.rescue(rescue, dir.resolve("again"), new Sum(database))));
+        assertEquals(20, database.get().sum());
+    }
+
+    @Test
+    void aRescueWithAnEmptyDatabaseIsRefusedAfterACompaction() {
+        final BalsaNode member = member().raft(raft -> raft.keepLogBytes(0).snapshotEveryBytes(200));
+        try (TypedNode<Add, Long> node = TypedNode.start(member, new Sum(database))) {
+            Poll.await("a compaction", () -> {
+                node.submit(new Add(1), PATIENCE).orElseThrow();
+                return node.raft().status().snapshots().firstIndex() > 1;
+            });
+        }
+        database.set(Sum.Commit.EMPTY);
+        final Rescue rescue = Rescue.of(dir.resolve("member")).oldMembersAreStopped(true);
+        final String why = assertThrows(RaftException.class,
+            () -> TypedNode.rescue(rescue, dir.resolve("none"), new Sum(database))).getMessage();
+        assertTrue(why.contains("the log begins with entry"), why);
     }
 
     /** Runs a rescue, and returns what it has logged about {@code passOver}. */
