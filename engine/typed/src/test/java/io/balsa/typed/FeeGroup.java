@@ -12,8 +12,10 @@ import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Consumer;
+import java.util.function.Function;
 import java.util.function.IntPredicate;
 import java.util.stream.Stream;
 
@@ -46,6 +48,7 @@ final class FeeGroup implements AutoCloseable {
     private final Map<Integer, TypedNode<Add, Long>> running = new TreeMap<>();
     private final Map<Integer, Fees<?>> machines = new TreeMap<>();
     private final Map<Integer, AtomicReference<Commit>> databases = new TreeMap<>();
+    private Function<Program, Fees.InMemory> inMemory = Fees.InMemory::new;
 
     /** Each host has its directory in {@code root}, under its id. */
     FeeGroup(List<BalsaHost> hosts, Path root, String name, Kept kept, Set<Integer> founders) {
@@ -64,9 +67,14 @@ final class FeeGroup implements AutoCloseable {
         return databases.computeIfAbsent(id, absent -> new AtomicReference<>(Commit.EMPTY));
     }
 
+    /** Sets the kind of machine that later starts use for a state in memory. */
+    void use(Function<Program, Fees.InMemory> kind) {
+        inMemory = kind;
+    }
+
     /** Returns a new machine, which uses {@code database} if the state is on disk. */
     Fees<?> machine(Program program, AtomicReference<Commit> database) {
-        return kept == Kept.DISK ? new Fees.InDatabase(program, database) : new Fees.InMemory(program);
+        return kept == Kept.DISK ? new Fees.InDatabase(program, database) : inMemory.apply(program);
     }
 
     BalsaNode member(int id) {
@@ -162,8 +170,15 @@ final class FeeGroup implements AutoCloseable {
         awaitAll("the charge", id -> machines.get(id).total > before);
     }
 
-    /** Lets a member whose program shares its state write a snapshot, while all members apply an amount. */
-    void storeWhileCharging(int id, long amount) {
+    /** Moves the clock of a {@link Fees.WithTimer} on, and waits until all running members have charged the day. */
+    void passDay(AtomicLong clock) {
+        final long before = machines.get(0).total;
+        clock.addAndGet(Fees.WithTimer.DAY_MILLIS);
+        awaitAll("the timer", id -> machines.get(id).total > before);
+    }
+
+    /** Lets a member whose program shares its state write a snapshot, while {@code charge} changes that state. */
+    void storeDuring(int id, Runnable charge) {
         final CompletableFuture<Void> writing = new CompletableFuture<>();
         final CompletableFuture<Void> charged = new CompletableFuture<>();
         machines.get(id).beforeWrite.set(() -> {
@@ -173,7 +188,7 @@ final class FeeGroup implements AutoCloseable {
         final CompletableFuture<Long> written = node(id).takeSnapshot();
         try {
             Poll.await("the snapshot's write", writing::isDone);
-            charge(amount);
+            charge.run();
         } finally {
             charged.complete(null);
         }

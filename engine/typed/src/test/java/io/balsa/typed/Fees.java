@@ -8,9 +8,11 @@ import java.util.AbstractList;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.atomic.AtomicReference;
+import java.util.function.LongSupplier;
 
 import io.balsa.raft.spi.StateHash;
 import io.balsa.raft.spi.StateMachine;
+import io.balsa.raft.spi.Timed;
 import io.balsa.typed.Sum.Add;
 import io.balsa.typed.Sum.Commit;
 
@@ -57,7 +59,7 @@ abstract class Fees<S> implements TypedMachine<Add, Long, S> {
         return program.hashVersion();
     }
 
-    static final class InMemory extends Fees<List<Long>> {
+    static class InMemory extends Fees<List<Long>> {
         InMemory(Program program) {
             super(program);
         }
@@ -81,6 +83,80 @@ abstract class Fees<S> implements TypedMachine<Add, Long, S> {
         @Override
         public void restore(List<Long> state) {
             total = state.getFirst();
+        }
+    }
+
+    static final class WithoutHash extends InMemory {
+        WithoutHash(Program program) {
+            super(program);
+        }
+
+        @Override
+        public long stateHash() {
+            return StateMachine.NO_HASH;
+        }
+    }
+
+    /** Charges 1 for each day that passes on the test's clock. */
+    static final class WithTimer extends InMemory implements Timed {
+        static final long DAY_MILLIS = 86_400_000;
+        static final long FIRST_MILLIS = 20_000 * DAY_MILLIS;
+
+        private final LongSupplier clock;
+        private long now;
+
+        WithTimer(Program program, LongSupplier clock) {
+            super(program);
+            this.clock = clock;
+        }
+
+        private long day() {
+            return Math.max(now, FIRST_MILLIS) / DAY_MILLIS;
+        }
+
+        @Override
+        public void onTime(long index, long millis) {
+            final long before = day();
+            now = millis;
+            apply(new Add(day() - before));
+        }
+
+        @Override
+        public long now() {
+            return now;
+        }
+
+        @Override
+        public long wakeAt() {
+            return (day() + 1) * DAY_MILLIS;
+        }
+
+        @Override
+        public long ownClock() {
+            return clock.getAsLong();
+        }
+
+        @Override
+        public List<Long> snapshot() {
+            final List<Long> fees = super.snapshot();
+            final long frozen = now;
+            return new AbstractList<>() {
+                @Override
+                public Long get(int index) {
+                    return index == 0 ? fees.getFirst() : frozen;
+                }
+
+                @Override
+                public int size() {
+                    return 2;
+                }
+            };
+        }
+
+        @Override
+        public void restore(List<Long> state) {
+            super.restore(state);
+            now = state.getLast();
         }
     }
 

@@ -16,7 +16,9 @@ import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.atomic.AtomicReference;
+import java.util.function.Function;
 import java.util.function.IntFunction;
 
 import io.balsa.harness.Poll;
@@ -255,14 +257,53 @@ class WaysOutTest {
         stopAtAChangedSnapshot();
 
         PAIR.forEach(this::takeQuietSnapshot);
-        group.moveAside(2);
-        group.start(2, group.member(2).rebuild(true), RIGHT);
-        group.awaitAll("the rebuild", id -> group.status(id).voter() && group.status(id).appliedIndex() > 0);
-        assertTrue(group.status(2).snapshots().installed() > 0);
+        rebuildFromASnapshot(2);
         for (final int id : PAIR) {
             group.start(id, RIGHT);
             group.assertAgrees(3 * AMOUNT);
         }
+    }
+
+    @Test
+    void withoutAHashAMemberThatHasRestoredAChangedSnapshotIsRebuilt() throws IOException {
+        changeAllSnapshots(Fees.WithoutHash::new, () -> group.charge(AMOUNT));
+        group.start(2, RIGHT);
+        assertEquals(4 * AMOUNT, group.read(2), "it runs, with the last charge applied twice");
+
+        group.stop(2);
+        PAIR.forEach(this::takeQuietSnapshot);
+        rebuildFromASnapshot(2);
+        for (final int id : PAIR) {
+            group.start(id, RIGHT);
+            group.assertServes(3 * AMOUNT);
+        }
+    }
+
+    @Test
+    void whereTimersChangeTheNewSnapshotsTooTheRebuildIsRepeated() throws IOException {
+        final AtomicLong clock = new AtomicLong(Fees.WithTimer.FIRST_MILLIS);
+        final Runnable timer = () -> group.passDay(clock);
+        changeAllSnapshots(program -> new Fees.WithTimer(program, clock::get), timer);
+        group.stop(2);
+
+        PAIR.forEach(id -> group.storeDuring(id, timer));
+        group.moveAside(2);
+        group.start(2, group.member(2).rebuild(true), RIGHT);
+        assertSays(group.awaitStop(2), "could not be restored from its snapshot");
+        group.store();
+        rebuildFromASnapshot(2);
+        group.assertAgrees(5);
+
+        group.storeDuring(1, timer);
+        Poll.await("member 2 leads", () -> {
+            PAIR.forEach(id -> group.node(id).handOver(OptionalInt.of(2), PATIENCE));
+            return group.status(2).leaderId() == 2;
+        });
+        group.start(1, RIGHT);
+        assertSays(group.awaitStop(1), "could not be restored from its snapshot");
+        rebuildFromASnapshot(1);
+        group.start(0, RIGHT);
+        group.assertAgrees(6);
     }
 
     @Test
@@ -286,15 +327,29 @@ class WaysOutTest {
 
     /** Lets a charge change the snapshot of each of three members, and restarts member 2 with the right program. */
     private void stopAtAChangedSnapshot() {
-        found(Kept.SNAPSHOT, SHARING, SHARING, SHARING);
-        group.compact();
-        for (int id = 0; id < 3; id++) {
-            group.storeWhileCharging(id, AMOUNT);
-        }
+        changeAllSnapshots(Fees.InMemory::new, () -> group.charge(AMOUNT));
         group.start(2, RIGHT);
         final String why = group.awaitStop(2);
         assertSays(why, "keep the other members running, since the right state may be only in their memory");
         assertSays(why, "if later commands changed the snapshot while it was written, follow \"A changed snapshot\"");
+    }
+
+    private void changeAllSnapshots(Function<Program, Fees.InMemory> kind, Runnable charge) {
+        create(Kept.SNAPSHOT, THREE);
+        group.use(kind);
+        THREE.forEach(id -> group.start(id, group.member(id).bootstrap(true), SHARING));
+        group.awaitFounding();
+        group.compact();
+        for (int id = 0; id < 3; id++) {
+            group.storeDuring(id, charge);
+        }
+    }
+
+    private void rebuildFromASnapshot(int member) throws IOException {
+        group.moveAside(member);
+        group.start(member, group.member(member).rebuild(true), RIGHT);
+        group.awaitAll("the rebuild", id -> group.status(id).voter() && group.status(id).appliedIndex() > 0);
+        assertTrue(group.status(member).snapshots().installed() > 0);
     }
 
     private void takeQuietSnapshot(int id) {
