@@ -31,6 +31,8 @@ final class ScratchGroup {
     private static final int MAX_COMMAND_BYTES = 4 << 10;
     /** The default would take 2 MiB of heap for each member. */
     private static final int MAX_PENDING = 256;
+    /** All members of a real group freeze at one entry, so cold code there would hold up a majority at once. */
+    private static final int SNAPSHOT_EVERY_BYTES = 4 << 10;
     private static final Duration TIMEOUT = Duration.ofSeconds(10);
     private static final long ELECTION_CYCLE_NS = 10_000_000;
     private static final long COMMAND_CYCLE_NS = 100_000;
@@ -49,8 +51,8 @@ final class ScratchGroup {
         for (final Transport transport : ScratchTransport.connect(IDS.size())) {
             final int id = members.size();
             final Storage storage = new ScratchStorage(id);
-            final RaftConfig config =
-                RaftConfig.builder(id, IDS).maxCommandBytes(MAX_COMMAND_BYTES).maxPending(MAX_PENDING).build();
+            final RaftConfig config = RaftConfig.builder(id, IDS).maxCommandBytes(MAX_COMMAND_BYTES)
+                .maxPending(MAX_PENDING).snapshotEveryBytes(SNAPSHOT_EVERY_BYTES).build();
             members.add(new RaftAgent<>(new Wiring<>(config, storage, storage.votes(), transport, machines.get(),
                 Runnable::run, new SplittableRandom(id), nowNs, () -> nowNs, Resources.ofScratch())));
             streams.add(members.getLast().stream());
@@ -77,6 +79,15 @@ final class ScratchGroup {
     /** Returns how many commands were answered as applied. */
     int applied() {
         return applied;
+    }
+
+    /** Returns how many snapshots the members have written in all. */
+    long snapshots() {
+        long taken = 0;
+        for (final RaftAgent<Long> member : members) {
+            taken += member.status().snapshots().taken();
+        }
+        return taken;
     }
 
     private void countWhenApplied(CompletableFuture<SubmitOutcome<Long>> future) {

@@ -1,5 +1,6 @@
 package io.balsa.raft;
 
+import java.util.Optional;
 import java.util.concurrent.ThreadFactory;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
@@ -14,12 +15,14 @@ import io.balsa.raft.spi.Codec;
 import io.balsa.raft.spi.GuardedLogger;
 import io.balsa.raft.spi.StateMachine;
 import io.balsa.raft.spi.Threads;
+import org.agrona.DirectBuffer;
 import org.jspecify.annotations.NullMarked;
 import org.jspecify.annotations.Nullable;
 
 /**
  * Lets the JIT compile a command's code while the JVM's first member with sessions starts. A second thread commits
- * sample commands in a {@link ScratchGroup}; it calls no code of the program, and shares no state with the member.
+ * sample commands and takes snapshots in a {@link ScratchGroup}; it calls no code of the program, and shares no state
+ * with the member.
  *
  * <p>A command of a session passes several hundred methods. Under load the interpreter falls behind, and the busy
  * threads then take the CPU from the compiler that would relieve them.
@@ -64,8 +67,7 @@ public final class WarmUp {
      */
     public static <T> T during(Supplier<T> start, StateMachine<?> machine) {
         return machine instanceof SessionMachine
-            ? during(start, () -> ExactlyOnce.of((index, term, command, offset, length) -> index, Codec.LONG),
-                number -> new byte[SAMPLE_BYTES])
+            ? during(start, WarmUp::byteMachine, number -> new byte[SAMPLE_BYTES])
             : start.get();
     }
 
@@ -79,6 +81,11 @@ public final class WarmUp {
      */
     public static <T> T during(Supplier<T> start, Supplier<StateMachine<Long>> machines, IntFunction<byte[]> commands) {
         return OF_JVM.runOnceBeside(start, machines, commands);
+    }
+
+    /** Returns a throw-away state machine with sessions, which takes any bytes as a command. */
+    static StateMachine<Long> byteMachine() {
+        return ExactlyOnce.of(new ByteMachine(), Codec.LONG);
     }
 
     /** Implements {@link #during(Supplier, Supplier, IntFunction)}. */
@@ -142,6 +149,20 @@ public final class WarmUp {
         for (int round = 1; round <= ROUNDS && !isCancelled && !isHeapShort(); round++) {
             group.commit(round % ROUNDS_PER_FOLLOWER_ROUND != 0, 1 + round % MAX_PAIRS_PER_ROUND);
         }
-        LOGGER.log(System.Logger.Level.DEBUG, "the warm-up has committed " + group.applied() + " sample commands");
+        LOGGER.log(System.Logger.Level.DEBUG, "the warm-up has committed " + group.applied() + " sample commands, and"
+            + " taken " + group.snapshots() + " snapshots");
+    }
+
+    /** Answers each command with its index. Its snapshot is a constant. */
+    private static final class ByteMachine implements StateMachine<Long> {
+        @Override
+        public Long apply(long index, long term, DirectBuffer command, int offset, int length) {
+            return index;
+        }
+
+        @Override
+        public Optional<View> freeze() {
+            return Optional.of(out -> out.write(new byte[SAMPLE_BYTES]));
+        }
     }
 }

@@ -36,6 +36,18 @@ class WarmUpTest {
     }
 
     @Test
+    void theScratchGroupTakesSnapshotsAndGoesOnCommitting() {
+        final ScratchGroup group = new ScratchGroup(WarmUp::byteMachine, number -> new byte[64]);
+        for (int round = 0; round < 50; round++) {
+            group.commit(round % 2 == 0, 5);
+        }
+
+        assertEquals(500, group.applied());
+        // The commands alone have 32,000 bytes, and each of three members freezes once in 4 KiB.
+        assertTrue(group.snapshots() >= 3 * 7, group.snapshots() + " snapshots");
+    }
+
+    @Test
     void aFailureNeitherReachesTheCallerNorIsRepeated() {
         final WarmUp warmUp = warmUp(Long.MAX_VALUE);
 

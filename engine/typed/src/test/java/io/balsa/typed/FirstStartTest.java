@@ -25,14 +25,18 @@ import org.junit.jupiter.api.io.TempDir;
 @Tag("system")
 class FirstStartTest {
     @Test
-    void theWarmUpWarnsOfAWrongValueCommitsAllSamplesAndRecordsNoElection(@TempDir Path dir) throws Exception {
+    void theWarmUpWarnsOfAWrongValueCommitsAllSamplesAndRecordsNoEvents(@TempDir Path dir) throws Exception {
         final Path recording = dir.resolve("start.jfr");
 
         final List<String> logged = Jvm.withFlags(FirstStart.class, "-Xmx512m", "-Dbalsa.warmUp=yes")
             .with(dir.resolve("member"), recording).errorsApart().run().expect(0).lines();
 
         assertEquals(List.of("WARNING the property balsa.warmUp is 'yes', and is ignored; set it to true or false",
-            "FINE the warm-up has committed 3196 sample commands"), logged);
+            "FINE the warm-up has committed 3196 sample commands, and taken N snapshots"),
+            logged.stream().map(line -> line.replaceFirst("taken [1-9]\\d\\d snap", "taken N snap")).toList());
+        assertEquals(List.of(), RecordingFile.readAllEvents(recording).stream()
+            .filter(event -> event.getEventType().getName().equals("io.balsa.Snapshot"))
+            .map(event -> event.getThread().getJavaName()).filter("balsa-warm-up"::equals).toList());
         final List<String> electingThreads = RecordingFile.readAllEvents(recording).stream()
             .filter(event -> event.getEventType().getName().equals("io.balsa.Election"))
             .map(event -> event.getThread().getJavaName()).toList();

@@ -8,8 +8,8 @@ import org.agrona.DirectBuffer;
 import org.agrona.concurrent.UnsafeBuffer;
 
 /**
- * Keeps entries in a list, and reports them as durable at the next poll. The group has one leader and no snapshot, so
- * the methods that remove entries throw {@code UnsupportedOperationException}.
+ * Keeps entries in a list, and reports them as durable at the next poll. The group has one leader and sends no
+ * snapshot, so {@code truncateFrom} and {@code reset} throw {@code UnsupportedOperationException}.
  */
 final class ScratchLog implements RaftLog {
     private final List<Entry> entries = new ArrayList<>();
@@ -88,9 +88,10 @@ final class ScratchLog implements RaftLog {
         throw new UnsupportedOperationException("a scratch log is never truncated");
     }
 
+    /** Keeps all entries, so that no follower ever needs a snapshot. */
     @Override
     public boolean compact(long index, long keepBytes) {
-        throw new UnsupportedOperationException("a scratch log is never compacted");
+        return true;
     }
 
     @Override

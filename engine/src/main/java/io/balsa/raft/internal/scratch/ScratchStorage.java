@@ -1,10 +1,14 @@
 package io.balsa.raft.internal.scratch;
 
+import java.io.IOException;
 import java.io.InputStream;
+import java.io.OutputStream;
+import java.io.UncheckedIOException;
 import java.util.Optional;
 import java.util.SortedSet;
 
 import io.balsa.raft.spi.Levels;
+import io.balsa.raft.spi.Membership;
 import io.balsa.raft.spi.RaftLog;
 import io.balsa.raft.spi.SnapshotStore;
 import io.balsa.raft.spi.StateMachine;
@@ -13,8 +17,9 @@ import io.balsa.raft.spi.VoteStore;
 import org.agrona.MutableDirectBuffer;
 
 /**
- * Keeps a founder's term, vote and log on the heap. The member stays a voter and takes no snapshot, so the methods that
- * change its standing, or write or read a snapshot, throw {@code UnsupportedOperationException}.
+ * Keeps a founder's term, vote and log on the heap, and discards the bytes of its snapshots. The member stays a voter
+ * and keeps its whole log, so the methods that change its standing, or read or receive a snapshot, throw
+ * {@code UnsupportedOperationException}.
  */
 public final class ScratchStorage implements Storage, VoteStore, SnapshotStore {
     private static final long CLUSTER_ID = 1;
@@ -24,6 +29,7 @@ public final class ScratchStorage implements Storage, VoteStore, SnapshotStore {
     private final RaftLog log = new ScratchLog();
     private long currentTerm;
     private int votedFor = NOBODY;
+    private Optional<Snapshot> newest = Optional.empty();
 
     /** Creates the empty storage of member {@code nodeId}. */
     public ScratchStorage(int nodeId) {
@@ -88,12 +94,28 @@ public final class ScratchStorage implements Storage, VoteStore, SnapshotStore {
 
     @Override
     public Optional<Snapshot> newest() {
-        return Optional.empty();
+        return newest;
     }
 
     @Override
     public Snapshot save(long index, long term, long stateHash, SortedSet<Integer> members, StateMachine.View view) {
-        throw unsupported();
+        return writeToNowhere(index, term, stateHash, view);
+    }
+
+    @Override
+    public Snapshot save(long index, long term, long stateHash, Membership.Entry members, StateMachine.View view) {
+        return writeToNowhere(index, term, stateHash, view);
+    }
+
+    private Snapshot writeToNowhere(long index, long term, long stateHash, StateMachine.View view) {
+        try {
+            view.writeTo(OutputStream.nullOutputStream());
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
+        }
+        final Snapshot saved = new Snapshot(index, term, stateHash, 0, 0);
+        newest = Optional.of(saved);
+        return saved;
     }
 
     @Override
@@ -117,6 +139,6 @@ public final class ScratchStorage implements Storage, VoteStore, SnapshotStore {
     }
 
     private static UnsupportedOperationException unsupported() {
-        return new UnsupportedOperationException("a scratch member stays a voter, and has no snapshots");
+        return new UnsupportedOperationException("a scratch member stays a voter, and keeps no bytes of snapshots");
     }
 }
