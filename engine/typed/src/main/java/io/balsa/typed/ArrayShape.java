@@ -29,6 +29,15 @@ record ArrayShape(Class<?> elementType, Shape element) implements Shape {
     }
 
     @Override
+    public long digestPresent(Object value) {
+        long digest = ValueDigest.EMPTY_SEQUENCE;
+        for (int i = 0, length = Array.getLength(value); i < length; i++) {
+            digest = ValueDigest.pair(digest, element.digest(Array.get(value, i)));
+        }
+        return digest;
+    }
+
+    @Override
     public Object copy(Object value) {
         return resized(value, Array.getLength(value), Array.getLength(value));
     }

@@ -26,6 +26,7 @@ final class CborInput {
     private int depth;
     /** The length in bytes of the text that {@code name} has read last. */
     private int nameLength;
+    private @Nullable CopyGuard guard;
 
     /** Reads from the arrays that {@link #wrap} names. */
     CborInput() {
@@ -45,6 +46,16 @@ final class CborInput {
         limit = offset + length;
         depth = 0;
         return this;
+    }
+
+    /** Puts the collections that are read from now on behind {@code newGuard}. */
+    void guardBy(CopyGuard newGuard) {
+        guard = newGuard;
+    }
+
+    /** Returns a collection or map that {@code shape} has just read, behind the guard if there is one. */
+    Object guarded(Object all, Class<?> declared, Shape shape) {
+        return guard == null ? all : guard.around(all, declared, shape);
     }
 
     /**

@@ -19,12 +19,21 @@ final class CborOutput {
     private byte[] bytes;
     private int length;
     private int depth;
+    /** Is at least the greatest {@code depth} so far. */
+    private int deepest;
     private boolean checksConstructors = true;
 
     /** Writes to an array that grows. */
     CborOutput() {
+        this(INITIAL_BYTES, 0);
+    }
+
+    /** Writes to an array that grows, for a value that will lie within {@code depth} arrays or maps. */
+    CborOutput(int initialBytes, int depth) {
         stream = null;
-        bytes = new byte[INITIAL_BYTES];
+        bytes = new byte[initialBytes];
+        this.depth = depth;
+        deepest = depth;
     }
 
     /**
@@ -39,6 +48,7 @@ final class CborOutput {
     void reset() {
         length = 0;
         depth = 0;
+        deepest = 0;
         if (bytes.length > MAX_KEPT_BYTES) {
             bytes = new byte[INITIAL_BYTES];
         }
@@ -60,7 +70,21 @@ final class CborOutput {
         if (++depth > Cbor.MAX_DEPTH) {
             throw new IllegalArgumentException("its values are nested more than " + Cbor.MAX_DEPTH + " deep");
         }
+        deepest = Math.max(deepest, depth);
         put(kind);
+    }
+
+    /** Counts the nesting of bytes that the caller will copy, and returns false instead if it exceeds the limit. */
+    boolean tryReach(int levels) {
+        if (depth + levels > Cbor.MAX_DEPTH) {
+            return false;
+        }
+        deepest = Math.max(deepest, depth + levels);
+        return true;
+    }
+
+    int deepest() {
+        return deepest;
     }
 
     void end() {
@@ -139,17 +163,22 @@ final class CborOutput {
 
     /** Writes {@code content} as it is, without a CBOR head. */
     void putAll(byte[] content) {
-        if (content.length <= bytes.length - length) {
-            System.arraycopy(content, 0, bytes, length, content.length);
-            length += content.length;
+        putAll(content, 0, content.length);
+    }
+
+    /** Writes {@code content} from {@code from} to just before {@code to}, without a CBOR head. */
+    void putAll(byte[] content, int from, int to) {
+        if (to - from <= bytes.length - length) {
+            System.arraycopy(content, from, bytes, length, to - from);
+            length += to - from;
             return;
         }
-        int done = 0;
-        while (done < content.length) {
-            final int count = ensureRoom(content.length - done);
-            System.arraycopy(content, done, bytes, length, count);
+        int at = from;
+        while (at < to) {
+            final int count = ensureRoom(to - at);
+            System.arraycopy(content, at, bytes, length, count);
             length += count;
-            done += count;
+            at += count;
         }
     }
 
@@ -184,6 +213,16 @@ final class CborOutput {
             }
             length = 0;
         }
+    }
+
+    /** Returns the array that begins with the buffered bytes, until the next write. */
+    byte[] buffer() {
+        return bytes;
+    }
+
+    /** Returns the number of buffered bytes. */
+    int length() {
+        return length;
     }
 
     /** Returns a copy of the buffered bytes. With a stream, those that were passed on are missing. */

@@ -35,6 +35,7 @@ record CollectionShape(String place, Class<?> declared, Shape element, Supplier<
 
     @Override
     public void writePresent(Object value, CborOutput out) {
+        LiveMaps.refuse(place, value);
         if (SortedSet.class.isAssignableFrom(declared)) {
             requireNaturalOrder(place, ((SortedSet<?>) value).comparator());
         }
@@ -55,7 +56,18 @@ record CollectionShape(String place, Class<?> declared, Shape element, Supplier<
         while (in.hasNext()) {
             all.add(element.read(in));
         }
-        return all;
+        return in.guarded(all, declared, this);
+    }
+
+    @Override
+    public long digestPresent(Object value) {
+        final boolean isOrdered = List.class.isAssignableFrom(declared) || declared == Deque.class;
+        long digest = isOrdered ? ValueDigest.EMPTY_SEQUENCE : 0;
+        for (final Object one : (Collection<?>) value) {
+            digest = isOrdered ? ValueDigest.pair(digest, element.digest(one))
+                : digest + ValueDigest.pair(0, element.digest(one));
+        }
+        return isOrdered ? digest : ValueDigest.unordered(digest);
     }
 
     @Override

@@ -198,6 +198,7 @@ class EncodedMachine<C, R, S> implements StateMachine<R>, StoredValues.Source {
         final S state = machine.snapshot();
         final boolean isExact = level >= Levels.EXACT_RECORDS;
         return Optional.of(out -> {
+            LiveMaps.beginSnapshot();
             try {
                 if (versions != null && !storesAnyVersion) {
                     versions.checkState(state, version);
@@ -209,6 +210,8 @@ class EncodedMachine<C, R, S> implements StateMachine<R>, StoredValues.Source {
                 }
                 throw new StorageException("the state of " + machine.getClass().getName() + " cannot be stored: "
                     + e.getMessage(), e);
+            } finally {
+                LiveMaps.endSnapshot();
             }
         });
     }

@@ -37,6 +37,12 @@ final class EnumShape implements Shape {
     }
 
     @Override
+    @SuppressWarnings("EnumOrdinal") // it finds the name, and is not digested
+    public long digestPresent(Object value) {
+        return names.digest(((Enum<?>) value).ordinal());
+    }
+
+    @Override
     @SuppressWarnings("EnumOrdinal") // it finds the mark, and is not stored
     public void findMarks(Object value, Mark.Search search) {
         search.add(marks.get(((Enum<?>) value).ordinal()));

@@ -27,8 +27,8 @@ import org.jspecify.annotations.Nullable;
 /**
  * Lets Jackson read stored bytes of the former form that it would otherwise refuse. These are bytes with a computed
  * property, such as {@code @JsonProperty boolean overdrawn()}, and those of a record that has since gained a persistent
- * collection, or a map with keys that Jackson cannot read. Computed properties are skipped when reading, and left out
- * when writing.
+ * collection, a {@link FrozenMap}, or a map with keys that Jackson cannot read. Computed properties are skipped when
+ * reading, and left out when writing.
  */
 final class FormerGaps extends SimpleModule {
     private static final long serialVersionUID = 1L;
@@ -41,6 +41,7 @@ final class FormerGaps extends SimpleModule {
     public void setupModule(SetupContext context) {
         final ObjectMapper mapper = context.getOwner();
         context.addDeserializers(new FormerPersistents());
+        context.addDeserializers(new FormerFrozenMaps());
         context.addKeyDeserializers(FormerGaps::newKeys);
         context.addBeanDeserializerModifier(new BeanDeserializerModifier() {
             @Override

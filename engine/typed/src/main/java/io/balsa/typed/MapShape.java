@@ -8,6 +8,7 @@ import java.util.SortedMap;
 import java.util.function.Supplier;
 import java.util.random.RandomGenerator;
 
+import com.fasterxml.jackson.databind.JavaType;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -17,12 +18,16 @@ import org.jspecify.annotations.Nullable;
  * @param place names the component in error messages, as in {@code Bank.accounts}
  * @param factory makes the empty map that reading fills
  */
-record MapShape(String place, Class<?> declared, Shape keys, Shape values,
+record MapShape(String place, JavaType type, Shape keys, Shape values,
                 Supplier<Map<Object, @Nullable Object>> factory)
     implements Shape {
     @Override
     public void writePresent(Object value, CborOutput out) {
-        if (SortedMap.class.isAssignableFrom(declared)) {
+        if (value instanceof FrozenMap<?, ?> frozen && hasTypesOf(frozen) && frozen.tree.tryCopyTo(out)) {
+            return;
+        }
+        LiveMaps.refuse(place, value);
+        if (SortedMap.class.isAssignableFrom(type.getRawClass())) {
             CollectionShape.requireNaturalOrder(place, ((SortedMap<?, ?>) value).comparator());
         }
         out.begin(Cbor.OPEN_MAP);
@@ -43,11 +48,31 @@ record MapShape(String place, Class<?> declared, Shape keys, Shape values,
         while (in.hasNext()) {
             all.put(keys.readPresent(in), values.read(in));
         }
-        return all;
+        return in.guarded(all, type.getRawClass(), this);
     }
 
     @Override
+    public long digestPresent(Object value) {
+        if (value instanceof FrozenMap<?, ?> frozen && hasTypesOf(frozen)) {
+            return frozen.tree.digest();
+        }
+        long sum = 0;
+        for (final Map.Entry<?, ?> entry : ((Map<?, ?>) value).entrySet()) {
+            sum += ValueDigest.pair(keys.digestPresent(entry.getKey()), values.digest(entry.getValue()));
+        }
+        return ValueDigest.unordered(sum);
+    }
+
+    private boolean hasTypesOf(FrozenMap<?, ?> frozen) {
+        return frozen.tree.codec.hasTypes(type.getKeyType(), type.getContentType());
+    }
+
+    /** A frozen map stays itself here and in {@link #view}, so that the check of a constructor does not walk it. */
+    @Override
     public Object copy(Object value) {
+        if (value instanceof FrozenMap) {
+            return value;
+        }
         final Map<Object, @Nullable Object> all = factory.get();
         all.putAll((Map<?, ?>) value);
         return all;
@@ -55,7 +80,8 @@ record MapShape(String place, Class<?> declared, Shape keys, Shape values,
 
     @Override
     public Object view(Object value) {
-        return !declared.isInterface() ? copy(value) : switch (value) {
+        final Class<?> declared = type.getRawClass();
+        return !declared.isInterface() || value instanceof FrozenMap ? copy(value) : switch (value) {
             case NavigableMap<?, ?> map when declared != Map.class -> Collections.unmodifiableNavigableMap(map);
             case SortedMap<?, ?> map when declared != Map.class -> Collections.unmodifiableSortedMap(map);
             case SequencedMap<?, ?> map -> Collections.unmodifiableSequencedMap(map);

@@ -63,6 +63,17 @@ record OptionalShape(Shape content, Object absent, UnaryOperator<Object> wrap, U
     }
 
     @Override
+    public long digest(@Nullable Object value) {
+        return digestPresent(value == null ? absent : value);
+    }
+
+    @Override
+    public long digestPresent(Object value) {
+        return value.equals(absent) ? ValueDigest.EMPTY_SEQUENCE
+            : ValueDigest.pair(ValueDigest.EMPTY_SEQUENCE, content.digestPresent(unwrap.apply(value)));
+    }
+
+    @Override
     public Object copy(Object value) {
         return value.equals(absent) ? value : wrap.apply(content.copy(unwrap.apply(value)));
     }

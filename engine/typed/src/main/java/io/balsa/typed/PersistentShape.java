@@ -33,6 +33,11 @@ record PersistentShape(Persistent kind, Shape plain) implements Shape {
     }
 
     @Override
+    public long digestPresent(Object value) {
+        return plain.digestPresent(value);
+    }
+
+    @Override
     public void findMarks(Object value, Mark.Search search) {
         plain.findMarks(value, search);
     }

@@ -35,7 +35,8 @@ import org.jspecify.annotations.Nullable;
  * <li>a {@code Set} or {@code Map} of values, also a sequenced, linked, sorted, navigable, tree or enum one. They keep
  * the order in which they were written, and sorted ones need the natural order. A key is any value but null;
  * <li>a {@code TreePMap}, {@code TreePSet} or {@code TreePVector} of PCollections, also declared as {@code PSortedMap},
- * {@code PSortedSet} or {@code PVector}. Each has the bytes of a sorted map, a sorted set or a list.
+ * {@code PSortedSet} or {@code PVector}. Each has the bytes of a sorted map, a sorted set or a list;
+ * <li>a {@link FrozenMap}, which has the bytes of a sorted map.
  * </ul>
  *
  * <p>Records, components and constants are stored by their simple names, so they may be added, reordered and moved.

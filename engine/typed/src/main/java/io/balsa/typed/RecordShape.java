@@ -191,6 +191,18 @@ final class RecordShape implements Shape {
     }
 
     @Override
+    public long digestPresent(Object record) {
+        long sum = 0;
+        for (int place = 0; place < shapes.length; place++) {
+            final Object value = parts.get(record, place);
+            if (value != null && isStored(place, value)) {
+                sum += ValueDigest.pair(names.digest(place), shapes[place].digestPresent(value));
+            }
+        }
+        return ValueDigest.unordered(sum);
+    }
+
+    @Override
     public void findMarks(Object value, Mark.Search search) {
         search.enter();
         search.add(mark);

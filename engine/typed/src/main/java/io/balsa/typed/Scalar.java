@@ -49,6 +49,11 @@ record Scalar<T>(Class<T> type, BiConsumer<CborOutput, T> writer, Function<CborI
     }
 
     @Override
+    public long digestPresent(Object value) {
+        return ValueDigest.scalar(value, this);
+    }
+
+    @Override
     public Object copy(Object value) {
         return value instanceof byte[] bytes ? bytes.clone() : value;
     }

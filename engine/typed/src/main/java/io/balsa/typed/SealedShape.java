@@ -29,13 +29,17 @@ final class SealedShape implements Shape {
 
     @Override
     public void writePresent(Object value, CborOutput out) {
+        final int place = placeOf(value);
+        out.begin(Cbor.OPEN_MAP);
+        names.write(place, out);
+        shapes[place].writePresent(value, out);
+        out.end();
+    }
+
+    private int placeOf(Object value) {
         for (int place = 0; place < cases.length; place++) {
             if (cases[place].isInstance(value)) {
-                out.begin(Cbor.OPEN_MAP);
-                names.write(place, out);
-                shapes[place].writePresent(value, out);
-                out.end();
-                return;
+                return place;
             }
         }
         throw new IllegalArgumentException(value.getClass().getName() + " is not of the declared type");
@@ -47,6 +51,12 @@ final class SealedShape implements Shape {
         final Object value = shapes[names.read(in)].readPresent(in);
         in.end();
         return value;
+    }
+
+    @Override
+    public long digestPresent(Object value) {
+        final int place = placeOf(value);
+        return ValueDigest.pair(names.digest(place), shapes[place].digestPresent(value));
     }
 
     @Override

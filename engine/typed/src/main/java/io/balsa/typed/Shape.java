@@ -31,6 +31,9 @@ interface Shape {
     /** Reads a value that is not null. */
     Object readPresent(CborInput in);
 
+    /** Returns the {@link ValueDigest} of a value that is not null, and that writing accepts. */
+    long digestPresent(Object value);
+
     /**
      * Returns a random value, often one at the edge of the type.
      *
@@ -51,6 +54,10 @@ interface Shape {
     /** Reads a value, or returns null for CBOR's null. The shape of a primitive refuses a null. */
     default @Nullable Object read(CborInput in) {
         return in.skip(Cbor.NULL) ? null : readPresent(in);
+    }
+
+    default long digest(@Nullable Object value) {
+        return value == null ? ValueDigest.NULL : digestPresent(value);
     }
 
     /**

@@ -62,6 +62,7 @@ final class StorableTypes {
     private final Map<Class<?>, Map<String, Class<?>>> sealed = new LinkedHashMap<>();
     private final Set<String> doubts = new LinkedHashSet<>();
     private final Set<String> losses = new LinkedHashSet<>();
+    private final List<String> mutablePlaces = new ArrayList<>();
     private final Shape root;
     private boolean isAnnotated;
     private Mark latestMark = Mark.NONE;
@@ -99,6 +100,11 @@ final class StorableTypes {
         return List.copyOf(losses);
     }
 
+    /** Returns the places that declare a mutable class of collections or maps, each with that class. */
+    List<String> mutablePlaces() {
+        return mutablePlaces;
+    }
+
     /** Returns whether an annotation makes Jackson do more than rename. */
     boolean isAnnotated() {
         return isAnnotated;
@@ -132,6 +138,9 @@ final class StorableTypes {
         if (MAPS.containsKey(raw) || raw == EnumMap.class) {
             return map(type, place, raw == Map.class);
         }
+        if (raw == FrozenMap.class) {
+            return new FrozenShape(map(Persistent.MAP.plain(type, types), place, true));
+        }
         final Persistent kind = Persistent.of(type);
         if (kind != null) {
             final JavaType plain = kind.plain(type, types);
@@ -158,6 +167,9 @@ final class StorableTypes {
     }
 
     private static String adviceFor(Class<?> refused) {
+        if (refused == StateMap.class) {
+            return "declare a FrozenMap, and return the map's freeze()";
+        }
         if (Map.class.isAssignableFrom(refused)) {
             return "declare a Map or SortedMap";
         }
@@ -243,6 +255,7 @@ final class StorableTypes {
         final Class<?> raw = type.getRawClass();
         final Class element = type.getContentType().getRawClass();
         doubtUnless(isFormer, type, place);
+        noteIfMutable(raw, place);
         requireOrder(SortedSet.class.isAssignableFrom(raw), type.getContentType(), place);
         return new CollectionShape(place, raw, shapeOf(type.getContentType(), place),
             COLLECTIONS.getOrDefault(raw, () -> EnumSet.noneOf(element)));
@@ -250,12 +263,13 @@ final class StorableTypes {
 
     /** {@code isFormer} says whether the former form keeps this kind of map. */
     @SuppressWarnings({"unchecked", "rawtypes"}) // the shape of the keys makes only constants of this enum
-    private Shape map(JavaType type, String place, boolean isFormer) {
+    private MapShape map(JavaType type, String place, boolean isFormer) {
         final Class<?> raw = type.getRawClass();
         final Class key = type.getKeyType().getRawClass();
         doubtUnless(isFormer && (key.isEnum() || FORMER_KEYS.contains(key)), type, place);
+        noteIfMutable(raw, place);
         requireOrder(SortedMap.class.isAssignableFrom(raw), type.getKeyType(), place);
-        return new MapShape(place, raw, shapeOf(type.getKeyType(), place), shapeOf(type.getContentType(), place),
+        return new MapShape(place, type, shapeOf(type.getKeyType(), place), shapeOf(type.getContentType(), place),
             MAPS.getOrDefault(raw, () -> new EnumMap(key)));
     }
 
@@ -263,6 +277,12 @@ final class StorableTypes {
         if (isSorted && !key.isTypeOrSubTypeOf(Comparable.class)) {
             throw new IllegalArgumentException(place + ": " + key.toCanonical() + " has no natural order, and a"
                 + " comparator cannot be stored; implement Comparable, or declare a Map or Set");
+        }
+    }
+
+    private void noteIfMutable(Class<?> declared, String place) {
+        if (!declared.isInterface()) {
+            mutablePlaces.add(place + " (" + declared.getSimpleName() + ")");
         }
     }
 

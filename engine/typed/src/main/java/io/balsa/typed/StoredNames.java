@@ -33,6 +33,7 @@ final class StoredNames {
     private final byte[][] names;
     /** Maps each of {@code names} to the index of its member. Aliases follow the names that are written. */
     private final int[] places;
+    private final long[] digests;
 
     /**
      * Names one component, constant or case.
@@ -87,6 +88,10 @@ final class StoredNames {
         }
         names = all.stream().map(name -> name.getKey().getBytes(UTF_8)).toArray(byte[][]::new);
         places = all.stream().mapToInt(Map.Entry::getValue).toArray();
+        digests = new long[members.size()];
+        for (int place = 0; place < digests.length; place++) {
+            digests[place] = ValueDigest.text(members.get(place).stored());
+        }
     }
 
     private List<String> declaredNamesOf(String name) {
@@ -105,6 +110,11 @@ final class StoredNames {
     /** Returns the name under which this member is written. */
     String written(int place) {
         return new String(names[place], UTF_8);
+    }
+
+    /** Returns the digest of this member's stored name. It lacks the qualifier, so an added clash changes no hash. */
+    long digest(int place) {
+        return digests[place];
     }
 
     void write(int place, CborOutput out) {

@@ -36,11 +36,10 @@ public interface TypedMachine<C, R, S> {
 
     /**
      * Returns the state as a value that later commands leave unchanged. Commands wait for this call, and another thread
-     * writes the value later, possibly during a further call of this method or of {@link #restore}. So keep a large
-     * state in persistent collections of immutable values, such as {@code TreePMap}, and return them as they are. Or
-     * return a read-only view of mutable parts, and copy each part before its next change. A small state may be copied,
-     * into a sorted or linked collection: {@code Map.copyOf} and {@code Set.copyOf} iterate in an order that differs
-     * between JVMs.
+     * writes the value later, possibly during a further call of this method or of {@link #restore}. So keep the state
+     * in {@link StateMap}s, and return their {@link StateMap#freeze freeze()}. Persistent collections of immutable
+     * values, such as {@code TreePMap}, may be returned as they are. A small state may be copied, into a sorted or
+     * linked collection: {@code Map.copyOf} and {@code Set.copyOf} iterate in an order that differs between JVMs.
      *
      * <p>Maps and sets are written in their iteration order. That order may differ between members, as long as no reply
      * or change depends on it. {@link StateMachine.View#writeTo} says what equal bytes are good for.
@@ -53,8 +52,9 @@ public interface TypedMachine<C, R, S> {
     /**
      * Returns a digest of the state, by which the members detect one that diverges. See
      * {@link StateMachine#stateHash()}. The default is {@code StateMachine.NO_HASH}, with which the states are not
-     * compared. That value is 0, as is a running sum over an empty state, so return {@code sum == 0 ? 1 : sum}. Never
-     * use {@code hashCode()}, since that of an enum or array differs between processes.
+     * compared. Return {@link StateMap#hash()} where the state is such a map. {@code NO_HASH} is 0, as is your own
+     * running sum over an empty state, so return {@code sum == 0 ? 1 : sum}. Never use {@code hashCode()}, since that
+     * of an enum or array differs between processes.
      */
     default long stateHash() {
         return StateMachine.NO_HASH;

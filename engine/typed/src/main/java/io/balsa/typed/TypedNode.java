@@ -184,17 +184,26 @@ public final class TypedNode<C, R> implements GuardedNode<R>, AutoCloseable {
      * command changes. If there is no leader, the call waits for one.
      *
      * @throws RaftException as {@link RaftNode#read} does
+     * @throws IllegalArgumentException if the function returns a {@link StateMap}, or a view of one
      */
     public <T extends @Nullable Object> T read(Supplier<T> function, Duration timeout) {
-        return node.read(function, timeout);
+        final T result = node.read(function, timeout);
+        LiveMaps.refuse("the result of a read", result);
+        return result;
     }
 
     /**
      * Runs a function of the state, once the state is as fresh as {@code reading} requires, and returns the outcome.
      * See {@link RaftNode#look(Supplier, Reading, Duration)}.
+     *
+     * @throws IllegalArgumentException if the function returns a {@link StateMap}, or a view of one
      */
     public <T extends @Nullable Object> LookOutcome<T> look(Supplier<T> function, Reading reading, Duration timeout) {
-        return node.look(function, reading, timeout);
+        final LookOutcome<T> outcome = node.look(function, reading, timeout);
+        if (outcome instanceof LookOutcome.Seen<T> seen) {
+            LiveMaps.refuse("the result of a look", seen.value());
+        }
+        return outcome;
     }
 
     /**

@@ -101,6 +101,7 @@ record TypedValues(RecordCodec<?> commandCodec, RecordCodec<?> replyCodec, Recor
             case CollectionShape collection -> addNames(collection.element(), path, since, around, names);
             case OptionalShape optional -> addNames(optional.content(), path, since, around, names);
             case PersistentShape persistent -> addNames(persistent.plain(), path, since, around, names);
+            case FrozenShape frozen -> addNames(frozen.plain(), path, since, around, names);
             case MapShape map -> {
                 addNames(map.keys(), path + "(key)", since, around, names);
                 addNames(map.values(), path, since, around, names);

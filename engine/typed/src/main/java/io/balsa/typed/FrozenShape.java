@@ -1,0 +1,50 @@
+package io.balsa.typed;
+
+import java.util.Map;
+import java.util.random.RandomGenerator;
+
+/** Stores a {@link FrozenMap} as the sorted map {@code plain}, and builds its pages while it reads. */
+record FrozenShape(MapShape plain, EntryCodec codec) implements Shape {
+    FrozenShape(MapShape plain) {
+        this(plain, new EntryCodec(new EntryType(plain.type().getKeyType(), plain.keys()),
+            new EntryType(plain.type().getContentType(), plain.values())));
+    }
+
+    @Override
+    public void writePresent(Object value, CborOutput out) {
+        plain.writePresent(value, out);
+    }
+
+    @Override
+    public Object readPresent(CborInput in) {
+        final TreeLoader loader = new TreeLoader(codec, plain.place());
+        in.begin(Cbor.OPEN_MAP);
+        while (in.hasNext()) {
+            loader.add(plain.keys().readPresent(in), plain.values().read(in));
+        }
+        return new FrozenMap<>(loader.build());
+    }
+
+    @Override
+    public long digestPresent(Object value) {
+        return plain.digestPresent(value);
+    }
+
+    @Override
+    public void findMarks(Object value, Mark.Search search) {
+        plain.findMarks(value, search);
+    }
+
+    @Override
+    public Object sample(RandomGenerator random, int room) {
+        final TreeLoader loader = new TreeLoader(codec, plain.place());
+        for (final Map.Entry<?, ?> entry : ((Map<?, ?>) plain.sample(random, room)).entrySet()) {
+            try {
+                loader.add(entry.getKey(), entry.getValue());
+            } catch (IllegalArgumentException refused) {
+                // A StateMap could not hold this entry either, as when its value is null.
+            }
+        }
+        return new FrozenMap<>(loader.build());
+    }
+}

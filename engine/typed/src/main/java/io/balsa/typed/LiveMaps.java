@@ -1,0 +1,43 @@
+package io.balsa.typed;
+
+import org.jspecify.annotations.Nullable;
+
+/** Keeps a {@link StateMap} and its views out of snapshots, replies and reads, since later commands change them. */
+final class LiveMaps {
+    /** Is set while a thread writes a snapshot. It finds a map behind a wrapper, such as {@code unmodifiableMap}. */
+    private static final ThreadLocal<@Nullable Boolean> IS_WRITING = new ThreadLocal<>();
+
+    private LiveMaps() {
+    }
+
+    /** Throws {@code IllegalArgumentException} if {@code value} is a {@link StateMap}, or a view of one. */
+    static void refuse(String place, @Nullable Object value) {
+        final RangeMap<?, ?> map = value instanceof RangeMap<?, ?> range ? range
+            : value instanceof RangeKeys<?> keys ? keys.map
+                : value instanceof RangeValues<?> values ? values.map
+                    : value instanceof RangeEntries<?, ?> entries ? entries.map : null;
+        if (map != null && !map.tree.isFrozen()) {
+            throw refusal(place + " is");
+        }
+    }
+
+    /** Makes each walk of a {@link StateMap} on this thread throw, until {@link #endSnapshot}. */
+    static void beginSnapshot() {
+        IS_WRITING.set(true);
+    }
+
+    static void endSnapshot() {
+        IS_WRITING.remove();
+    }
+
+    static void requireWalkable(PageTree tree) {
+        if (!tree.isFrozen() && IS_WRITING.get() != null) {
+            throw refusal("it holds");
+        }
+    }
+
+    private static IllegalArgumentException refusal(String subject) {
+        return new IllegalArgumentException(subject + " a StateMap or a view of one, which later commands change;"
+            + " return the map's freeze(), a view of that, or a copy");
+    }
+}

@@ -1,0 +1,259 @@
+package io.balsa.typed;
+
+import java.util.concurrent.atomic.AtomicLong;
+
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Keeps the encoded entries of a {@link StateMap} or a {@link FrozenMap} in a B+tree, whose pages are {@link Branch}es
+ * and {@link Leaf} arrays. An entry's <i>rank</i> is the number of entries before it.
+ *
+ * <p>Each page has the <i>epoch</i> in which it was made. A tree changes the pages of its own epoch in place, and
+ * copies any other before its first change. A freeze shares the root and begins a new epoch, so no page of a frozen
+ * tree ever changes. Trees share pages through {@link #replaceBy} too, which is why epochs are unique in the JVM.
+ *
+ * <p>A change does all that can throw, allocation included, before it alters an entry. Reads write nothing.
+ */
+final class PageTree {
+    private static final long FROZEN = 0;
+    private static final AtomicLong EPOCHS = new AtomicLong(FROZEN);
+
+    final EntryCodec codec;
+    private long epoch;
+    private Object root = Leaf.EMPTY;
+    private int size;
+    private long digestSum;
+    /** Bounds the nesting of the stored map from above. It stays when the deepest entry leaves. */
+    private int depth = 1;
+    private int lastEntryLength;
+    private int writes;
+    /** Counts the writes that moved entries to other ranks. */
+    private int shifts;
+
+    /** Creates an empty tree that can be changed. */
+    PageTree(EntryCodec codec) {
+        this(codec, EPOCHS.incrementAndGet());
+    }
+
+    private PageTree(EntryCodec codec, long epoch) {
+        this.codec = codec;
+        this.epoch = epoch;
+    }
+
+    /** Returns a tree with the present entries that never changes. */
+    PageTree freeze() {
+        final PageTree frozen = new PageTree(codec, FROZEN);
+        frozen.replaceBy(this);
+        epoch = EPOCHS.incrementAndGet();
+        return frozen;
+    }
+
+    /** Takes the entries of {@code other}, which must have the same types and must not change its pages again. */
+    void replaceBy(PageTree other) {
+        replaceBy(other.root, other.size, other.digestSum, other.depth);
+    }
+
+    void replaceBy(Object newRoot, int newSize, long newDigestSum, int newDepth) {
+        root = newRoot;
+        size = newSize;
+        digestSum = newDigestSum;
+        depth = newDepth;
+        writes++;
+        shifts++;
+    }
+
+    void clear() {
+        replaceBy(Leaf.EMPTY, 0, 0, 1);
+    }
+
+    boolean isFrozen() {
+        return epoch == FROZEN;
+    }
+
+    void requireWritable() {
+        if (isFrozen()) {
+            throw new UnsupportedOperationException(
+                "a FrozenMap never changes; pass it to the restore of a StateMap, and change that");
+        }
+    }
+
+    long epoch() {
+        return epoch;
+    }
+
+    Object root() {
+        return root;
+    }
+
+    int size() {
+        return size;
+    }
+
+    int writes() {
+        return writes;
+    }
+
+    int shifts() {
+        return shifts;
+    }
+
+    /** Returns the digest that {@link MapShape} gives any map with these entries. */
+    long digest() {
+        return ValueDigest.unordered(digestSum);
+    }
+
+    /** Searches for a key that {@link EntryCodec#requireKey} has passed. */
+    Position find(Object key) {
+        Object page = root;
+        long path = 0;
+        for (int shift = 0; page instanceof Branch branch; shift += Branch.INDEX_BITS) {
+            final int index = branch.indexOf(key);
+            path |= (long) index << shift;
+            page = branch.children[index];
+        }
+        final byte[] leaf = (byte[]) page;
+        final int slot = codec.order().search(leaf, key, codec.keys().shape());
+        return new Position(leaf, slot < 0 ? ~slot : slot, slot >= 0, path, writes);
+    }
+
+    /** Returns the position of the entry with this rank, which must exist. */
+    Position at(int rank) {
+        Object page = root;
+        long path = 0;
+        int rest = rank;
+        for (int shift = 0; page instanceof Branch branch; shift += Branch.INDEX_BITS) {
+            int index = 0;
+            while (rest >= branch.sizes[index]) {
+                rest -= branch.sizes[index++];
+            }
+            path |= (long) index << shift;
+            page = branch.children[index];
+        }
+        return new Position((byte[]) page, rest, true, path, writes);
+    }
+
+    /** Returns the number of keys before {@code key}, and with {@code countsEqual} also of that key. */
+    int countBefore(Object key, boolean countsEqual) {
+        final Position at = find(key);
+        int count = at.slot() + (countsEqual && at.isFound() ? 1 : 0);
+        Object page = root;
+        for (long path = at.path(); page instanceof Branch branch; path = Position.below(path)) {
+            for (int index = 0; index < Position.index(path); index++) {
+                count += branch.sizes[index];
+            }
+            page = branch.children[Position.index(path)];
+        }
+        return count;
+    }
+
+    /** Adds or replaces the entry of {@code key}, which was searched for, and returns the value as it is handed out. */
+    Object put(Position at, Object key, Object value) {
+        Object keptKey = key;
+        if (codec.order() == KeyOrder.DECODED && at.isFound()) {
+            keptKey = codec.key(at.leaf(), at.slot());
+        } else if (codec.order() == KeyOrder.DECODED) {
+            // Which keys meet depends on the pages, which differ between members. So a key that cannot be compared
+            // must fail here, on all of them.
+            KeyOrder.compare(key, key);
+        }
+        final EntryCodec.Encoded entry = codec.encode(keptKey, value, lastEntryLength);
+        change(at, entry.slice());
+        digestSum += entry.digest();
+        depth = Math.max(depth, entry.depth());
+        lastEntryLength = entry.slice().length();
+        return entry.value();
+    }
+
+    void remove(Position at) {
+        change(at, null);
+    }
+
+    private void change(Position at, @Nullable Slice entry) {
+        final byte[] leaf = at.leaf();
+        final int growth = (entry == null ? 0 : 1) - (at.isFound() ? 1 : 0);
+        final int newSize = Math.addExact(size, growth);
+        final long oldDigest = at.isFound() ? Leaf.digest(leaf, at.slot()) : 0;
+        final int sizeBefore = Leaf.size(leaf);
+        final long sizeAfter = (long) sizeBefore + (entry == null ? 0 : Leaf.sizeOfEntry(entry.length()))
+            - (at.isFound() ? Leaf.sizeOfEntry(Leaf.end(leaf, at.slot()) - Leaf.start(leaf, at.slot())) : 0);
+
+        final boolean splits = sizeAfter > Leaf.MAX_SIZE && Leaf.count(leaf) + growth > 1;
+        final boolean joins = sizeAfter < Leaf.MIN_SIZE && sizeAfter < sizeBefore && root != leaf;
+        if (splits || joins) {
+            root = new Rebalancing(codec, epoch, at, entry).applyTo(root);
+        } else if (root instanceof Branch top) {
+            changeWithinLeaf(top, at, entry, growth);
+        } else {
+            root = Leaf.splice(leaf, at.slot(), at.isFound() ? 1 : 0, entry, epoch);
+        }
+        size = newSize;
+        digestSum -= oldDigest;
+        writes++;
+        shifts += Math.abs(growth);
+    }
+
+    private void changeWithinLeaf(Branch top, Position at, @Nullable Slice entry, int growth) {
+        final Object nextKey = entry == null && at.slot() == 0 && at.path() != 0 ? codec.key(at.leaf(), 1) : null;
+
+        // An unchanged reference is not stored again, since each store into an old object is work for the collector.
+        Branch parent = top.writable(epoch);
+        if (parent != top) {
+            root = parent;
+        }
+        long rest = at.path();
+        for (; parent.children[Position.index(rest)] instanceof Branch child; rest = Position.below(rest)) {
+            final Branch writable = child.writable(epoch);
+            if (writable != child) {
+                parent.children[Position.index(rest)] = writable;
+            }
+            parent = writable;
+        }
+        final byte[] changed = Leaf.splice(at.leaf(), at.slot(), at.isFound() ? 1 : 0, entry, epoch);
+        if (changed != at.leaf()) {
+            parent.children[Position.index(rest)] = changed;
+        }
+        if (growth != 0) {
+            recount(at.path(), growth, nextKey);
+        }
+    }
+
+    /** Corrects the branches on {@code path}. {@code newFirstKey} is null unless the leaf has lost its first key. */
+    private void recount(long path, int growth, @Nullable Object newFirstKey) {
+        Object page = root;
+        for (long rest = path; page instanceof Branch branch; rest = Position.below(rest)) {
+            final int index = Position.index(rest);
+            branch.sizes[index] += growth;
+            if (newFirstKey != null && index > 0 && Position.below(rest) == 0) {
+                branch.firstKeys[index] = newFirstKey;
+            }
+            page = branch.children[index];
+        }
+    }
+
+    /**
+     * Writes the entries' bytes as a map. If they might nest too deep there, it writes nothing and returns false; only
+     * encoding them anew tells whether they do.
+     */
+    boolean tryCopyTo(CborOutput out) {
+        if (!out.tryReach(depth)) {
+            return false;
+        }
+        out.begin(Cbor.OPEN_MAP);
+        copy(root, out);
+        out.end();
+        return true;
+    }
+
+    private static void copy(Object page, CborOutput out) {
+        if (page instanceof Branch branch) {
+            for (final Object child : branch.children) {
+                copy(child, out);
+            }
+            return;
+        }
+        final byte[] leaf = (byte[]) page;
+        for (int slot = 0; slot < Leaf.count(leaf); slot++) {
+            out.putAll(leaf, Leaf.start(leaf, slot), Leaf.valueEnd(leaf, slot));
+        }
+    }
+}

@@ -1,0 +1,54 @@
+package io.balsa.typed;
+
+import java.util.AbstractCollection;
+import java.util.Iterator;
+import java.util.Spliterator;
+import java.util.Spliterators;
+
+import org.jspecify.annotations.Nullable;
+
+/** Shows the values of a {@link RangeMap}, and decodes no key. */
+final class RangeValues<V> extends AbstractCollection<V> {
+    final RangeMap<?, V> map;
+
+    RangeValues(RangeMap<?, V> map) {
+        this.map = map;
+    }
+
+    @Override
+    public Iterator<V> iterator() {
+        return map.iterator(map::valueAt);
+    }
+
+    @Override
+    public Spliterator<V> spliterator() {
+        return Spliterators.spliterator(this, Spliterator.ORDERED | Spliterator.NONNULL);
+    }
+
+    @Override
+    public int size() {
+        return map.size();
+    }
+
+    @Override
+    public boolean contains(@Nullable Object value) {
+        return map.containsValue(value);
+    }
+
+    @Override
+    public boolean remove(@Nullable Object value) {
+        final Iterator<V> values = iterator();
+        while (values.hasNext()) {
+            if (RangeMap.isSame(values.next(), value)) {
+                values.remove();
+                return true;
+            }
+        }
+        return false;
+    }
+
+    @Override
+    public void clear() {
+        map.clear();
+    }
+}

@@ -1,0 +1,106 @@
+package io.balsa.typed;
+
+import java.util.Map;
+
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Keeps the entries of a state machine in key order, with a snapshot that copies nothing and a hash that is always up
+ * to date. It suits ten entries as well as ten million:
+ *
+ * <pre>{@code
+ * final StateMap<String, Long> sums = StateMap.of(String.class, Long.class);
+ *
+ * public Long apply(Add add) { return sums.merge(add.name(), add.amount(), Long::sum); }
+ * public FrozenMap<String, Long> snapshot() { return sums.freeze(); }
+ * public void restore(FrozenMap<String, Long> state) { sums.restore(state); }
+ * public long stateHash() { return sums.hash(); }
+ * }</pre>
+ *
+ * <p>It is a {@link java.util.NavigableMap} in the keys' natural order, which must be total. Of two keys that compare
+ * as equal, {@code put} keeps the first. A null key or value throws {@code NullPointerException}. A search takes
+ * logarithmic time, and so does the {@code size} of a view.
+ *
+ * <p><b>Keys and values are copied in and out,</b> since they lie encoded in pages. A {@code put} costs its whole
+ * value, so keep nested data under keys of several parts. To change a value, put a new one: the collections of a value
+ * that the map hands out are unmodifiable once its constructor has run. A change to an array, or to a mutable copy that
+ * a constructor has made, is lost. Methods that compare a value, such as {@code remove(key, value)}, match arrays by
+ * their contents.
+ *
+ * <p>A write of an entry that {@link RecordCodec} would not bring back equal throws {@code IllegalArgumentException},
+ * and changes nothing. As any exception in {@code apply}, that stops every member.
+ *
+ * <p><b>The map belongs to the state machine's thread.</b> Other threads reach it within {@link TypedNode#read} or a
+ * query. A stray read may fail or give a wrong result, but never damages the map. Snapshots, replies and reads must
+ * return values or {@link #freeze}, and never the map or a view of it.
+ *
+ * @param <K> the keys
+ * @param <V> the values
+ */
+public final class StateMap<K, V> extends RangeMap<K, V> {
+    private StateMap(PageTree tree) {
+        super(tree, KeyRange.ALL, false);
+    }
+
+    /**
+     * Returns an empty map for two types that {@link RecordCodec} stores. A record that implements {@code Comparable}
+     * makes a key of several parts. Texts and whole numbers are the quickest keys, since they are compared without
+     * decoding.
+     *
+     * @throws IllegalArgumentException if a type cannot be stored, is a generic class, or declares a mutable collection
+     *     such as {@code ArrayList}
+     */
+    public static <K extends Comparable<? super K>, V> StateMap<K, V> of(Class<K> keys, Class<V> values) {
+        final EntryType keyType = EntryType.of(keys);
+        if (!Comparable.class.isAssignableFrom(keyType.raw())) {
+            throw new IllegalArgumentException(
+                "a StateMap sorts its keys, and " + keys.getSimpleName()
+                    + " has no natural order; implement Comparable");
+        }
+        return new StateMap<>(new PageTree(new EntryCodec(keyType, EntryType.of(values))));
+    }
+
+    /**
+     * Returns the present entries as a map that never changes, in constant time. Both maps share their pages, and this
+     * one copies a page, of about 2 KiB, before it first changes it. Call it on the state machine's thread.
+     */
+    public FrozenMap<K, V> freeze() {
+        return new FrozenMap<>(tree.freeze());
+    }
+
+    /**
+     * Replaces all entries by those of {@code state}, which stays as it is; null empties the map. That takes constant
+     * time for a {@link FrozenMap} of the same types. If it throws, the map keeps its entries.
+     *
+     * @throws IllegalArgumentException if {@code state} has a null key or value, two keys that compare as equal, or an
+     *     entry that cannot be stored
+     */
+    public void restore(@Nullable Map<? extends K, ? extends V> state) {
+        final EntryCodec codec = tree.codec;
+        if (state == null) {
+            tree.clear();
+        } else if (state instanceof FrozenMap<?, ?> frozen
+            && frozen.tree.codec.hasTypes(codec.keys().type(), codec.values().type())) {
+            tree.replaceBy(frozen.tree);
+        } else {
+            final TreeLoader loader = new TreeLoader(codec, "the state to restore into " + codec.name());
+            state.forEach(loader::add);
+            tree.replaceBy(loader.build());
+        }
+    }
+
+    /**
+     * Returns a digest of the entries for {@link TypedMachine#stateHash()}, in constant time. It is never 0, and is
+     * equal for equal entries, whatever their history, the JVM and the release of Balsa. Combine several maps and plain
+     * fields by {@link io.balsa.raft.spi.StateHash#of(long, long)}.
+     *
+     * <p>Within a value, the order of lists, deques and arrays counts. That of a set, a map or a declared
+     * {@code Collection} does not. The digest survives unused additions, reordered components, and renames that keep
+     * the stored name. Raise {@link TypedMachine#stateHashVersion()} for a new stored name, for a constructor that
+     * gains a default or a normalisation, and for a further map in the state's hash.
+     */
+    public long hash() {
+        final long digest = tree.digest();
+        return digest == 0 ? 1 : digest;
+    }
+}
