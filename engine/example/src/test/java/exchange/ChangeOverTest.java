@@ -27,7 +27,7 @@ import org.junit.jupiter.api.io.TempDir;
 class ChangeOverTest {
     private static final Duration TIMEOUT = Duration.ofSeconds(60);
 
-    private final Tally model = new Tally();
+    private final PersistentTally model = new PersistentTally();
     private final Map<TypedNode<Add, Long>, Supplier<Map<String, Long>>> states = new IdentityHashMap<>();
     private boolean startsLarge;
     private int commands;
@@ -37,7 +37,7 @@ class ChangeOverTest {
         for (int run = 0; run < 3; run++) {
             try (TypedNode<Add, Long> node =
                 run == 1 ? start(BalsaNode.development(dir), new LargeTally())
-                    : start(BalsaNode.development(dir), new Tally())) {
+                    : start(BalsaNode.development(dir), new PersistentTally())) {
                 addSome(node);
                 node.raft().takeSnapshot().join();
                 addSome(node);

@@ -4,9 +4,9 @@ import io.balsa.raft.spi.StateHash;
 import io.balsa.typed.TypedMachine;
 import org.pcollections.TreePMap;
 
-/** Adds a state hash to {@link Tally}. It walks all entries, so it also checks the running hash of a large one. */
+/** Adds a state hash to {@link PersistentTally}. It walks all entries, so it also checks a running hash. */
 final class HashedTally implements TypedMachine<Tally.Add, Long, TreePMap<String, Long>> {
-    private final Tally tally = new Tally();
+    private final PersistentTally tally = new PersistentTally();
 
     @Override
     public Long apply(Tally.Add add) {

@@ -5,22 +5,21 @@ import java.time.Duration;
 import java.util.Objects;
 
 import io.balsa.node.BalsaNode;
+import io.balsa.typed.FrozenMap;
+import io.balsa.typed.StateMap;
 import io.balsa.typed.TypedMachine;
 import io.balsa.typed.TypedNode;
-import org.pcollections.TreePMap;
 
 /** Keeps a sum for each name. The type arguments are the commands, the replies and the state. */
-public final class Tally implements TypedMachine<Tally.Add, Long, TreePMap<String, Long>> {
+public final class Tally implements TypedMachine<Tally.Add, Long, FrozenMap<String, Long>> {
     public record Add(String name, long amount) { public Add { Objects.requireNonNull(name); } }
 
-    TreePMap<String, Long> sums = TreePMap.empty(); // persistent, so a snapshot copies nothing
+    final StateMap<String, Long> sums = StateMap.of(String.class, Long.class);
 
-    @Override public Long apply(Add add) {
-        sums = sums.plus(add.name(), sums.getOrDefault(add.name(), 0L) + add.amount());
-        return sums.get(add.name());
-    }
-    @Override public TreePMap<String, Long> snapshot() { return sums; }
-    @Override public void restore(TreePMap<String, Long> state) { sums = state; }
+    @Override public Long apply(Add add) { return sums.merge(add.name(), add.amount(), Long::sum); }
+    @Override public FrozenMap<String, Long> snapshot() { return sums.freeze(); } // copies nothing
+    @Override public void restore(FrozenMap<String, Long> state) { sums.restore(state); }
+    @Override public long stateHash() { return sums.hash(); }                     // members compare it
 
     public static void main(String[] args) {
         Duration timeout = Duration.ofMinutes(1);
