@@ -23,11 +23,27 @@ final class Branch {
     /** The number of entries below each child. */
     final int[] sizes;
     private final long epoch;
+    /** The {@linkplain KeyOrder#head head} of each first key, by which a search rarely has to load the key itself. */
+    private final long[] heads;
+    /**
+     * How many characters all first keys begin with, and so leave out of their heads. It is 0 unless they are texts.
+     */
+    private int prefixLength;
 
-    private Branch(Object[] children, @Nullable Object[] firstKeys, int[] sizes, long epoch) {
-        this.children = children;
-        this.firstKeys = firstKeys;
-        this.sizes = sizes;
+    private Branch(int count, long epoch) {
+        children = new Object[count];
+        firstKeys = new Object[count];
+        sizes = new int[count];
+        heads = new long[count];
+        this.epoch = epoch;
+    }
+
+    private Branch(Branch origin, long epoch) {
+        children = origin.children.clone();
+        firstKeys = origin.firstKeys.clone();
+        sizes = origin.sizes.clone();
+        heads = origin.heads.clone();
+        prefixLength = origin.prefixLength;
         this.epoch = epoch;
     }
 
@@ -58,16 +74,24 @@ final class Branch {
 
     private static Subtree of(List<Subtree> children, long epoch) {
         final int count = children.size();
-        final Branch branch = new Branch(new Object[count], new Object[count], new int[count], epoch);
-        int size = 0;
+        final Branch branch = new Branch(count, epoch);
         for (int index = 0; index < count; index++) {
             final Subtree child = children.get(index);
             branch.children[index] = child.page();
             branch.firstKeys[index] = index == 0 ? null : child.firstKey();
             branch.sizes[index] = child.size();
-            size += child.size();
         }
-        return new Subtree(branch, size, children.getFirst().firstKey());
+        branch.computeHeads();
+        return new Subtree(branch, branch.size(), children.getFirst().firstKey());
+    }
+
+    /** Returns the number of entries below this branch. */
+    int size() {
+        int size = 0;
+        for (final int ofChild : sizes) {
+            size += ofChild;
+        }
+        return size;
     }
 
     /** Returns the children in a new list. {@code firstKey} is that of this branch. */
@@ -81,8 +105,28 @@ final class Branch {
 
     /** Returns this branch if it is of {@code writerEpoch}, and otherwise a copy that is. */
     Branch writable(long writerEpoch) {
-        return epoch == writerEpoch ? this
-            : new Branch(children.clone(), firstKeys.clone(), sizes.clone(), writerEpoch);
+        return epoch == writerEpoch ? this : new Branch(this, writerEpoch);
+    }
+
+    /** Returns a copy in which {@code child} has taken the place of the child at {@code index}. */
+    Branch with(int index, Subtree child, long writerEpoch) {
+        final Branch copy = new Branch(this, writerEpoch);
+        copy.children[index] = child.page();
+        copy.sizes[index] = child.size();
+        if (index > 0 && child.firstKey() != firstKeys[index]) {
+            copy.setFirstKey(index, child.firstKey());
+        }
+        return copy;
+    }
+
+    /** Replaces the first key of a child other than child 0 by one that is not smaller. It allocates nothing. */
+    void setFirstKey(int index, @Nullable Object key) {
+        firstKeys[index] = key;
+        if (index == children.length - 1) { // only the greatest can leave the common prefix
+            computeHeads();
+        } else {
+            heads[index] = KeyOrder.head(key, prefixLength);
+        }
     }
 
     /** Returns the index of the child that has {@code key}, or would get it. */
@@ -90,14 +134,30 @@ final class Branch {
     int indexOf(Object key) {
         int low = 0;
         int high = children.length - 1;
+        if (prefixLength > 0 && !((String) key).regionMatches(0, (String) firstKeys[1], 0, prefixLength)) {
+            return KeyOrder.compare(key, firstKeys[1]) < 0 ? low : high;
+        }
+        final long head = KeyOrder.head(key, prefixLength);
         while (low < high) {
             final int middle = (low + high + 1) >>> 1;
-            if (KeyOrder.compare(key, firstKeys[middle]) >= 0) {
+            if (head == heads[middle] ? KeyOrder.compare(key, firstKeys[middle]) >= 0 : head > heads[middle]) {
                 low = middle;
             } else {
                 high = middle - 1;
             }
         }
         return low;
+    }
+
+    private void computeHeads() {
+        prefixLength = 0;
+        if (firstKeys[children.length - 1] instanceof String last && firstKeys[1] instanceof String first) {
+            while (prefixLength < first.length() && first.charAt(prefixLength) == last.charAt(prefixLength)) {
+                prefixLength++;
+            }
+        }
+        for (int index = 1; index < children.length; index++) {
+            heads[index] = KeyOrder.head(firstKeys[index], prefixLength);
+        }
     }
 }

@@ -18,9 +18,10 @@ import java.util.function.BinaryOperator;
 import org.agrona.LangUtil;
 
 /**
- * Writes, checks and reads one record by trees of method handles. The JIT inlines each tree, so a value needs neither
- * boxes nor an array of arguments. Bytes, errors and calls of the constructor are those of {@link RecordShape}'s
- * reflection: the members of a group switch from reflection to this class at different times, and must not diverge.
+ * Writes, checks, digests and reads one record by trees of method handles. The JIT inlines each tree, so a value needs
+ * neither boxes nor an array of arguments. Bytes, errors and calls of the constructor are those of {@link
+ * RecordShape}'s reflection: the members of a group switch from reflection to this class at different times, and must
+ * not diverge.
  */
 final class CompiledRecord {
     /** Limits the width of a compiled record: a method handle takes 254 argument slots, and a long needs two. */
@@ -29,6 +30,7 @@ final class CompiledRecord {
     private final MethodHandle writer;
     private final MethodHandle checker;
     private final MethodHandle reader;
+    private final MethodHandle digester;
 
     CompiledRecord(RecordShape shape, RecordParts parts, List<ComponentHandles> components)
         throws ReflectiveOperationException {
@@ -37,12 +39,14 @@ final class CompiledRecord {
         final MethodHandle[] viewers = new MethodHandle[count];
         final MethodHandle[] comparers = new MethodHandle[count];
         final MethodHandle[] readers = new MethodHandle[count];
+        final MethodHandle[] digesters = new MethodHandle[count];
         for (int place = 0; place < count; place++) {
             final ComponentHandles component = components.get(place);
             writers[place] = component.writer();
             viewers[place] = component.viewer();
             comparers[place] = component.comparer();
             readers[place] = component.reader();
+            digesters[place] = component.digester();
         }
         final MethodHandle constructor = constructorOf(parts);
         writer = count == 0 ? empty(methodType(void.class, Object.class, CborOutput.class))
@@ -51,6 +55,10 @@ final class CompiledRecord {
             : join(comparers, 0, count, (first, second) -> guardWithTest(first, second, verdict(false)));
         checker = foldArguments(comparer, feed(dropArguments(constructor, 0, Object.class), viewers));
         reader = feed(finisher(shape, constructor), readers);
+        final MethodHandle sum = lookup().findStatic(Long.class, "sum", methodType(long.class, long.class, long.class));
+        digester = count == 0 ? empty(methodType(long.class, Object.class))
+            : join(digesters, 0, count, (first, second) -> permuteArguments(filterArguments(sum, 0, first, second),
+                methodType(long.class, Object.class), 0, 0));
     }
 
     /**
@@ -118,6 +126,15 @@ final class CompiledRecord {
     boolean comesBack(Object record) {
         try {
             return (boolean) checker.invokeExact(record);
+        } catch (Throwable e) {
+            throw rethrow(e);
+        }
+    }
+
+    /** Returns the sum of the digests of the components that are neither null nor absent, each with its name. */
+    long sumOfDigests(Object record) {
+        try {
+            return (long) digester.invokeExact(record);
         } catch (Throwable e) {
             throw rethrow(e);
         }

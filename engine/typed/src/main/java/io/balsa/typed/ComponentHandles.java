@@ -19,7 +19,7 @@ import org.jspecify.annotations.Nullable;
  * @param type the field's type
  */
 @SuppressWarnings("ArrayRecordComponent") // never compared
-record ComponentHandles(byte[] name, Shape shape, Field field, Class<?> type) {
+record ComponentHandles(byte[] name, long nameDigest, Shape shape, Field field, Class<?> type) {
     /**
      * Returns a handle {@code (Object record, CborOutput) void}, which writes name and value unless the value is
      * {@linkplain Shape#absent absent}.
@@ -59,6 +59,12 @@ record ComponentHandles(byte[] name, Shape shape, Field field, Class<?> type) {
         final Class<?> compared = type == float.class ? double.class : widened();
         final MethodHandle getter = getter(compared);
         return filterArguments(bound("isSame", boolean.class, compared, compared), 0, getter, getter);
+    }
+
+    /** Returns a handle {@code (Object record) long}, which gives this component's term in the record's digest. */
+    MethodHandle digester() throws ReflectiveOperationException {
+        final Class<?> digested = type == long.class || type == int.class ? long.class : Object.class;
+        return filterReturnValue(getter(digested), bound("digest", long.class, digested));
     }
 
     private Class<?> widened() {
@@ -163,6 +169,15 @@ record ComponentHandles(byte[] name, Shape shape, Field field, Class<?> type) {
             throw new IllegalArgumentException("the view of " + field.getName() + " is no " + type.getSimpleName());
         }
         return view;
+    }
+
+    long digest(long value) {
+        return value == 0 ? 0 : ValueDigest.pair(nameDigest, ValueDigest.number(value));
+    }
+
+    long digest(@Nullable Object value) {
+        return value == null || value.equals(shape.absent()) ? 0
+            : ValueDigest.pair(nameDigest, shape.digestPresent(value));
     }
 
     boolean isSame(long remade, long given) {

@@ -1,5 +1,7 @@
 package io.balsa.typed;
 
+import org.jspecify.annotations.Nullable;
+
 /** Searches the encoded keys of a {@link Leaf} in their natural order. */
 enum KeyOrder {
     /** Compares as {@link String#compareTo} does, by UTF-16 units, whose order differs from that of UTF-8. */
@@ -9,6 +11,7 @@ enum KeyOrder {
     DECODED;
 
     private static final int MAJOR_TYPE_MASK = 0xE0;
+    private static final int MAX_HEAD_CHAR = 0xFF;
 
     static KeyOrder of(Class<?> type) {
         if (type == Long.class || type == Integer.class || type == Short.class || type == Byte.class) {
@@ -27,12 +30,35 @@ enum KeyOrder {
             : ((Comparable<Object>) key).compareTo(other);
     }
 
-    /** Returns the slot of {@code key}. If it is missing, returns the bitwise complement of the slot it would get. */
-    int search(byte[] leaf, Object key, Shape keys) {
+    /**
+     * Abbreviates a key to a number, so that a greater head means a greater key. Equal heads say nothing. A text gives
+     * a byte for each of the eight characters behind its first {@code skipped}, and a key that is decoded gives 0.
+     */
+    static long head(@Nullable Object key, int skipped) {
+        if (key instanceof String text) {
+            long head = 0;
+            int unit = 0;
+            for (int at = skipped; at < skipped + Long.BYTES; at++) {
+                if (unit < MAX_HEAD_CHAR) { // behind a character that was cut, the rest must not decide
+                    unit = at < text.length() ? Math.min(text.charAt(at), MAX_HEAD_CHAR) : 0;
+                }
+                head = head << Byte.SIZE | unit;
+            }
+            return head + Long.MIN_VALUE;
+        }
+        return key instanceof Long number ? number : key instanceof Integer number ? number : 0;
+    }
+
+    /**
+     * Returns the slot of {@code key}. If it is missing, returns the bitwise complement of the slot it would get.
+     *
+     * @param guess the slot to try first; any number is safe
+     */
+    int search(byte[] leaf, Object key, Shape keys, int guess) {
         int low = 0;
         int high = Leaf.count(leaf) - 1;
-        while (low <= high) {
-            final int middle = (low + high) >>> 1;
+        int middle = guess >= 0 && guess <= high ? guess : high >>> 1;
+        for (; low <= high; middle = (low + high) >>> 1) {
             final int at = Leaf.start(leaf, middle);
             final int sign = switch (this) {
                 case TEXT -> compareText((String) key, leaf, at);

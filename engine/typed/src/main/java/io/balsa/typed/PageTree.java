@@ -12,7 +12,7 @@ import org.jspecify.annotations.Nullable;
  * copies any other before its first change. A freeze shares the root and begins a new epoch, so no page of a frozen
  * tree ever changes. Trees share pages through {@link #replaceBy} too, which is why epochs are unique in the JVM.
  *
- * <p>A change does all that can throw, allocation included, before it alters an entry. Reads write nothing.
+ * <p>A change does all that can throw, allocation included, before it alters an entry. Reads write only a guess.
  */
 final class PageTree {
     private static final long FROZEN = 0;
@@ -29,6 +29,12 @@ final class PageTree {
     private int writes;
     /** Counts the writes that moved entries to other ranks. */
     private int shifts;
+    /**
+     * Where the last search ended, since a put often follows a get of its key. A search only tries that slot first, so
+     * a stray thread that writes these does no harm.
+     */
+    private long lastPath = -1;
+    private int lastSlot;
 
     /** Creates an empty tree that can be changed. */
     PageTree(EntryCodec codec) {
@@ -112,8 +118,13 @@ final class PageTree {
             page = branch.children[index];
         }
         final byte[] leaf = (byte[]) page;
-        final int slot = codec.order().search(leaf, key, codec.keys().shape());
-        return new Position(leaf, slot < 0 ? ~slot : slot, slot >= 0, path, writes);
+        final int found = codec.order().search(leaf, key, codec.keys().shape(), path == lastPath ? lastSlot : -1);
+        final int slot = found < 0 ? ~found : found;
+        if (!isFrozen()) { // its readers would contend for the cache line
+            lastPath = path;
+            lastSlot = slot;
+        }
+        return new Position(leaf, slot, found >= 0, path, writes);
     }
 
     /** Returns the position of the entry with this rank, which must exist. */
@@ -224,7 +235,7 @@ final class PageTree {
             final int index = Position.index(rest);
             branch.sizes[index] += growth;
             if (newFirstKey != null && index > 0 && Position.below(rest) == 0) {
-                branch.firstKeys[index] = newFirstKey;
+                branch.setFirstKey(index, newFirstKey);
             }
             page = branch.children[index];
         }

@@ -30,10 +30,17 @@ record Rebalancing(EntryCodec codec, long epoch, Position at, @Nullable Slice en
             }
             return LeafPacker.packEvenly(entries, codec, epoch);
         }
-        final List<Subtree> children = branch.subtrees(firstKey);
         final int index = Position.index(path);
-        final Subtree child = children.remove(index);
-        final List<Subtree> replacements = replace(child.page(), child.firstKey(), Position.below(path));
+        final List<Subtree> replacements =
+            replace(branch.children[index], index == 0 ? firstKey : branch.firstKeys[index], Position.below(path));
+        if (replacements.size() == 1 && replacements.getFirst().page() instanceof Branch child
+            && child.children.length >= Branch.MIN_CHILDREN) { // the usual case above the lowest branch
+            final Branch changed = branch.with(index, replacements.getFirst(), epoch);
+            return List.of(
+                new Subtree(changed, changed.size(), index == 0 ? replacements.getFirst().firstKey() : firstKey));
+        }
+        final List<Subtree> children = branch.subtrees(firstKey);
+        children.remove(index);
         children.addAll(index, replacements);
         joinSmall(children, index, index + replacements.size());
         return Branch.group(children, epoch);

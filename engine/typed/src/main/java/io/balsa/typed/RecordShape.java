@@ -9,6 +9,7 @@ import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.BiFunction;
 import java.util.random.RandomGenerator;
 import java.util.stream.IntStream;
+import java.util.stream.Stream;
 
 import org.jspecify.annotations.Nullable;
 
@@ -36,6 +37,11 @@ final class RecordShape implements Shape {
     private final List<Mark> marks;
     private final AtomicInteger uses = new AtomicInteger();
     private volatile @Nullable CompiledRecord compiled;
+    /**
+     * Whether no component can hold a record; it is set before {@code compiled}. A digest does not know its depth, so
+     * only such a record is digested by method handles.
+     */
+    private boolean isFlat;
 
     /** Creates a shape whose components {@link #define} must still set, since the type may be recursive. */
     RecordShape(Class<?> type) {
@@ -79,8 +85,10 @@ final class RecordShape implements Shape {
             if (names.read(new CborInput().wrap(name, 0, name.length)) != place) {
                 return;
             }
-            components.add(new ComponentHandles(name, shapes[place], parts.field(place), parts.field(place).getType()));
+            components.add(new ComponentHandles(name, names.digest(place), shapes[place], parts.field(place),
+                parts.field(place).getType()));
         }
+        isFlat = Stream.of(shapes).allMatch(shape -> shape instanceof Scalar || shape instanceof EnumShape);
         try {
             compiled = new CompiledRecord(this, parts, components);
         } catch (ReflectiveOperationException e) {
@@ -192,6 +200,10 @@ final class RecordShape implements Shape {
 
     @Override
     public long digestPresent(Object record) {
+        final CompiledRecord code = compiled;
+        if (code != null && isFlat) {
+            return ValueDigest.unordered(code.sumOfDigests(record));
+        }
         long sum = 0;
         for (int place = 0; place < shapes.length; place++) {
             final Object value = parts.get(record, place);

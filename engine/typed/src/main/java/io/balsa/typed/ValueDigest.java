@@ -73,7 +73,7 @@ final class ValueDigest {
         return StateHash.of(out.toByteArray());
     }
 
-    private static long number(long value) {
+    static long number(long value) {
         return StateHash.of(NUMBER, value);
     }
 }

@@ -9,7 +9,9 @@ import java.util.HexFormat;
 import java.util.concurrent.Callable;
 import java.util.random.RandomGenerator;
 
-/** Requires that a type's compiled codec gives the bytes, values and errors of the one that uses reflection. */
+/**
+ * Requires that a type's compiled codec gives the bytes, digests, values and errors of the one that uses reflection.
+ */
 final class BothCodecs<T> {
     private static final int DAMAGES = 10;
 
@@ -28,7 +30,9 @@ final class BothCodecs<T> {
     /** Compares random values, and their bytes when whole, cut and damaged. */
     void compareSamples(int count, RandomGenerator random) {
         for (int i = 0; i < count; i++) {
-            final byte[] bytes = HexFormat.of().parseHex(write(reflecting.sample(random)));
+            final T value = reflecting.sample(random);
+            final byte[] bytes = HexFormat.of().parseHex(write(value));
+            assertEquals(reflecting.shape().digest(value), compiled.shape().digest(value));
             read(bytes);
             read(Arrays.copyOf(bytes, random.nextInt(1, bytes.length)));
             for (int damage = 0; damage < DAMAGES; damage++) {
