@@ -13,7 +13,7 @@ import io.balsa.raft.spi.StateHash;
 import io.balsa.typed.TypedMachine;
 import org.agrona.collections.Object2IntHashMap;
 
-/** Keeps the sums of {@link Tally} in place. A snapshot shares all parts, and a command copies what it will change. */
+/** Keeps the sums of {@link Tally} with a copy on write of its own, as services did before they had a StateMap. */
 public final class LargeTally implements TypedMachine<Tally.Add, Long, Map<String, Long>> {
     private static final int PART_BITS = 12;
     private static final int ABSENT = -1;

@@ -42,12 +42,17 @@ class ExpiryTest {
     }
 
     @Test
-    void aTimerLooksUpOnlyTheLocksThatAreDue() {
-        CountedEnds ends = new CountedEnds();
-        Locks locks = new Locks();
-        locks.apply(new Acquire("outdated", 1));
-        locks.restore(new Locks.State(0, ends.all()));
-        ends.assertFirstTimerIsCheap(locks);
-        assertEquals(ends.all().size() - 1, locks.snapshot().ends().size());
+    void aRestoreReplacesTheTimers() {
+        final Locks source = new Locks();
+        source.apply(new Acquire("a", 20));
+        source.apply(new Acquire("b", 10));
+        source.apply(new Acquire("c", 10));
+        final Locks locks = new Locks();
+        locks.apply(new Acquire("a", 1));
+        locks.restore(source.snapshot());
+        assertEquals(10, locks.wakeAt());
+        locks.onTime(1, 10);
+        assertEquals(Set.of("a"), locks.snapshot().ends().keySet());
+        assertEquals(20, locks.wakeAt());
     }
 }

@@ -12,7 +12,6 @@ import io.balsa.raft.spi.StateMachine;
 import io.balsa.raft.testkit.contract.OnDiskContract;
 import io.balsa.typed.RecordCodec;
 import io.balsa.typed.TypedNode;
-import locks.CountedEnds;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import parking.Parking.Rent;

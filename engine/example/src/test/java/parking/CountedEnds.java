@@ -1,4 +1,4 @@
-package locks;
+package parking;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
@@ -7,23 +7,23 @@ import io.balsa.raft.spi.Timed;
 import org.pcollections.TreePMap;
 
 /** Holds 10,000 names that end one after the other, in a map that counts its comparisons. */
-public final class CountedEnds {
+final class CountedEnds {
     private int comparisons;
     private TreePMap<String, Long> all = TreePMap.empty((one, other) -> {
         comparisons++;
         return one.compareTo(other);
     });
 
-    public CountedEnds() {
+    CountedEnds() {
         for (long end = 10; end <= 100_000; end += 10) {
             all = all.plus("until " + end, end);
         }
     }
 
-    public TreePMap<String, Long> all() { return all; }
+    TreePMap<String, Long> all() { return all; }
 
     /** Fires the first timer of a state machine whose state is {@link #all}. */
-    public void assertFirstTimerIsCheap(Timed machine) {
+    void assertFirstTimerIsCheap(Timed machine) {
         comparisons = 0;
         assertEquals(10, machine.wakeAt());
         machine.onTime(1, 10);
