@@ -22,8 +22,11 @@ import org.jspecify.annotations.Nullable;
  * leaf has one entry.
  */
 final class Leaf {
-    /** A larger leaf would make insertions move more bytes, and a smaller one needs more branches. */
-    static final int MAX_SIZE = 2 << 10;
+    /**
+     * After a freeze, a write copies its whole leaf, and the next collection copies it again. So larger leaves lengthen
+     * the pauses, while smaller ones take more heap in branches.
+     */
+    static final int MAX_SIZE = 1 << 10;
     /** A leaf that shrinks below this size is joined with a neighbour. */
     static final int MIN_SIZE = MAX_SIZE / 4;
 
@@ -31,7 +34,9 @@ final class Leaf {
     private static final int COUNT = USED + Integer.BYTES;
     private static final int OFFSETS = COUNT + Character.BYTES;
     private static final int LONG_KEY = 255;
-    private static final int MAX_SPARE_BYTES = 256;
+    /** Lets a few numbers grow. Most leaves get no further entry, so only one that has outgrown its array has more. */
+    private static final int SPARE_BYTES = 16;
+    private static final int MAX_SPARE_BYTES = 128;
     private static final VarHandle LONGS = MethodHandles.byteArrayViewVarHandle(long[].class, ByteOrder.BIG_ENDIAN);
     private static final VarHandle INTS = MethodHandles.byteArrayViewVarHandle(int[].class, ByteOrder.BIG_ENDIAN);
     private static final VarHandle CHARS = MethodHandles.byteArrayViewVarHandle(char[].class, ByteOrder.nativeOrder());
@@ -49,7 +54,7 @@ final class Leaf {
             used += entry.length();
         }
         final int base = base(entries.size());
-        final byte[] leaf = new byte[capacityFor(base + used)];
+        final byte[] leaf = new byte[base + used + SPARE_BYTES];
         writeHeader(leaf, epoch, used, entries.size());
         int offset = 0;
         for (int slot = 0; slot < entries.size(); slot++) {
@@ -127,11 +132,15 @@ final class Leaf {
         final int base = base(count);
         final int newBase = base(newCount);
         final int needed = newBase + used + growth;
-        final boolean isTrimmed = leaf.length / 2 > needed;
+        final boolean isTrimmed = growth < 0 && leaf.length / 2 > needed;
 
         // Trimming allocates after the change, so it works on a copy: a full heap must leave the leaf as it was.
-        final byte[] page = needed > leaf.length ? Arrays.copyOf(leaf, capacityFor(needed))
-            : isTrimmed || (long) LONGS.get(leaf, 0) != epoch ? leaf.clone() : leaf;
+        byte[] page = leaf;
+        if (needed > leaf.length) {
+            page = Arrays.copyOf(leaf, needed + Math.min(needed / 4, MAX_SPARE_BYTES));
+        } else if (isTrimmed || (long) LONGS.get(leaf, 0) != epoch) {
+            page = Arrays.copyOf(leaf, Math.max(needed, base + used) + SPARE_BYTES);
+        }
         if (newCount < count) {
             for (int at = slot; at < newCount; at++) {
                 setOffset(page, at, offset(page, at + 1) + growth);
@@ -155,11 +164,7 @@ final class Leaf {
             System.arraycopy(entry.bytes(), entry.from(), page, newBase + from, entry.length());
         }
         writeHeader(page, epoch, used + growth, newCount);
-        return isTrimmed ? Arrays.copyOf(page, capacityFor(needed)) : page;
-    }
-
-    private static int capacityFor(int needed) {
-        return needed + Math.min(needed / 4, MAX_SPARE_BYTES);
+        return isTrimmed ? Arrays.copyOf(page, needed + SPARE_BYTES) : page;
     }
 
     private static void writeHeader(byte[] leaf, long epoch, int used, int count) {

@@ -62,7 +62,7 @@ public final class StateMap<K, V> extends RangeMap<K, V> {
 
     /**
      * Returns the present entries as a map that never changes, in constant time. Both maps share their pages, and this
-     * one copies a page, of about 2 KiB, before it first changes it. Call it on the state machine's thread.
+     * one copies a page, of about 1 KiB, before it first changes it. Call it on the state machine's thread.
      */
     public FrozenMap<K, V> freeze() {
         return new FrozenMap<>(tree.freeze());
