@@ -17,6 +17,7 @@
  * LogAppend          one entry appended and forced                      beside FileFloor: plain files, one and three
  * LogRecovery        a start with a million entries                     beside an empty log
  * RoundTrip          one frame there and back                           beside UdpFloor: a plain socket, spinning
+ * StateMapCost       changes, snapshots and restores, without a group   beside a TreePMap
  *
  * default               without --quick       with --quick                                  JMH's option
  * benchmarks            all                   offer, submit, the floor of three files       REGEX

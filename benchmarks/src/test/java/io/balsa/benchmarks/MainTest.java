@@ -58,7 +58,8 @@ final class MainTest {
     void everyBenchmarkRunsAndHasItsRow(@TempDir Path dir) throws IOException {
         final Path json = dir.resolve("results.json");
         assertEquals(0,
-            run(ONCE + "-p bytes=64 -p outstanding=16 -p members=ONE_IN_MEMORY -p entries=1000 --json " + json),
+            run(ONCE + "-p bytes=64 -p outstanding=16 -p members=ONE_IN_MEMORY -p entries=1000 -p keys=1000"
+                + " --json " + json),
             () -> err.toString(UTF_8));
 
         final Set<String> all = BenchmarkList.defaultList()

@@ -73,7 +73,9 @@
  * generational ZGC.
  * <li>With {@code --keys}, each member of a typed system starts with a sum for each of so many names, and each command
  * adds to one at random. {@code --map} says how the sums are kept; each of its names gets its own start of each system,
- * and they take turns as far as the memory allows. Such a run draws only its percentiles. No state keeps a hash.
+ * and they take turns as far as the memory allows. Such a run draws only its percentiles. With {@code --records}, each
+ * sum lies in an {@link io.balsa.benchmarks.Account}. Only {@code state-map} keeps a hash, also under jgroups-raft. It
+ * is filled in a random order. As processes, each member reports its used heap after all loads and a full collection.
  * Snapshots are taken only for {@code --snapshots}, so each member freezes its state when it writes. Collections are
  * rare, so give an open loop a minute or more, and check the report's safepoints. As processes, the gate and the caller
  * sleep instead of spinning, which leaves the cores room and adds up to 0.4 ms to a call. {@code --burst} leaves more.

@@ -17,7 +17,7 @@ import org.agrona.collections.Object2IntHashMap;
  * this build, so a change of its layout belongs here too. The views differ: this one sorts a part's names and looks up
  * their sums, where {@code LargeTally} sorts the entries.
  */
-final class CopyOnWriteSums implements Sums {
+final class CopyOnWriteSums implements Sums<Map<String, Long>> {
     private static final int PART_BITS = 12;
     private static final int ABSENT = -1;
 
@@ -26,6 +26,12 @@ final class CopyOnWriteSums implements Sums {
     private final BitSet sharedSums = new BitSet();
 
     CopyOnWriteSums() {
+        clear();
+    }
+
+    private void clear() {
+        sharedSlots.clear();
+        sharedSums.clear();
         Arrays.setAll(parts, at -> new Part(new Object2IntHashMap<>(8, 0.65f, ABSENT, false), new long[4]));
     }
 
@@ -66,6 +72,13 @@ final class CopyOnWriteSums implements Sums {
                 return entries;
             }
         };
+    }
+
+    @Override
+    public long restore(Map<String, Long> state) {
+        clear();
+        state.forEach(this::add);
+        return SumType.NUMBER.total(state);
     }
 
     private static final class Part {

@@ -9,7 +9,9 @@ public enum MapKind {
     /** Keeps many mutable maps, and copies each at its first write after a snapshot. */
     COPY_ON_WRITE,
     /** Keeps only 1,024 of the keys in a {@code TreePMap}, which shows the tail of a small state in the same run. */
-    SMALL;
+    SMALL,
+    /** Keeps one {@code StateMap}. */
+    STATE_MAP;
 
     @Override
     public String toString() {

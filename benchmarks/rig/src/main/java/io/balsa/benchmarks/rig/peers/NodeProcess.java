@@ -37,6 +37,9 @@ public final class NodeProcess {
             final Gate gate = new Gate(KeySpace.OF_THIS_JVM.isGiven());
             final Member member = contender.member(id, setting, gate);
             SnapshotRequests.follow(id, setting, member::snapshot);
+            if (KeySpace.OF_THIS_JVM.isGiven()) {
+                HeapRequests.follow(id, setting);
+            }
             gate.serve(id, member);
         } else {
             contender.node(id, setting, Layout.PROCESSES);

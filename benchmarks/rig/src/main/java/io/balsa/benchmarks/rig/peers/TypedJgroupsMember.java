@@ -5,6 +5,7 @@ import java.io.ByteArrayOutputStream;
 import java.io.DataInput;
 import java.io.DataOutput;
 import java.io.IOException;
+import java.io.OutputStream;
 import java.util.Arrays;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
@@ -87,14 +88,39 @@ final class TypedJgroupsMember implements Member {
 
         @Override
         public void readContentFrom(DataInput in) throws IOException {
-            stored.restore(new ByteArrayInputStream(JgroupsMember.readState(in)));
+            final ByteArrayOutputStream state = new ByteArrayOutputStream();
+            for (byte[] piece = JgroupsMember.readState(in); piece.length > 0; piece = JgroupsMember.readState(in)) {
+                state.write(piece);
+            }
+            stored.restore(new ByteArrayInputStream(state.toByteArray()));
         }
 
         @Override
         public void writeContentTo(DataOutput out) throws IOException {
-            final ByteArrayOutputStream state = new ByteArrayOutputStream();
-            stored.freeze().orElseThrow().writeTo(state);
-            JgroupsMember.writeState(state.toByteArray(), out);
+            stored.freeze().orElseThrow().writeTo(new Pieces(out));
+            out.writeInt(0);
+        }
+    }
+
+    /** Puts its length before each write, so that a state goes straight into the peer's own buffer. */
+    private static final class Pieces extends OutputStream {
+        private final DataOutput out;
+
+        Pieces(DataOutput out) {
+            this.out = out;
+        }
+
+        @Override
+        public void write(int value) throws IOException {
+            write(new byte[] {(byte) value}, 0, 1);
+        }
+
+        @Override
+        public void write(byte[] bytes, int offset, int length) throws IOException {
+            if (length > 0) { // a length of 0 ends the state
+                out.writeInt(length);
+                out.write(bytes, offset, length);
+            }
         }
     }
 }

@@ -46,6 +46,7 @@ import org.agrona.SystemUtil;
  * @param emulations  what is emulated while the writes are measured, one after the other; all have the same disks
  * @param keys        the size of the typed systems' state, which is updated at random; 0: the small map of all systems
  * @param maps        how that state is kept; each gets its own start of each system
+ * @param records     whether that state has a record for each key, in place of a number
  * @param burst       how many operations of an open loop are due at the same moment
  */
 public record Plan(List<Contender> systems, List<Integer> outstanding, List<Integer> sizes, List<Layout> layouts,
@@ -54,7 +55,7 @@ public record Plan(List<Contender> systems, List<Integer> outstanding, List<Inte
                    long measureNs, long rateNs, List<Long> snapshotsNs, long trimNs, List<Path> from, Path dir,
                    Path out, List<String> jvmOptions, HostsPlan hosts, int mtu, int retries, long batchNs,
                    List<Path> baselines, boolean syscalls, List<Emulation> emulations, int keys, List<MapKind> maps,
-                   int burst) {
+                   boolean records, int burst) {
     /** A sample is distrusted when other processes and the hypervisor together took more. */
     public static final double MAX_FOREIGN_CORES = 0.3;
 

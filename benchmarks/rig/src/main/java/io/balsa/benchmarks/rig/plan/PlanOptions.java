@@ -59,11 +59,14 @@ public final class PlanOptions {
     List<Integer> sizes = List.of(64, 1024);
     @Option(names = "--keys", paramLabel = "N", description = "keeps a sum for each of so many names, and updates "
         + "them at random; for the typed systems (default: typed,jgroupstyped) and one --size (default: 64). A million "
-        + "take about 120 MB in each member, so raise the heap by --jvm")
+        + "take about 120 MB in each member, so raise the heap by --jvm. As processes, each member's heap is reported")
     int keys;
-    @Option(names = "--map", paramLabel = "NAME", description = "how each system keeps those sums: persistent; "
-        + "copy-on-write; small (persistent, with only 1,024 of the keys)" + DEFAULT)
+    @Option(names = "--map", paramLabel = "NAME", description = "how each system keeps those sums: state-map; "
+        + "persistent; copy-on-write; small (persistent, with only 1,024 of the keys)" + DEFAULT)
     List<MapKind> maps = List.of(MapKind.PERSISTENT);
+    @Option(names = "--records", description = "keeps each of those sums in a record of four components; "
+        + "not with copy-on-write")
+    boolean records;
     @Option(names = "--rates", paramLabel = "N", description = "operations a second in an open loop of the first size")
     List<Integer> rates = List.of();
     @Option(names = "--burst", paramLabel = "N", description = "how many of those are due at the same moment" + DEFAULT)
@@ -184,6 +187,8 @@ public final class PlanOptions {
         }
         require(!given.hasMatchedOption("--map") || (given.hasMatchedOption("--keys") && !maps.isEmpty()),
             "--map takes a name, and needs --keys");
+        require(!records || (given.hasMatchedOption("--keys") && !maps.contains(MapKind.COPY_ON_WRITE)),
+            "--records needs --keys, and a --map other than copy-on-write");
         require(warmCap > 0 || snapshotSeconds.size() <= 1, "--warmup-cap 0 takes one time for --snapshots");
         if (hosts) {
             fitToHosts(given, durable);
@@ -228,7 +233,7 @@ public final class PlanOptions {
             dir.toAbsolutePath(), out.toAbsolutePath(),
             jvmOptions.isBlank() ? List.of() : List.of(jvmOptions.trim().split(" +")), hostsPlan(given), mtu, retries,
             nanos(batchMs / 1e3), baselines, syscalls, emulation.emulations(given), keys,
-            maps.stream().distinct().toList(), burst);
+            maps.stream().distinct().toList(), records, burst);
         emulation.requireFit(plan);
         return plan;
     }

@@ -24,11 +24,13 @@ public record Cell(Map<String, String> values) {
     public static final String TIMELINE = "timeline";
     /** Names the {@linkplain RowName#ofSnapshots part of the row's name} that only the measuring process knows. */
     public static final String SNAPSHOTS = "snapshots";
+    /** Names the millions of bytes that a member's heap holds after a full collection. */
+    public static final String HEAP_MB = "heapMB";
     /** Names the {@link Emulation#label}, which only emulated figures have. */
     static final String EMULATED = "emulated";
 
     /** What kind of figure it is. */
-    public enum Kind { WRITE, READ, PING, RATE, STALL, START, FAILOVER, IDLE }
+    public enum Kind { WRITE, READ, PING, RATE, STALL, START, FAILOVER, IDLE, HEAP }
 
     /** Returns the values that identify a measurement: system, layout, durability, kind, size and load. */
     public static Map<String, String> circumstances(Contender contender, Plan plan, Kind kind, int bytes, int load) {

@@ -112,6 +112,7 @@ public final class Report {
                     printLoads(out, new Topic(layout, forced, Cell.Kind.READ, bytes), plan.outstanding());
                     printLoads(out, new Topic(layout, forced, Cell.Kind.PING, bytes), plan.outstanding());
                     printIdle(out, new Topic(layout, forced, Cell.Kind.IDLE, bytes));
+                    printHeaps(out, new Topic(layout, forced, Cell.Kind.HEAP, bytes));
                     printTimes(out, new Topic(layout, forced, Cell.Kind.START, bytes));
                     printTimes(out, new Topic(layout, forced, Cell.Kind.FAILOVER, bytes));
                 }
@@ -268,6 +269,11 @@ public final class Report {
     private void printIdle(PrintStream out, Topic topic) {
         printRows(out, topic.title(), rows(topic, plan.systems(), List.of(0), "percent"),
             systems().spread("% of a core, all its nodes (min-max)", "%.1f", row -> row.values("percent")));
+    }
+
+    private void printHeaps(PrintStream out, Topic topic) {
+        printRows(out, topic.title(), rows(topic, plan.systems(), List.of(0), Cell.HEAP_MB),
+            systems().spread("MB (min-max)", "%,.1f", row -> row.values(Cell.HEAP_MB)));
     }
 
     /** Returns the rows that have the named figure. */

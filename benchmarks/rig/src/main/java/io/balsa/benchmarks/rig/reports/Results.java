@@ -41,6 +41,7 @@ public record Results(List<Cell> cells) {
                 case READ -> "linearizable reads";
                 case PING -> "PING, which the server answers by itself";
                 case IDLE -> "idle, with clients that are connected and silent";
+                case HEAP -> "used heap of a member after all loads and a full collection";
                 case RATE -> "writes at a rate, open loop";
                 case STALL -> "the longest stalls of an open loop";
                 case START -> "start to the first write";

@@ -1,6 +1,7 @@
 package io.balsa.benchmarks.rig.reports;
 
 import java.math.BigDecimal;
+import java.util.List;
 import java.util.Objects;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
@@ -43,13 +44,18 @@ public record RowName(String system, String map, String snapshots, String build)
         return map + snapshots + build;
     }
 
+    /** Orders the maps: a ratio has the higher one above the line, and maps of one rank have none. */
+    private int rank() {
+        return List.of("/" + MapKind.COPY_ON_WRITE, "/" + MapKind.STATE_MAP).indexOf(map);
+    }
+
     /** Tells whether a report gives the ratio of this row to the other. */
     boolean isComparedWith(RowName other) {
         if (!snapshots.equals(other.snapshots)) {
             return other.equals(new RowName(system, map, "", build));
         }
         if (!map.equals(other.map)) {
-            return map.equals("/" + MapKind.COPY_ON_WRITE) && system.equals(other.system) && build.equals(other.build);
+            return rank() > other.rank() && system.equals(other.system) && build.equals(other.build);
         }
         if (system.equals(other.system)) {
             return build.isEmpty() && !other.build.isEmpty();

@@ -30,6 +30,7 @@ public final class Surroundings {
             + (plan.mtu() > 0 ? ", off loopback with an MTU of " + plan.mtu() : "")
             + (plan.burst() > 1 ? ", open loops in bursts of " + plan.burst() : "")
             + (plan.keys() > 0 ? ", " + plan.keys() + " keys, updated at random, in the maps " + plan.maps() : "")
+            + (plan.records() ? ", with a record for each key" : "")
             + (plan.systems().contains(Contender.BATCHED) ? ", batch interval " + plan.batchNs() / 1e6 + " ms" : "");
     }
 

@@ -20,6 +20,7 @@ import io.balsa.benchmarks.rig.load.Subject;
 import io.balsa.benchmarks.rig.load.Timeline;
 import io.balsa.benchmarks.rig.load.WarmUp;
 import io.balsa.benchmarks.rig.peers.Contender;
+import io.balsa.benchmarks.rig.peers.HeapRequests;
 import io.balsa.benchmarks.rig.peers.Layout;
 import io.balsa.benchmarks.rig.peers.Setting;
 import io.balsa.benchmarks.rig.peers.SnapshotRequests;
@@ -81,6 +82,10 @@ final class Loads {
             }
             sampler.nextTurn();
             idle();
+        }
+        if (plan.keys() > 0 && plan.layout() == Layout.PROCESSES) {
+            sampler.nextTurn();
+            heaps();
         }
         sampler.nextTurn(); // to close, which would otherwise part the last neighbours
     }
@@ -270,6 +275,14 @@ final class Loads {
         TimeUnit.SECONDS.sleep(IDLE_SECONDS);
         Measure.print(Cell.ofIdle(Cell.circumstances(contender, plan, Cell.Kind.IDLE, plan.sizes().getFirst(), 0),
             100.0 * (subject.otherCpuNs() - cpuNs) / (System.nanoTime() - fromNs)));
+    }
+
+    private void heaps() throws IOException, InterruptedException {
+        for (int id = 0; id < Subject.NODES; id++) {
+            Measure.print(Cell.of(Cell.circumstances(contender, plan, Cell.Kind.HEAP, plan.sizes().getFirst(), 0),
+                Map.of(Cell.HEAP_MB, HeapRequests.usedBytes(id, setting) / 1e6)).with("member", String.valueOf(id))
+                .under(plan.calm()));
+        }
     }
 
     /** Returns the figure that marks a cell whose logs were trimmed. */

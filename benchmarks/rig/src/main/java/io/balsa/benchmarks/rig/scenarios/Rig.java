@@ -223,7 +223,7 @@ public final class Rig {
             options.add("-D" + Ports.ADDRESS_PROPERTY + '=' + OwnNetwork.ADDRESS);
         }
         if (narrowed.keys() > 0) {
-            options.addAll(new KeySpace(narrowed.keys(), narrowed.maps().getFirst()).jvmOptions());
+            options.addAll(new KeySpace(narrowed.keys(), narrowed.maps().getFirst(), narrowed.records()).jvmOptions());
         }
         if (narrowed.kills() == 0) {
             // A heap's first use costs page faults, which no warm-up of a few seconds gets past.
