@@ -1,6 +1,8 @@
 package io.balsa.typed;
 
+import java.time.Instant;
 import java.time.ZonedDateTime;
+import java.util.UUID;
 
 import io.balsa.raft.spi.StateHash;
 
@@ -64,6 +66,12 @@ final class ValueDigest {
         }
         if (value instanceof byte[] bytes) {
             return StateHash.of(bytes);
+        }
+        if (value instanceof UUID id) {
+            return pair(number(id.getMostSignificantBits()), number(id.getLeastSignificantBits()));
+        }
+        if (value instanceof Instant time) {
+            return pair(number(time.getEpochSecond()), number(time.getNano()));
         }
         if (value instanceof ZonedDateTime time) { // its stored local time follows the zone rules of each JVM
             return pair(pair(number(time.toEpochSecond()), number(time.getNano())), text(time.getZone().getId()));
