@@ -20,13 +20,23 @@ final class EntryType {
     private final JavaType type;
     private final Class<?> raw;
     private final Shape shape;
+    private final boolean takesDecodedValues;
     /** Is found at the first use, since the shape of a recursive type is incomplete at first. All threads agree. */
     private @Nullable Boolean hasCollections;
 
-    EntryType(JavaType type, Shape shape) {
+    private EntryType(JavaType type, Shape shape, boolean takesDecodedValues) {
         this.type = type;
         this.shape = shape;
+        this.takesDecodedValues = takesDecodedValues;
         raw = type.getRawClass();
+    }
+
+    /**
+     * Returns the type of the keys or values of a {@link FrozenMap} that is being read. They have just been decoded, so
+     * {@link #write} does not decode them again, which would double the work at each level of nested frozen maps.
+     */
+    static EntryType ofDecoded(JavaType type, Shape shape) {
+        return new EntryType(type, shape, true);
     }
 
     /**
@@ -62,7 +72,7 @@ final class EntryType {
                 + ": it hands out copies, so a change to that collection would be lost; declare an interface, such as"
                 + " List, Set or Map");
         }
-        return new EntryType(type, types.shape());
+        return new EntryType(type, types.shape(), false);
     }
 
     JavaType type() {
@@ -97,7 +107,7 @@ final class EntryType {
     Object write(Object value, CborOutput out) {
         final int from = out.length();
         shape.writePresent(raw.cast(value), out);
-        return hasCollections() ? read(out.buffer(), from) : value;
+        return !takesDecodedValues && hasCollections() ? read(out.buffer(), from) : value;
     }
 
     private boolean hasCollections() {

@@ -6,8 +6,8 @@ import java.util.random.RandomGenerator;
 /** Stores a {@link FrozenMap} as the sorted map {@code plain}, and builds its pages while it reads. */
 record FrozenShape(MapShape plain, EntryCodec codec) implements Shape {
     FrozenShape(MapShape plain) {
-        this(plain, new EntryCodec(new EntryType(plain.type().getKeyType(), plain.keys()),
-            new EntryType(plain.type().getContentType(), plain.values())));
+        this(plain, new EntryCodec(EntryType.ofDecoded(plain.type().getKeyType(), plain.keys()),
+            EntryType.ofDecoded(plain.type().getContentType(), plain.values())));
     }
 
     @Override
