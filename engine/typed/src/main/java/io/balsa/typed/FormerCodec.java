@@ -100,6 +100,7 @@ final class FormerCodec {
             .disable(DeserializationFeature.ACCEPT_FLOAT_AS_INT)
             .enable(DeserializationFeature.FAIL_ON_TRAILING_TOKENS)
             .build();
+        mapper.setSerializerProvider(new FormerProxies());
         PRIMITIVES.forEach(type -> mapper.configOverride(type).setIncludeAsProperty(
             only(JsonInclude.Include.NON_DEFAULT)));
         return mapper;
