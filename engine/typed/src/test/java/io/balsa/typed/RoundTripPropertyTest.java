@@ -66,12 +66,19 @@ class RoundTripPropertyTest {
                 try {
                     check(RecordCodec.of(loader.loadClass("Drawn$R" + i)), random);
                     new BothCodecs<>(loader.loadClass("Drawn$R" + i)).compareSamples(3, new SplittableRandom(seed + i));
+                    checkHash(loader.loadClass("Drawn$R" + i), new SplittableRandom(seed + i));
                 } catch (RuntimeException | AssertionError e) {
                     throw new AssertionError("-Dseed=" + seed + ": " + declarations.get(i), e);
                 }
             }
         }
         assertTrue(former > records && refused > records, former + " fitted the former form, " + refused + " did not");
+    }
+
+    private static void checkHash(Class<?> type, RandomGenerator random) {
+        if (new StorableTypes(Jackson.types().constructType(type)).mutablePlaces().isEmpty()) {
+            SampleMaps.assertOneHash(type, VALUES, random);
+        }
     }
 
     private static Path jarOf(Class<?> type) throws URISyntaxException {
