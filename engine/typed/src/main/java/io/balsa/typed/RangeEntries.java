@@ -4,13 +4,14 @@ import java.util.AbstractMap;
 import java.util.AbstractSet;
 import java.util.Iterator;
 import java.util.Map;
+import java.util.SequencedSet;
 import java.util.Spliterator;
 import java.util.Spliterators;
 
 import org.jspecify.annotations.Nullable;
 
 /** Shows the entries of a {@link RangeMap}. */
-final class RangeEntries<K, V> extends AbstractSet<Map.Entry<K, V>> {
+final class RangeEntries<K, V> extends AbstractSet<Map.Entry<K, V>> implements SequencedSet<Map.Entry<K, V>> {
     final RangeMap<K, V> map;
 
     /** Holds a decoded entry, and passes a new value on to the map unless its key has been removed. */
@@ -39,6 +40,11 @@ final class RangeEntries<K, V> extends AbstractSet<Map.Entry<K, V>> {
     @Override
     public Spliterator<Map.Entry<K, V>> spliterator() {
         return Spliterators.spliterator(this, Spliterator.ORDERED | Spliterator.DISTINCT | Spliterator.NONNULL);
+    }
+
+    @Override
+    public SequencedSet<Map.Entry<K, V>> reversed() {
+        return map.descendingMap().sequencedEntrySet();
     }
 
     @Override

@@ -9,6 +9,7 @@ import java.util.NavigableMap;
 import java.util.NavigableSet;
 import java.util.NoSuchElementException;
 import java.util.Objects;
+import java.util.SequencedCollection;
 import java.util.SequencedSet;
 import java.util.Set;
 import java.util.function.BiFunction;
@@ -251,11 +252,21 @@ class RangeMap<K, V> extends AbstractMap<K, V> implements NavigableMap<K, V> {
 
     @Override
     public Set<Map.Entry<K, V>> entrySet() {
+        return sequencedEntrySet();
+    }
+
+    @Override
+    public SequencedSet<Map.Entry<K, V>> sequencedEntrySet() {
         return new RangeEntries<>(this);
     }
 
     @Override
     public Collection<V> values() {
+        return sequencedValues();
+    }
+
+    @Override
+    public SequencedCollection<V> sequencedValues() {
         return new RangeValues<>(this);
     }
 

@@ -2,13 +2,14 @@ package io.balsa.typed;
 
 import java.util.AbstractCollection;
 import java.util.Iterator;
+import java.util.SequencedCollection;
 import java.util.Spliterator;
 import java.util.Spliterators;
 
 import org.jspecify.annotations.Nullable;
 
 /** Shows the values of a {@link RangeMap}, and decodes no key. */
-final class RangeValues<V> extends AbstractCollection<V> {
+final class RangeValues<V> extends AbstractCollection<V> implements SequencedCollection<V> {
     final RangeMap<?, V> map;
 
     RangeValues(RangeMap<?, V> map) {
@@ -23,6 +24,11 @@ final class RangeValues<V> extends AbstractCollection<V> {
     @Override
     public Spliterator<V> spliterator() {
         return Spliterators.spliterator(this, Spliterator.ORDERED | Spliterator.NONNULL);
+    }
+
+    @Override
+    public SequencedCollection<V> reversed() {
+        return map.descendingMap().sequencedValues();
     }
 
     @Override
