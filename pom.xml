@@ -59,6 +59,7 @@
     <junit.version>5.14.4</junit.version>
     <surefire.version>3.6.1</surefire.version>
     <jazzer.version>0.30.0</jazzer.version>
+    <guava.version>33.7.2-jre</guava.version>
     <archunit.version>1.5.0</archunit.version>
     <asm.version>9.10.1</asm.version>
     <pitest.version>1.30.0</pitest.version>
@@ -163,6 +164,7 @@
       <dependency><groupId>org.hdrhistogram</groupId><artifactId>HdrHistogram</artifactId><version>${hdrhistogram.version}</version></dependency>
       <dependency><groupId>org.openjdk.jmh</groupId><artifactId>jmh-core</artifactId><version>${jmh.version}</version></dependency>
       <dependency><groupId>com.tngtech.archunit</groupId><artifactId>archunit</artifactId><version>${archunit.version}</version></dependency>
+      <dependency><groupId>com.google.guava</groupId><artifactId>guava-testlib</artifactId><version>${guava.version}</version></dependency>
     </dependencies>
   </dependencyManagement>
 

@@ -15,6 +15,8 @@
     <module.name>io.balsa.typed</module.name>
     <!-- the tests in real time mostly wait for elections, and the store waits for them -->
     <test.forks>3</test.forks>
+    <!-- Surefire adds this engine for the JUnit 4 that Guava's suites bring, which one test runs itself -->
+    <surefire.excludeJUnit5Engines>junit-vintage</surefire.excludeJUnit5Engines>
     <jackson.version>2.22.4</jackson.version>
   </properties>
 
@@ -27,6 +29,7 @@
     <dependency><groupId>org.pcollections</groupId><artifactId>pcollections</artifactId></dependency>
     <dependency><groupId>io.balsa</groupId><artifactId>testkit</artifactId><scope>test</scope></dependency>
     <dependency><groupId>io.balsa</groupId><artifactId>harness</artifactId><scope>test</scope></dependency>
+    <dependency><groupId>com.google.guava</groupId><artifactId>guava-testlib</artifactId><scope>test</scope></dependency>
     <dependency><groupId>org.slf4j</groupId><artifactId>slf4j-nop</artifactId><scope>test</scope></dependency>
   </dependencies>
 </project>

@@ -8,6 +8,7 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 import java.util.function.Consumer;
 
 import com.fasterxml.jackson.annotation.JsonIgnore;
@@ -19,7 +20,9 @@ import io.balsa.node.BalsaNode;
 import io.balsa.raft.CommandStream;
 import io.balsa.raft.spi.Codec;
 import io.balsa.raft.testkit.FreePorts;
+import io.balsa.typed.FrozenMap;
 import io.balsa.typed.RecordCodec;
+import io.balsa.typed.StateMap;
 import io.balsa.typed.TypedMachine;
 import io.balsa.typed.TypedNode;
 import org.pcollections.TreePVector;
@@ -42,25 +45,30 @@ public final class Application implements Consumer<Path> {
     /** Only the exact form keeps the note, so a new group makes the command wait for its level. */
     record Add(@Checked long amount, Optional<Unit> unit, @JsonIgnore String note) implements Command {}
 
-    record State(TreePVector<Command> commands) {}
+    record Used(Set<Unit> units) {}
+
+    record State(TreePVector<Command> commands, FrozenMap<Long, Used> used) {}
 
     private static final class Commands implements TypedMachine<Command, Long, State> {
+        private final StateMap<Long, Used> used = StateMap.of(Long.class, Used.class);
         private TreePVector<Command> commands = TreePVector.empty();
 
         @Override
         public Long apply(Command command) {
             commands = commands.plus(command);
+            used.put((long) commands.size(), new Used(Set.of(Unit.PIECE)));
             return (long) commands.size();
         }
 
         @Override
         public State snapshot() {
-            return new State(commands);
+            return new State(commands, used.freeze());
         }
 
         @Override
         public void restore(State state) {
             commands = state.commands();
+            used.restore(state.used());
         }
     }
 
@@ -69,7 +77,9 @@ public final class Application implements Consumer<Path> {
     public void accept(Path directory) {
         final Command add = new Add(5, Optional.of(Unit.PIECE), "note");
         final RecordCodec<State> states = RecordCodec.of(State.class);
-        final State state = new State(TreePVector.singleton(add));
+        final Commands applied = new Commands();
+        assertEquals(1, applied.apply(add));
+        final State state = applied.snapshot();
         assertEquals(state, states.decode(states.encode(state)));
 
         final Codec<Command> commands = RecordCodec.of(Command.class).exact();
