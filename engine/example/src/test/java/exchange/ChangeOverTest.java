@@ -1,12 +1,14 @@
 package exchange;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.HashMap;
 import java.util.IdentityHashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.function.Supplier;
 
@@ -14,6 +16,9 @@ import exchange.Tally.Add;
 import io.balsa.node.BalsaNode;
 import io.balsa.node.LocalGroup;
 import io.balsa.raft.RaftStatus;
+import io.balsa.raft.spi.RaftException;
+import io.balsa.raft.spi.StateMachine;
+import io.balsa.typed.FrozenMap;
 import io.balsa.typed.TypedMachine;
 import io.balsa.typed.TypedNode;
 import org.junit.jupiter.api.Tag;
@@ -21,7 +26,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Changes members from a persistent map to {@link LargeTally} and back, on their directories. */
+/** Changes members between a persistent map, {@link LargeTally} and a {@code StateMap}, on their directories. */
 @Tag("system")
 @Timeout(300)
 class ChangeOverTest {
@@ -29,8 +34,23 @@ class ChangeOverTest {
 
     private final PersistentTally model = new PersistentTally();
     private final Map<TypedNode<Add, Long>, Supplier<Map<String, Long>>> states = new IdentityHashMap<>();
-    private boolean startsLarge;
+    private Kind kind;
     private int commands;
+
+    private interface Kind {
+        TypedMachine<Add, Long, ? extends Map<String, Long>> make();
+    }
+
+    /** Is {@link Tally} as the successor of a state machine that had another hash. */
+    private static final class RaisedTally implements TypedMachine<Add, Long, FrozenMap<String, Long>> {
+        private final Tally tally = new Tally();
+
+        @Override public Long apply(Add add) { return tally.apply(add); }
+        @Override public FrozenMap<String, Long> snapshot() { return tally.snapshot(); }
+        @Override public void restore(FrozenMap<String, Long> state) { tally.restore(state); }
+        @Override public long stateHash() { return tally.stateHash(); }
+        @Override public int stateHashVersion() { return 1; }
+    }
 
     @Test
     void aTallyWithoutAHashChangesOverAndBack(@TempDir Path dir) {
@@ -47,12 +67,51 @@ class ChangeOverTest {
     }
 
     @Test
-    void aRunningGroupChangesOverAndBackAndSendsSnapshotsBothWays(@TempDir Path dir) {
+    void aStateMapNeedsARaiseWhereThereWasAHash(@TempDir Path dir) {
+        try (TypedNode<Add, Long> node = start(BalsaNode.development(dir), new LargeTally())) {
+            addSome(node);
+            node.raft().takeSnapshot().join();
+        }
+        final String refusal =
+            assertThrows(RaftException.class, () -> start(BalsaNode.development(dir), new Tally()).close())
+                .getMessage();
+        assertTrue(refusal.contains("stateHashVersion"), refusal);
+        try (TypedNode<Add, Long> node = start(BalsaNode.development(dir), new RaisedTally())) {
+            assertHasAll(node);
+        }
+    }
+
+    @Test
+    void aGroupChangesFromAPersistentMapToOwnPartsWithTheSameHash(@TempDir Path dir) {
+        changeOverAndBack(dir, HashedTally::new, LargeTally::new, true);
+    }
+
+    @Test
+    void aGroupChangesFromAPersistentMapWithoutAHashToAStateMap(@TempDir Path dir) {
+        changeOverAndBack(dir, PersistentTally::new, Tally::new, false);
+    }
+
+    @Test
+    void aGroupChangesFromOwnPartsWithAHashToAStateMap(@TempDir Path dir) {
+        changeOverAndBack(dir, LargeTally::new, RaisedTally::new, false);
+    }
+
+    /** Restarts a running group twice, member by member. Each kind sends a snapshot to the other. */
+    private void changeOverAndBack(Path dir, Kind before, Kind after, boolean haveOneHash) {
+        kind = before;
         try (LocalGroup<TypedNode<Add, Long>> group = LocalGroup.start(3, dir, this::start)) {
-            for (int pass = 0; pass < 2; pass++) {
-                startsLarge = !startsLarge;
+            for (final Kind next : List.of(after, before)) {
+                kind = next;
+                final boolean hasHash = next.make().stateHash() != StateMachine.NO_HASH;
                 for (int id = 0; id < 3; id++) {
                     changeOver(group, id, id == 0); // so both possible senders are of the other kind
+                    for (int each = 0; each < 3; each++) {
+                        addSome(group.member(each));
+                        if (haveOneHash || (hasHash && id == 2)) {
+                            passHashCheck(group.member(each));
+                        }
+                        assertHasAll(group.member(each));
+                    }
                 }
             }
         }
@@ -71,10 +130,6 @@ class ChangeOverTest {
         assertHasAll(group.member(id));
         if (fallsBehind) {
             assertTrue(group.member(id).raft().status().snapshots().installed() > 0, "it caught up by a snapshot");
-        }
-        for (int each = 0; each < 3; each++) {
-            passHashCheck(group.member(each));
-            assertHasAll(group.member(each));
         }
     }
 
@@ -110,7 +165,7 @@ class ChangeOverTest {
 
     private TypedNode<Add, Long> start(BalsaNode member) {
         member.raft(raft -> raft.keepLogBytes(0).stateHashEvery(8));
-        return startsLarge ? start(member, new LargeTally()) : start(member, new HashedTally());
+        return start(member, kind.make());
     }
 
     private TypedNode<Add, Long> start(BalsaNode member, TypedMachine<Add, Long, ? extends Map<String, Long>> machine) {
