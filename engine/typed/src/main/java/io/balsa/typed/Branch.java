@@ -16,8 +16,8 @@ final class Branch {
     /** Either all are branches, or all are leaves. */
     final Object[] children;
     /**
-     * The first key below each child, and null for child 0. These are decoded copies that no caller gets. A removed key
-     * leaves them too, since it may be large.
+     * The first key below each child, and null for child 0. These are decoded copies that no caller gets. A removal
+     * replaces its key here too, since that key may be large.
      */
     final @Nullable Object[] firstKeys;
     /** The number of entries below each child. */

@@ -119,7 +119,10 @@ final class EntryType {
         return known;
     }
 
-    /** A frozen map counts as none: it is immutable, and has already decoded what it holds. */
+    /**
+     * Returns whether a value can hold a collection that needs a guard. A frozen map needs none: it is immutable, and
+     * has already decoded what it holds.
+     */
     private static boolean hasCollections(Shape shape, Set<Shape> seen) {
         return switch (shape) {
             case CollectionShape collection -> true;

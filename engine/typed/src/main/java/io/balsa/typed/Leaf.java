@@ -34,7 +34,7 @@ final class Leaf {
     private static final int COUNT = USED + Integer.BYTES;
     private static final int OFFSETS = COUNT + Character.BYTES;
     private static final int LONG_KEY = 255;
-    /** Lets a few numbers grow. Most leaves get no further entry, so only one that has outgrown its array has more. */
+    /** The room of a new leaf for values that grow. One that has outgrown its array gets up to the maximum. */
     private static final int SPARE_BYTES = 16;
     private static final int MAX_SPARE_BYTES = 128;
     private static final VarHandle LONGS = MethodHandles.byteArrayViewVarHandle(long[].class, ByteOrder.BIG_ENDIAN);

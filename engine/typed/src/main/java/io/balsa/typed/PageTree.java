@@ -12,7 +12,8 @@ import org.jspecify.annotations.Nullable;
  * copies any other before its first change. A freeze shares the root and begins a new epoch, so no page of a frozen
  * tree ever changes. Trees share pages through {@link #replaceBy} too, which is why epochs are unique in the JVM.
  *
- * <p>A change does all that can throw, allocation included, before it alters an entry. Reads write only a guess.
+ * <p>A change does all that can throw, allocation included, before it alters an entry. A read changes only
+ * {@code lastPath} and {@code lastSlot}.
  */
 final class PageTree {
     private static final long FROZEN = 0;

@@ -430,7 +430,7 @@ class RangeMap<K, V> extends AbstractMap<K, V> implements NavigableMap<K, V> {
 
     private K requirePresent(@Nullable K key) {
         if (key == null) {
-            throw new NoSuchElementException("the map is empty");
+            throw new NoSuchElementException("the map or view is empty");
         }
         return key;
     }

@@ -112,8 +112,30 @@ final class RecordShape implements Shape {
         }
         out.end();
         if (out.checksConstructors() && !comesBackFromViews(record, code)) {
-            requireSame(record, Shape::copy); // the constructor may sort or clean a collection in place
+            requireSameFromCopies(record);
         }
+    }
+
+    /**
+     * Checks a constructor that sorts or cleans a collection in place. A copy is shallow, and a collection within it
+     * may be unmodifiable, as those of a {@link StateMap}'s values are. So the last attempt decodes the components.
+     */
+    private void requireSameFromCopies(Object record) {
+        try {
+            requireSame(record, Shape::copy);
+        } catch (IllegalArgumentException refused) {
+            if (!(refused.getCause() instanceof UnsupportedOperationException)) {
+                throw refused;
+            }
+            requireSame(record, RecordShape::decodedCopy);
+        }
+    }
+
+    private static Object decodedCopy(Shape shape, Object value) {
+        final CborOutput out = new CborOutput();
+        out.trustConstructors();
+        shape.writePresent(value, out);
+        return shape.readPresent(new CborInput().wrap(out.buffer(), 0, out.length()));
     }
 
     private void writeByReflection(Object record, CborOutput out) {

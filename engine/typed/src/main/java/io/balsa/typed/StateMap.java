@@ -23,9 +23,12 @@ import org.jspecify.annotations.Nullable;
  *
  * <p><b>Keys and values are copied in and out,</b> since they lie encoded in pages. A {@code put} costs its whole
  * value, so keep nested data under keys of several parts. To change a value, put a new one: the collections of a value
- * that the map hands out are unmodifiable once its constructor has run. A change to an array, or to a mutable copy that
- * a constructor has made, is lost. Methods that compare a value, such as {@code remove(key, value)}, match arrays by
- * their contents.
+ * that the map hands out are unmodifiable once its constructor has run. A change to an array, or to a mutable copy or
+ * view that a constructor has made, is lost. Methods that look for a value, such as {@code remove(key, value)}, match
+ * arrays by their contents. {@code equals} and {@code hashCode} do not, so compare maps with arrays by {@link #hash}.
+ *
+ * <p>The function of {@code compute} or {@code merge} may write to the map. Its result then overrides what it wrote
+ * under the same key.
  *
  * <p>A write of an entry that {@link RecordCodec} would not bring back equal throws {@code IllegalArgumentException},
  * and changes nothing. As any exception in {@code apply}, that stops every member.

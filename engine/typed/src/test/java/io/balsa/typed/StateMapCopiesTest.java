@@ -75,6 +75,13 @@ class StateMapCopiesTest {
         }
     }
 
+    record Board(Map<String, List<String>> rows, Inner inner) {
+        Board {
+            rows.values().forEach(Collections::sort);
+            Collections.sort(inner.list());
+        }
+    }
+
     record Route(List<String> stops) implements Comparable<Route> {
         @Override
         public int compareTo(Route other) {
@@ -161,6 +168,17 @@ class StateMapCopiesTest {
 
         map.put(2L, copy);
         assertEquals(tidy, map.get(2L));
+    }
+
+    @Test
+    void aCopyIsTakenBackAlthoughItsConstructorSortsNestedLists() {
+        final Board board = new Board(Map.of("a", list()), new Inner(list()));
+        final StateMap<Long, Board> map = mapOf(Board.class, board);
+
+        map.put(2L, map.get(1L));
+        assertEquals(board, map.get(2L));
+        final RecordCodec<Board> codec = RecordCodec.of(Board.class);
+        assertEquals(board, codec.decode(codec.exact().encode(map.get(2L))));
     }
 
     @Test
