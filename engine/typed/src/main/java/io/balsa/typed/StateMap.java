@@ -18,8 +18,9 @@ import org.jspecify.annotations.Nullable;
  * }</pre>
  *
  * <p>It is a {@link java.util.NavigableMap} in the keys' natural order, which must be total. Of two keys that compare
- * as equal, {@code put} keeps the first. A null key or value throws {@code NullPointerException}. A search takes
- * logarithmic time, and so does the {@code size} of a view.
+ * as equal, {@code put} keeps the first. It refuses a null value. As in a {@code TreeMap}, even {@code get} throws for
+ * a key that is null or of another type, such as an {@code Integer} among {@code Long}s. A search takes logarithmic
+ * time, and so does the {@code size} of a view.
  *
  * <p><b>Keys and values are copied in and out,</b> since they lie encoded in pages. A {@code put} costs its whole
  * value, so keep nested data under keys of several parts. To change a value, put a new one: the collections of a value
