@@ -1,16 +1,13 @@
 package ledger;
 
 import java.nio.file.Path;
-import java.util.Map;
-import java.util.Objects;
+import java.time.Instant;
 
 import io.balsa.monitor.MicrometerMetrics;
 import io.balsa.monitor.Monitor;
-import io.balsa.node.BalsaNode;
 import org.slf4j.LoggerFactory;
 import org.springframework.boot.SpringApplication;
 import org.springframework.boot.autoconfigure.SpringBootApplication;
-import org.springframework.boot.context.properties.ConfigurationProperties;
 import org.springframework.boot.context.properties.EnableConfigurationProperties;
 import org.springframework.boot.health.contributor.Health;
 import org.springframework.boot.health.contributor.HealthIndicator;
@@ -18,16 +15,8 @@ import org.springframework.context.annotation.Bean;
 
 /** Runs one member in a Spring Boot service, and reports its health and metrics through the actuator. */
 @SpringBootApplication
-@EnableConfigurationProperties({Ledger.Member.class, KeyLimits.class})
+@EnableConfigurationProperties({Member.class, KeyLimits.class})
 public class Ledger {
-    /** Holds the settings; {@code firstStart} is true only when the whole group is new. */
-    @ConfigurationProperties("ledger")
-    record Member(int id, Map<Integer, String> members, String dir, boolean firstStart) {
-        Member {
-            Objects.requireNonNull(dir, "name the member's directory in ledger.dir");
-        }
-    }
-
     public static void main(String[] args) {
         SpringApplication.run(Ledger.class, args);
     }
@@ -35,8 +24,7 @@ public class Ledger {
     /** Spring closes the node after the web server: commands under way finish, and another member takes the lead. */
     @Bean
     LedgerNode node(Member member) {
-        final LedgerNode node = new LedgerNode(BalsaNode.of(member.id(), member.members(), Path.of(member.dir()))
-            .cluster("ledger").bootstrap(member.firstStart()));
+        final LedgerNode node = new LedgerNode(member.builderAt(Instant.now()));
         // The place to start work that one member does for the group.
         node.raft().addLeaderListener(
             term -> LoggerFactory.getLogger(Ledger.class).info("leads in term {}, and its state is current", term));
