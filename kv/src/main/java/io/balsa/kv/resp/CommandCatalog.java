@@ -33,6 +33,8 @@ final class CommandCatalog {
 
     /** The reply that describes each command, by the command's name in lower case. */
     private final SortedMap<String, KvReply> descriptions = new TreeMap<>();
+    /** Null until a client asks, so that a node's start does not pay for it. */
+    private volatile CommandDocs docs;
 
     /** Describes all commands of the {@code CommandTable}, and those of {@code others} that are {@code LISTED}. */
     CommandCatalog(Collection<RequestSpec> others) {
@@ -43,7 +45,7 @@ final class CommandCatalog {
     }
 
     /**
-     * Answers {@code COMMAND} alone, or with INFO, COUNT, LIST, DOCS or GETKEYS; DOCS gives an empty map. Throws
+     * Answers {@code COMMAND} alone, or with INFO, COUNT, LIST, DOCS or GETKEYS. Throws
      * {@code IllegalArgumentException} for wrong arguments, and for GETKEYS of a command without keys.
      */
     KvReply answer(TextWords words) {
@@ -61,10 +63,18 @@ final class CommandCatalog {
                 rest.exactly(0);
                 yield new KvReply.Values(bytes(descriptions.keySet()));
             }
-            case "docs" -> new KvReply.Many(KvReply.Shape.MAP, List.of());
+            case "docs" -> docs().answer(rest.options());
             case "getkeys" -> new KvReply.Values(keys(rest.atLeast(1)));
             default -> throw words.unknownSubcommand("INFO, COUNT, LIST, DOCS and GETKEYS");
         };
+    }
+
+    /** Threads that race here build equal replies. A holder class would stay broken after a full heap. */
+    private CommandDocs docs() {
+        if (docs == null) {
+            docs = new CommandDocs();
+        }
+        return docs;
     }
 
     /** Returns an array with the description of each lower-case name, and RESP's null for an unknown name. */

@@ -11,6 +11,7 @@ import static io.balsa.kv.resp.RequestSpec.Trait.WHILE_SUBSCRIBED;
 import static io.balsa.kv.resp.StoreWords.number;
 
 import java.util.Map;
+import java.util.Set;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
@@ -138,6 +139,11 @@ public final class RequestParser {
         } catch (IllegalArgumentException e) {
             return new Immediate(KvReply.Failure.error(e.getMessage()));
         }
+    }
+
+    /** Returns the names in {@code BY_NAME}. */
+    static Set<String> rows() {
+        return Set.copyOf(BY_NAME.keySet());
     }
 
     /** Tells whether {@code name}, in upper case, has a parser of its own in {@code BY_NAME}. */

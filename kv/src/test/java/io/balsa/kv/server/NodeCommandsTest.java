@@ -58,6 +58,16 @@ class NodeCommandsTest {
     }
 
     @Test
+    void theHelpIsAMapOfTheKnownCommandsAndNeedsALogin() throws IOException {
+        final RespSocket admin = nodes.lock();
+        assertStarts("-NOAUTH", ask(nodes.client(LEADER), "COMMAND DOCS"));
+        assertEquals("[select, [summary, Chooses the store's only database., group, connection, arguments, "
+            + "[[name, 0, type, pure-token, token, 0]]]]", ask(admin, "COMMAND DOCS Select other SELECT").toString());
+        ask(admin, "HELLO 3");
+        assertStarts("%[client|id, %[summary, ", ask(admin, "COMMAND DOCS CLIENT|ID"));
+    }
+
+    @Test
     void onlyAnAdminListsAndKillsClients() throws IOException {
         final RespSocket admin = nodes.lock();
         final RespSocket shop = nodes.login(LEADER, "shop");

@@ -420,7 +420,7 @@ class RespServerTest {
         assertEquals("+OK", client.ask("SELECT", "0"));
         assertRefused("-ERR DB index is out of range", client.ask("select", "1"));
         assertEquals("+OK", client.ask("CLIENT", "SETNAME", "me"));
-        assertEquals(List.of(), client.ask("COMMAND", "DOCS"));
+        assertTrue(((List<?>) client.ask("COMMAND", "DOCS")).contains("hgetall"));
         assertEquals(List.of("save", ""), client.ask("CONFIG", "GET", "save"));
         assertRefused("-NOPROTO ", client.ask("HELLO", "4"));
         assertTrue(((List<?>) client.ask("hello", "2")).contains("balsa"));

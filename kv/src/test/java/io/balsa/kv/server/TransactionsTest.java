@@ -26,6 +26,14 @@ final class TransactionsTest extends AtLevel2 {
     }
 
     @Test
+    void theRepliesThatANodeGivesItselfCountTowardsTheLimit() throws IOException {
+        assertEquals("+QUEUED", say(follower, "MULTI; SET a 1; COMMAND DOCS"));
+        assertBegins("-EXECABORT", say(follower, "COMMAND DOCS; ".repeat(100) + "EXEC"));
+        assertBegins("[[get, [summary, ", say(follower, "MULTI; COMMAND DOCS get; EXEC"));
+        assertEquals("0", say(follower, "DBSIZE"));
+    }
+
+    @Test
     void anErrorOfExecutionLeavesTheOthers() throws IOException {
         final String error = "-ERR value is not an integer or out of range";
         assertEquals("[+OK, " + error + ", " + error + ", 2]",

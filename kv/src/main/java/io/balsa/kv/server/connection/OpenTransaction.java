@@ -31,6 +31,8 @@ final class OpenTransaction {
     private static final KvReply QUEUED = new KvReply.Text("QUEUED");
     private static final KvReply ABORTED =
         new KvReply.Failure(KvReply.Code.EXECABORT, "Transaction discarded because of previous errors.");
+    private static final KvReply LONG_REPLY = new KvReply.Failure(KvReply.Code.TOOLARGE,
+        "the transaction's reply would exceed " + Limits.REPLY_BYTES + " bytes; split it");
     /** What a word takes on the heap beside its bytes. */
     private static final int WORD_BYTES = 48;
 
@@ -63,6 +65,8 @@ final class OpenTransaction {
     /** The length of the watched keys and queued commands, including those that {@code makeRoom} refused. */
     private long bytes;
     private long wordCount;
+    /** The size of {@code localReplies}. A short request, such as COMMAND DOCS, can have a long reply. */
+    private long localReplyBytes;
     /** The bytes reserved in {@code budget} for the current watches and transaction. */
     private int reserved;
     /** The bytes still reserved for ended transactions whose batch is not yet answered. */
@@ -165,7 +169,8 @@ final class OpenTransaction {
         if (hasFailed) {
             return fail(QUEUED, words);
         }
-        final KvReply refusal = makeRoom(words);
+        localReplyBytes += reply == null ? 0 : reply.keptBytes();
+        final KvReply refusal = localReplyBytes > Limits.REPLY_BYTES ? LONG_REPLY : makeRoom(words);
         if (refusal != null) {
             return fail(refusal, words);
         }
@@ -274,6 +279,7 @@ final class OpenTransaction {
         hasDroppedScript = false;
         bytes = 0;
         wordCount = 0;
+        localReplyBytes = 0;
         reservedByEnded += reserved;
         reserved = 0;
         return Taken.answered(KvReply.Ok.OK);
