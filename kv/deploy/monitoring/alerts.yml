@@ -17,6 +17,15 @@ groups:
         labels: {severity: critical}
         annotations:
           summary: "{{ with $labels.group }}Group {{ . }}: {{ end }}Fewer than a majority of the voters of {{ $labels.job }} are up. Start the others."
+      # Targets that vanish from discovery have no series 'up' of value 0, which the rule above needs.
+      - alert: BalsaClusterVanished
+        expr: >-
+          max by (job) (max_over_time(raft_voters[1d]))
+          unless (max by (job) (raft_voters) or max by (job) (up) == 0)
+        for: 1m
+        labels: {severity: critical}
+        annotations:
+          summary: "All nodes of {{ $labels.job }} have vanished. Check its pods and their discovery. If the cluster is retired, silence this alert for a day, after which it ends: amtool silence add alertname=BalsaClusterVanished job={{ $labels.job }} --duration=1d --comment=retired"
       - alert: BalsaNoLeader
         expr: raft_has_leader == 0
         for: 1m

@@ -144,6 +144,24 @@ tests:
       - expr: count by (alertname) (ALERTS{alertstate="firing"})
         eval_time: 40m
         exp_samples: [{labels: '{alertname="BalsaInsufficientMembers"}', value: 1}]
+  # One of three clusters vanishes, and another loses a single pod. A job of another program vanishes too.
+  - interval: 1m
+    input_series:
+      - {series: 'up{job="gone"}', values: 1x9 stale}
+      - {series: 'raft_voters{job="gone"}', values: 3x9 stale}
+      - {series: 'up{job="whole"}', values: 1x1500}
+      - {series: 'raft_voters{job="whole"}', values: 3x1500}
+      - {series: 'up{job="short",instance="a"}', values: 1x1500}
+      - {series: 'raft_voters{job="short",instance="a"}', values: 3x1500}
+      - {series: 'up{job="short",instance="b"}', values: 1x9 stale}
+      - {series: 'raft_voters{job="short",instance="b"}', values: 3x9 stale}
+      - {series: 'up{job="other"}', values: 1x9 stale}
+    promql_expr_test:
+      - {expr: ALERTS, eval_time: 9m}
+      - expr: count by (alertname, job) (ALERTS{alertstate="firing"})
+        eval_time: 40m
+        exp_samples: [{labels: '{alertname="BalsaClusterVanished",job="gone"}', value: 1}]
+      - {expr: ALERTS, eval_time: 24h11m}
   - interval: 1m
     input_series:
       - {series: 'raft_peer_clock_offset_seconds{peer="1"}', values: 0x9 -60x40}
