@@ -14,8 +14,7 @@ public final class ProcessDefaults {
         // A log record is one line, like every other message.
         System.setProperty("java.util.logging.SimpleFormatter.format", program + ": %5$s%n");
         System.getProperties().putIfAbsent("java.util.logging.manager", ShutdownLogging.class.getName());
-        // An address may change while a process runs; the JDK would keep an old one for 30 s.
-        System.getProperties().putIfAbsent("sun.net.inetaddr.ttl", "5");
+        NameCache.shorten();
         // The log watches its space itself; Chronicle Queue would wake a thread for that every second.
         System.getProperties().putIfAbsent("chronicle.disk.monitor.disable", "true");
         Locale.setDefault(Locale.ROOT); // for the messages of libraries as well
