@@ -25,6 +25,7 @@ import io.balsa.node.ExitStatus;
 import io.balsa.node.Rescue;
 import io.balsa.raft.core.Role;
 import io.balsa.raft.shared.SystemPaths;
+import io.balsa.raft.spi.RaftException;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Model.CommandSpec;
@@ -192,8 +193,24 @@ final class BackupCommand extends ParentCommand {
                 addresses = new TreeMap<>(members);
                 directories.put(id, SystemPaths.absolute(dir));
             }
+            refuseEarlyStart(directories, addresses.size());
             restore(directories, addresses);
             return ExitStatus.OK;
+        }
+
+        /**
+         * A waiting node starts as soon as it is restored. Its waiting peers then see a log and give up their votes
+         * until a leader has rebuilt them, so the nodes that are restored by then must be a majority.
+         */
+        private void refuseEarlyStart(SortedMap<Integer, Path> directories, int voters) {
+            final int restored = directories.size() + (founding == null ? 0 : 1);
+            for (final Path directory : directories.values()) {
+                if (restored <= voters / 2 && WaitingLock.isHeld(directory)) {
+                    throw new RaftException("a node waits on directory " + directory + ", and would start before a "
+                        + "majority is restored; stop all nodes, restore each, and then start them (for pods, see "
+                        + "docs/deployment.md)");
+                }
+            }
         }
 
         private void restore(SortedMap<Integer, Path> directories, SortedMap<Integer, String> addresses) {

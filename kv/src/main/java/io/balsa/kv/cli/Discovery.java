@@ -1,5 +1,6 @@
 package io.balsa.kv.cli;
 
+import java.io.IOException;
 import java.time.Duration;
 import java.util.HashSet;
 import java.util.LinkedHashMap;
@@ -15,6 +16,7 @@ import io.balsa.kv.KvException;
 import io.balsa.kv.KvNode.Options;
 import io.balsa.kv.resp.HostPort;
 import io.balsa.mmap.MmapStorage;
+import io.balsa.raft.spi.Causes;
 import io.balsa.raft.spi.Threads;
 
 /**
@@ -44,19 +46,40 @@ final class Discovery {
         this.out = out;
     }
 
-    /** Returns the options to start with, once they are known. */
+    /** Returns the options to start with, once they are known. Until then it holds the {@link WaitingLock}. */
     Options await(Options options) {
-        Optional<Options> decided = decide(options);
-        while (decided.isEmpty()) {
-            Threads.pause(PAUSE.toNanos());
-            decided = decide(options);
+        try (WaitingLock lock = new WaitingLock(options.dir())) {
+            while (true) {
+                if (!peers.isEmpty() && isUndecided(options)) {
+                    hold(lock, options);
+                }
+                final Optional<Options> decided = decide(options);
+                if (decided.isPresent()) {
+                    return decided.get();
+                }
+                Threads.pause(PAUSE.toNanos());
+            }
         }
-        return decided.get();
+    }
+
+    /** A failure does not end the wait, since the directory may become writable before the node needs it. */
+    private void hold(WaitingLock lock, Options options) {
+        try {
+            lock.hold();
+        } catch (final IOException e) {
+            sayOnce("warning: directory " + options.dir() + " cannot be written (" + Causes.of(e)
+                + "); check its path and rights");
+        }
+    }
+
+    /** A node that is no member has nothing to wait for: its start refuses it. */
+    private static boolean isUndecided(Options options) {
+        return MmapStorage.isEmpty(options.dir()) && !options.joining() && options.members().containsKey(options.id());
     }
 
     Optional<Options> decide(Options options) {
-        if (!MmapStorage.isEmpty(options.dir()) || options.joining() || !options.members().containsKey(options.id())) {
-            return Optional.of(options); // the start refuses a node that is no member
+        if (!isUndecided(options)) {
+            return Optional.of(options);
         }
         final Map<String, NodeStatus> fitting = new LinkedHashMap<>();
         for (final String peer : peers) {
