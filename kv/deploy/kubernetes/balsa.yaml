@@ -54,7 +54,7 @@ metadata:
   name: balsa
 spec:
   serviceName: balsa-peers
-  replicas: 3 # as many as 'members' names; scaling alone changes no membership
+  replicas: 3 # as many as 'members' names; remove a member before its pod, as docs/deployment.md shows
   # A rollout heeds no disruption budget, and may stop a pod while another is down: 'balsa status --check --all' first.
   podManagementPolicy: Parallel # the first pod needs the second to become ready
   minReadySeconds: 10
@@ -79,6 +79,12 @@ spec:
             - topologyKey: kubernetes.io/hostname
               labelSelector:
                 matchLabels: {app.kubernetes.io/name: balsa}
+      topologySpreadConstraints:
+        - topologyKey: topology.kubernetes.io/zone
+          maxSkew: 1
+          whenUnsatisfiable: ScheduleAnyway # DoNotSchedule insists on it, but needs that label on the machines
+          labelSelector:
+            matchLabels: {app.kubernetes.io/name: balsa}
       containers:
         - name: balsa
           image: balsa:1.7.0 # built from the Dockerfile beside this file
@@ -94,6 +100,8 @@ spec:
                 fieldRef: {fieldPath: metadata.namespace}
             - name: BALSA_NODE_ADVERTISE
               value: balsa-$(BALSA_NODE_ID).balsa-peers.$(NAMESPACE).svc:7400
+            - name: BALSA_NODE_HTTP_HOSTS # /metrics answers under these, IP addresses and the names in 'members'
+              value: balsa-$(BALSA_NODE_ID).balsa-peers.$(NAMESPACE).svc,balsa-$(BALSA_NODE_ID).balsa-peers.$(NAMESPACE).svc.cluster.local
             - name: BALSA_CLUSTER # for commands under 'kubectl exec'
               value: balsa-0.balsa-peers:7400,balsa-1.balsa-peers:7400,balsa-2.balsa-peers:7400
             - name: BALSA_CLUSTER_KEY_FILE # likewise

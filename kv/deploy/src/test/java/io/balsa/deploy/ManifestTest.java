@@ -8,9 +8,14 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 
+import com.google.gson.JsonObject;
+import com.google.gson.JsonParser;
+import io.kubernetes.client.openapi.JSON;
+import io.kubernetes.client.openapi.models.V1Container;
 import io.kubernetes.client.openapi.models.V1Service;
 import io.kubernetes.client.openapi.models.V1StatefulSet;
 import io.kubernetes.client.openapi.models.V1StatefulSetSpec;
+import io.kubernetes.client.openapi.models.V1TopologySpreadConstraint;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -26,6 +31,28 @@ final class ManifestTest {
         assertEquals(set.getTemplate().getMetadata().getLabels(), peers.getSpec().getSelector());
         assertTrue(peers.getSpec().getPublishNotReadyAddresses());
         assertEquals("Parallel", set.getPodManagementPolicy());
+    }
+
+    @Test
+    void thePodsAreSpreadOverZones() throws Exception {
+        final V1StatefulSetSpec set = Manifest.parse(Manifest.example()).first(V1StatefulSet.class).getSpec();
+        assertEquals(List.of(new V1TopologySpreadConstraint().topologyKey("topology.kubernetes.io/zone").maxSkew(1)
+            .whenUnsatisfiable("ScheduleAnyway").labelSelector(set.getSelector())),
+            set.getTemplate().getSpec().getTopologySpreadConstraints());
+    }
+
+    @Test
+    void theManualsIdlePatchFitsTheContainerAndRemovesEachProbe() throws Exception {
+        final String patch = Files.readString(Path.of("../../docs/deployment.md"))
+            .split("kubectl patch sts/balsa -p '", 2)[1].split("'", 2)[0];
+        final JsonObject changes = JsonParser.parseString(patch).getAsJsonObject().getAsJsonObject("spec")
+            .getAsJsonObject("template").getAsJsonObject("spec").getAsJsonArray("containers").get(0).getAsJsonObject();
+        final V1Container container = Manifest.parse(Manifest.example()).first(V1StatefulSet.class).getSpec()
+            .getTemplate().getSpec().getContainers().getFirst();
+        assertEquals(container.getName(), JSON.getGson().fromJson(changes, V1Container.class).getName());
+        assertEquals(List.of(), JSON.getGson().toJsonTree(container).getAsJsonObject().keySet().stream()
+            .filter(field -> field.endsWith("Probe") && !(changes.has(field) && changes.get(field).isJsonNull()))
+            .toList());
     }
 
     @Test

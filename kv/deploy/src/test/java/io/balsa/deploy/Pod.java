@@ -2,14 +2,19 @@ package io.balsa.deploy;
 
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import java.io.BufferedReader;
 import java.io.IOException;
+import java.io.InputStreamReader;
 import java.lang.ProcessBuilder.Redirect;
 import java.net.HttpURLConnection;
 import java.net.Proxy;
+import java.net.Socket;
 import java.net.URI;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.attribute.PosixFilePermissions;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.ThreadLocalRandom;
@@ -63,13 +68,43 @@ final class Pod {
         return process.stop(Poll.PATIENCE);
     }
 
-    void loseVolume() {
+    void loseVolume() throws IOException {
         volumes++;
+        Files.createDirectories(mount("data").resolve("lost+found"));
     }
 
     /** Runs {@code balsa} as {@code kubectl exec} would. */
     String exec(String arguments) throws Exception {
-        return installed.run(0, command(List.of(("/opt/balsa/bin/balsa " + arguments).split(" "))));
+        return installed.run(0, balsa(arguments));
+    }
+
+    boolean succeeds(String arguments) throws InterruptedException {
+        return balsa(arguments).succeeds();
+    }
+
+    /** Returns a function for bash, named after the pod, that runs its arguments as {@code kubectl exec} would. */
+    String execFunction() throws IOException {
+        final String volume = mount("data").toString();
+        final String variables = variables().entrySet().stream()
+            .map(variable -> "'" + variable.getKey() + "=" + variable.getValue() + "'")
+            .collect(Collectors.joining(" "));
+        return "balsa-%s() { local volume='%s'; env %s \"${@//\\/var\\/lib\\/balsa/$volume}\"; }\n"
+            .formatted(index, volume, variables);
+    }
+
+    /** Returns the status line with which {@code /metrics} answers under the name that the pod advertises. */
+    String metricsStatus() throws IOException {
+        final String name = variables().get("BALSA_NODE_ADVERTISE").split(":", -1)[0];
+        try (Socket socket = new Socket(address, port("http"))) {
+            socket.getOutputStream().write(("GET /metrics HTTP/1.1\r\nHost: " + name + ":" + port("http") + "\r\n\r\n")
+                .getBytes(StandardCharsets.US_ASCII));
+            return new BufferedReader(new InputStreamReader(socket.getInputStream(), StandardCharsets.US_ASCII))
+                .readLine();
+        }
+    }
+
+    boolean hasFile(String name) throws IOException {
+        return Files.exists(mount("data").resolve(name));
     }
 
     String hostsLine() {
@@ -121,11 +156,16 @@ final class Pod {
         return text.replace("/etc/balsa", dir + "/etc").replace("/var/lib/balsa", dir + "/volume" + volumes);
     }
 
-    private Launch command(List<String> words) {
-        return installed.command(words.stream().map(this::relocate).toList()).environment(this::addVariables);
+    private Launch balsa(String arguments) {
+        return command(List.of(("/opt/balsa/bin/balsa " + arguments).split(" ")));
     }
 
-    private void addVariables(Map<String, String> environment) {
+    private Launch command(List<String> words) {
+        return installed.command(words.stream().map(this::relocate).toList()).variables(variables());
+    }
+
+    private Map<String, String> variables() {
+        final Map<String, String> environment = new LinkedHashMap<>();
         final Map<String, String> fields = Map.of("metadata.namespace", "test",
             "metadata.labels['apps.kubernetes.io/pod-index']", Integer.toString(index));
         for (final V1EnvVar variable : container.getEnv()) {
@@ -137,5 +177,6 @@ final class Pod {
         environment.merge("BALSA_OPTS",
             " -XX:TieredStopAtLevel=1 -XX:+UseSerialGC -Djdk.net.hosts.file=" + installed.root().resolve("hosts"),
             String::concat);
+        return environment;
     }
 }

@@ -30,6 +30,7 @@ final class StatefulSetIT {
 
     @TempDir
     private Path root;
+    private Installation installed;
     private final List<Pod> pods = new ArrayList<>();
 
     @AfterEach
@@ -44,14 +45,116 @@ final class StatefulSetIT {
     void firstStartHandOverAndLostVolumes() throws Exception {
         startWithoutNames();
         found();
+        assertEquals("HTTP/1.1 200 OK", pods.getLast().metricsStatus());
         pods.getFirst().exec("put city Guayaquil --timeout 2m");
         final Pod former = stopLeader();
         returnWithEmptyVolume(former);
         loseTheOtherVolumes(former);
     }
 
+    @Test
+    void theManualsStepsBringBackALostMajority() throws Exception {
+        startWithData();
+        final ManualSteps steps = ManualSteps.under("Restore in pods", installed, pods);
+        stopAll();
+        pods.get(1).loseVolume();
+        pods.get(2).loseVolume();
+        // One replaced pod has met the survivor before the operator comes, so its volume is not empty.
+        start(pods.subList(0, 2));
+        Poll.await("the rebuild has begun", () -> pods.get(1).isLive());
+        stopAll();
+
+        steps.run("backup rescue");
+        start(pods.subList(2, 3));
+        Poll.await("an empty volume waits", () -> pods.get(2).log().contains(WAITS));
+        assertTrue(steps.refusal(steps.block("--id 0").replace("-i balsa-0", "-i balsa-2").replace("--id 0", "--id 2"))
+            .contains("stop all nodes"));
+        stopAll();
+
+        steps.run("mkdir .old");
+        final String founding = steps.run("--id 0").replaceFirst("(?s).*--founding (\\w+).*", "$1");
+        steps.script(steps.block("--id 0").lines().findFirst().orElseThrow() + "\n"
+            + steps.block("FOUNDING=").replaceFirst("FOUNDING=\\w+", "FOUNDING=" + founding));
+        start(pods);
+        awaitHealth(3);
+        steps.run("status --check --all");
+        assertTrue(pods.get(1).exec("get city --timeout 2m").contains("Guayaquil"));
+        assertTrue(steps.script(steps.block("backup rescue").replace("/var/lib/balsa", "/var/lib/balsa/.old"))
+            .contains("keys 1 "));
+
+        steps.run("rm -r");
+        assertFalse(pods.getFirst().hasFile(".old"));
+        pods.getLast().stop();
+        pods.getLast().loseVolume();
+        start(pods.subList(2, 3));
+        awaitHealth(3);
+    }
+
+    @Test
+    void theManualsStepsGrowAndShrinkTheCluster() throws Exception {
+        startWithData();
+        final ManualSteps steps = ManualSteps.under("Five nodes, and three again", installed, pods);
+        final Manifest five = Manifest.parse(Manifest.example()
+            .replaceFirst("members = .*", "$0,3=balsa-3.balsa-peers:9000,4=balsa-4.balsa-peers:9000")
+            .replaceFirst("discover = .*", "$0,balsa-3.balsa-peers:7400,balsa-4.balsa-peers:7400"));
+        pods.add(new Pod(installed, five, 3));
+        pods.add(new Pod(installed, five, 4));
+        final List<Pod> added = pods.subList(3, 5);
+        start(added);
+        for (final Pod pod : added) {
+            Poll.await("a new pod waits", () -> pod.log().contains("has no place"));
+        }
+        steps.run("member add");
+        awaitHealth(5);
+
+        steps.run("member remove");
+        for (final Pod pod : added) {
+            pod.stop();
+        }
+        added.clear();
+        awaitHealth(3);
+        pods.getLast().stop();
+        pods.getFirst().exec("put city Quito --timeout 2m");
+    }
+
+    /** Starts the pods in turn, so that only the first has to make the installation's archive of classes. */
+    private void startWithData() throws Exception {
+        installed = Installation.unpack(root);
+        for (int index = 0; index < 3; index++) {
+            final Pod pod = new Pod(installed, Manifest.parse(Manifest.example()), index);
+            pod.exec("init /var/lib/balsa");
+            pods.add(pod);
+            start(List.of(pod));
+            Poll.await("a founder starts", pod::isLive);
+        }
+        awaitHealth(3);
+        pods.getFirst().exec("put city Guayaquil --timeout 2m");
+        Poll.await("the first pod has the key", () -> pods.getFirst()
+            .succeeds("get city --reads stale --cluster " + pods.getFirst().clientAddress()));
+    }
+
+    private void start(List<Pod> some) throws IOException {
+        for (final Pod pod : some) {
+            pod.start();
+        }
+        publishNames();
+    }
+
+    private void stopAll() throws InterruptedException {
+        for (final Pod pod : pods) {
+            pod.stop();
+        }
+    }
+
+    private void awaitHealth(int members) throws Exception {
+        Poll.await("all are ready", () -> pods.stream().allMatch(Pod::isReady));
+        Poll.await("all vote", () -> pods.getFirst().succeeds("status --check --all"));
+        assertEquals(members,
+            pods.getFirst().exec("member list").lines().filter(line -> line.contains(":9000")).count());
+    }
+
     private void startWithoutNames() throws Exception {
-        final Installation installed = Installation.unpack(root).withJreOnly();
+        installed = Installation.unpack(root).withJreOnly();
         publishNames();
         for (int index = 0; index < 3; index++) {
             final Pod pod = new Pod(installed, Manifest.parse(Manifest.example()), index);
@@ -98,9 +201,7 @@ final class StatefulSetIT {
 
     /** With --bootstrap in the command, the two empty volumes would now elect a leader without the data. */
     private void loseTheOtherVolumes(Pod survivor) throws Exception {
-        for (final Pod pod : pods) {
-            pod.stop();
-        }
+        stopAll();
         for (final Pod pod : pods.stream().filter(one -> one != survivor).toList()) {
             pod.loseVolume();
             pod.start();
