@@ -18,6 +18,7 @@ groups:
         annotations:
           summary: "{{ with $labels.group }}Group {{ . }}: {{ end }}Fewer than a majority of the voters of {{ $labels.job }} are up. Start the others."
       # Targets that vanish from discovery have no series 'up' of value 0, which the rule above needs.
+      # Targets that are up without Balsa's series do not silence this rule, since a job may have other programs too.
       - alert: BalsaClusterVanished
         expr: >-
           max by (job) (max_over_time(raft_voters[1d]))

@@ -206,7 +206,7 @@ final class BackupCommand extends ParentCommand {
             final int restored = directories.size() + (founding == null ? 0 : 1);
             for (final Path directory : directories.values()) {
                 if (restored <= voters / 2 && WaitingLock.isHeld(directory)) {
-                    throw new RaftException("a node waits on directory " + directory + ", and would start before a "
+                    throw new RaftException("a node waits on directory " + directory + ", and may start before a "
                         + "majority is restored; stop all nodes, restore each, and then start them (for pods, see "
                         + "docs/deployment.md)");
                 }

@@ -1,6 +1,9 @@
 package io.balsa.kv.cli;
 
 import java.io.IOException;
+import java.nio.file.DirectoryStream;
+import java.nio.file.Files;
+import java.nio.file.Path;
 import java.time.Duration;
 import java.util.HashSet;
 import java.util.LinkedHashMap;
@@ -49,16 +52,31 @@ final class Discovery {
     /** Returns the options to start with, once they are known. Until then it holds the {@link WaitingLock}. */
     Options await(Options options) {
         try (WaitingLock lock = new WaitingLock(options.dir())) {
-            while (true) {
+            for (boolean hasWaited = false;; hasWaited = true) {
                 if (!peers.isEmpty() && isUndecided(options)) {
                     hold(lock, options);
                 }
                 final Optional<Options> decided = decide(options);
-                if (decided.isPresent()) {
+                if (decided.isPresent() && hasWaited && isHalfRestored(options.dir())) {
+                    sayOnce("node " + options.id() + " waits for the restore into " + options.dir()
+                        + "; if that was interrupted, repeat it");
+                } else if (decided.isPresent()) {
                     return decided.get();
                 }
                 Threads.pause(PAUSE.toNanos());
             }
+        }
+    }
+
+    /** A restore moves its files out of a folder named {@code *.restoring} one by one, and the vote last. */
+    private static boolean isHalfRestored(Path dir) {
+        if (MmapStorage.isEmpty(dir) || MmapStorage.isFormatted(dir)) {
+            return false;
+        }
+        try (DirectoryStream<Path> unfinished = Files.newDirectoryStream(dir, "*.restoring")) {
+            return unfinished.iterator().hasNext();
+        } catch (final IOException unreadable) {
+            return false; // the start reports a directory that it cannot use
         }
     }
 

@@ -76,6 +76,23 @@ final class WaitingLockTest {
         }
     }
 
+    @Test
+    void aWaitingNodeDoesNotStartBetweenTheFilesOfARestore() throws Exception {
+        final Path restored = root.resolve("restored");
+        assertEnds(ExitStatus.OK, "restored node 0", restore(1).replace(dir.toString(), restored.toString()));
+        try (Child node = startWaiting(1); Stream<Path> files = Files.list(restored)) {
+            final Path unfinished = Files.createDirectory(dir.resolve(".0123456789abcdef.restoring"));
+            for (final Path file : files.filter(one -> !one.endsWith("vote")).toList()) {
+                Files.move(file, dir.resolve(file.getFileName()));
+            }
+            awaitLine(node, "waits for the restore");
+
+            Files.move(restored.resolve("vote"), dir.resolve("vote"));
+            Files.delete(unfinished);
+            awaitLine(node, "serves clients at");
+        }
+    }
+
     @ParameterizedTest
     @CsvSource({"2, '', false", "2, ' --founding 1f', true", "3, ' --founding 1f', true", "4, ' --founding 1f', false"})
     void theFirstRestoredNodeCountsTowardsTheMajority(int members, String founding, boolean works) throws IOException {
