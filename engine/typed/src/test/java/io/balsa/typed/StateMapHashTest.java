@@ -106,6 +106,7 @@ class StateMapHashTest {
     }
 
     @Test
+    @SuppressWarnings("ConstantOverflow") // the digest multiplies modulo 2^64
     void aDigestOfZeroGivesAnotherHash() {
         final StateMap<String, Long> map = StateMap.of(String.class, Long.class);
         assertNotEquals(0, map.hash());
@@ -190,6 +191,7 @@ class StateMapHashTest {
     }
 
     @Test
+    @SuppressWarnings("NullOptional") // a null must count as the empty optional
     void unusedAdditionsReorderingAndRenamesThatKeepTheStoredNameChangeNothing() {
         record Added(int limit, String owner, List<String> tags, Optional<String> note, OptionalLong due, long cents,
                      boolean isClosed, double rate) {}
