@@ -40,6 +40,7 @@ class PublishedTextsTest {
             + read("engine/typed/src/test/java/io/balsa/typed/ServiceTest.java")
             + read("engine/typed/src/test/java/io/balsa/typed/ThrowingCommandTest.java")
             + read("engine/typed/src/test/java/io/balsa/typed/PassOverTest.java")
+            + read("engine/example/spring/src/main/java/ledger/Member.java")
             + read("log-mmap/src/test/java/io/balsa/mmap/StockTailerTest.java");
         final String embedIt = all("(?s)\n## Embed it\n(.*?)\n## ", read("README.md")).getFirst();
         final String pages = embedIt + read("docs/embedding.md") + read("docs/api.md") + read("docs/testing.md")
