@@ -75,6 +75,10 @@ class LastReleaseIT {
             "this checkout lacks commit " + commit + "; 'git fetch --unshallow' gets it");
         build.expect(0);
         release = built.resolve("source");
+        // That script builds only the store and MapReduce, which do not use this module.
+        Launch.of("mvn", "-q", "-B", "-f", release.resolve("pom.xml"), "-pl", "engine/typed", "-am", "package",
+            "-Dmaven.test.skip", "-Dsignatures.skip", "-Dstyle.skip").variable("JAVA_HOME", Jvm.HOME)
+            .variable("JDK_JAVA_OPTIONS", System.getProperty("outer.trust", "")).run().expect(0);
         final List<String> entries = new ArrayList<>(List.of("target/test-classes",
             jar("engine/typed", "typed-[^-]*(-SNAPSHOT)?\\.jar"), jar("kv", ".*-all\\.jar")));
         Stream.of(Jvm.CLASS_PATH.split(File.pathSeparator)).filter(entry -> entry.contains("jackson"))
