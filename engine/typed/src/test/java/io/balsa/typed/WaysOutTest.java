@@ -42,7 +42,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
-/** Follows each way out of "When states differ" and "A changed snapshot" in {@code docs/state-machines.md}. */
+/** Follows each way out that {@code docs/faulty-release.md} gives for states that differ. */
 @Tag("system")
 class WaysOutTest {
     private static final long AMOUNT = 100;
