@@ -2,6 +2,7 @@ package io.balsa.raft;
 
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.OptionalInt;
 import java.util.OptionalLong;
 
@@ -22,12 +23,24 @@ import org.jspecify.annotations.NullMarked;
  * @param pendingForce      the force for which this node waits; unlike the rest, it is current while the loop hangs
  * @param earlyElections    how many of its elections this node started before the timeout, on a crash hint
  * @param versions          the group's version, and what each member knows and has stored
+ * @param stateDifference   says which members' states differ, and where, until a comparison finds them equal. It is
+ *     only a warning, and only for typed state machines without a hash
  */
 @NullMarked
 public record RaftMetrics(RaftStatus status, long clockNs, long leaderContactNs, OptionalLong leaderCommitIndex,
                           Elections elections, Calls calls, Map<String, Durations> stages, Disk disk,
                           List<Follower> followers, ClockOffsets clockOffsets, Leases leases, Replies replies,
-                          PendingForce pendingForce, long earlyElections, Versions versions) {
+                          PendingForce pendingForce, long earlyElections, Versions versions,
+                          Optional<String> stateDifference) {
+    /** Makes metrics without a difference of states. */
+    public RaftMetrics(RaftStatus status, long clockNs, long leaderContactNs, OptionalLong leaderCommitIndex,
+                       Elections elections, Calls calls, Map<String, Durations> stages, Disk disk,
+                       List<Follower> followers, ClockOffsets clockOffsets, Leases leases, Replies replies,
+                       PendingForce pendingForce, long earlyElections, Versions versions) {
+        this(status, clockNs, leaderContactNs, leaderCommitIndex, elections, calls, stages, disk, followers,
+            clockOffsets, leases, replies, pendingForce, earlyElections, versions, Optional.empty());
+    }
+
     /** Makes metrics without versions. */
     public RaftMetrics(RaftStatus status, long clockNs, long leaderContactNs, OptionalLong leaderCommitIndex,
                        Elections elections, Calls calls, Map<String, Durations> stages, Disk disk,

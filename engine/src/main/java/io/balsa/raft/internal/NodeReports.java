@@ -97,7 +97,7 @@ public final class NodeReports {
             status.leaderId() == NO_LEADER ? OptionalLong.empty() : last.leaderCommitIndex(), last.elections(),
             last.calls(), last.stages(), last.disk(), leads ? last.followers() : List.of(),
             leads ? last.clockOffsets() : RaftMetrics.ClockOffsets.NONE, last.leases(), last.replies(),
-            force, last.earlyElections(), last.versions());
+            force, last.earlyElections(), last.versions(), last.stateDifference());
     }
 
     /**

@@ -1,0 +1,50 @@
+package io.balsa.raft.shared;
+
+import java.util.Optional;
+import java.util.SortedMap;
+
+import io.balsa.raft.spi.StateMachine;
+import org.jspecify.annotations.NullMarked;
+
+/**
+ * Digests the value that a typed machine returns as its snapshot, so that members without a state hash can be compared.
+ * The bytes of a snapshot cannot serve, since equal maps and sets may be written in different orders.
+ */
+@NullMarked
+public interface StateContents {
+    /** Marks a state machine that knows its contents, or wraps one that may. */
+    interface Source {
+        Optional<StateContents> stateContents();
+    }
+
+    /** Returns the contents of {@code machine}, or empty if only its bytes are known or its state is on disk. */
+    static Optional<StateContents> of(StateMachine<?> machine) {
+        return machine instanceof Source source ? source.stateContents() : Optional.empty();
+    }
+
+    /** Takes the present state, between two commands. It throws whatever the program's code throws. */
+    Frozen freeze();
+
+    /** Holds a state that later commands leave unchanged. */
+    interface Frozen {
+        /**
+         * Walks the state on the calling thread. It throws if the state is not of its declared type, holds a cycle, or
+         * changes meanwhile.
+         *
+         * @param onProgress runs after every few hundred values, and may end the walk by throwing
+         */
+        Digest digest(Runnable onProgress);
+    }
+
+    /**
+     * Holds the result of a walk.
+     *
+     * @param rules the version of the rules that made the digests; only equal versions are comparable
+     * @param components the digest of each component that the state's record stores, by its stored name. Each digest
+     *     covers its name, so equal states have equal sums. Any other state has one component with an empty name
+     * @param values the size of the state. Each scalar, record and collection counts as one, and so does each further
+     *     64 bytes of a text or an array of bytes
+     */
+    record Digest(int rules, SortedMap<String, Long> components, long values) {
+    }
+}
