@@ -73,7 +73,7 @@ class RolloutTest {
 
     /**
      * Member 0 restores the other release's snapshot, and the others replay their whole logs. The snapshot tests the
-     * stored format. A real rollout takes none, since it would end the way back from a faulty release.
+     * stored format. A real rollout takes none, since it would end the repair by replay.
      */
     private void rollTo(String release) throws Exception {
         admin.takeSnapshot(members.address(0), TIMEOUT);

@@ -97,7 +97,7 @@ public final class KvClient implements AutoCloseable {
 
     /**
      * Makes one node take a snapshot now, and waits until the snapshot is written. Before a change of release, read
-     * "The snapshot at a stop" in docs/embedding.md.
+     * "Snapshots end the repair by replay" in docs/faulty-release.md.
      *
      * @param timeout how long to wait for the snapshot
      * @return the index of the last log entry that the snapshot covers

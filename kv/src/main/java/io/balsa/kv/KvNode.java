@@ -449,7 +449,7 @@ public final class KvNode implements AutoCloseable {
     /**
      * Hands over leadership, disconnects the clients and stops, with every acknowledged write on disk. Where no other
      * node can lead it stops all the same. It may first write a snapshot while it still serves, as
-     * {@link RaftNode#stop} does with five seconds; see the table "The snapshot at a stop" in docs/embedding.md.
+     * {@link RaftNode#stop} does with five seconds; see the table "The snapshot at a stop" in docs/faulty-release.md.
      */
     @Override
     public void close() {

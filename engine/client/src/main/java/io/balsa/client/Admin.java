@@ -119,7 +119,7 @@ public final class Admin {
 
     /**
      * Has one member write a snapshot, and returns the index of its last entry. Before a change of release, read
-     * "The snapshot at a stop" in docs/embedding.md.
+     * "Snapshots end the repair by replay" in docs/faulty-release.md.
      *
      * @throws ClientException when the member cannot write one; it says why
      */

@@ -311,7 +311,7 @@ public final class BalsaHost implements AutoCloseable {
     /**
      * Transfers all leaderships, closes all members and frees the ports. The members stop in parallel, and wait up to
      * five seconds in all for pending commands, transfers, and snapshots. The table "The snapshot at a stop" in
-     * docs/embedding.md says which members write one. The call is idempotent.
+     * docs/faulty-release.md says which members write one. The call is idempotent.
      */
     @Override
     public void close() {

@@ -57,7 +57,7 @@ final class ReplayTrust {
 
     /**
      * Returns whether a snapshot may be taken in order to store {@code version}. A raised version never waits for the
-     * doubt to end: the way back is gone, and a member without the old rules needs that snapshot to catch up.
+     * doubt to end: no rollback is left, and a member without the old rules needs that snapshot to catch up.
      */
     boolean mayStore(int version, long nowNs) {
         return !peers.checks.statesDiffer()
@@ -66,7 +66,7 @@ final class ReplayTrust {
 
     /**
      * Returns whether a graceful stop may write a snapshot. An agreed hash does not shorten the hour: all members may
-     * run the faulty release, and a stop is the first step of the way back.
+     * run the faulty release, and a stop is the first step of a repair by replay.
      */
     boolean mayStoreAtStop(long nowNs) {
         return isFounder || nowNs - startNs >= DOUBT_NS;

@@ -4,7 +4,8 @@ package io.balsa.raft.spi;
  * Lists the feature levels. A level is a group-wide version of the stored formats and of the meaning of entries; each
  * constant is the first level that has its feature. A group's level is stored in its {@link Membership} and never
  * falls. A member writes what a level adds only once that level is committed, and a level that has been released never
- * changes.
+ * changes for a group that uses no new feature. It may gain a format only if the application must ask for that, and if
+ * the format never reaches a member that does not know it, as with {@link #VERSIONS}.
  */
 public final class Levels {
     /** Fixed members, commands and snapshots. Every group is founded at this level. */

@@ -88,7 +88,7 @@ public final class TypedNode<C, R> implements GuardedNode<R>, AutoCloseable {
     public static <C, R, S> BackupFile rescue(Rescue rescue, Path file, TypedMachine<C, R, S> machine) {
         // A group without a majority cannot be upgraded, so the state is written in whichever form is lossless.
         final EncodedMachine<C, R, S> encoded = EncodedMachine.of(machine, false);
-        encoded.storeAnyVersion(); // nor can it be raised, and its data matter more than the way back
+        encoded.storeAnyVersion(); // nor can it be raised, and its data matter more than a rollback
         return rescue.saveTo(file, ExactlyOnce.of(encoded, encoded.replies()));
     }
 
@@ -243,7 +243,7 @@ public final class TypedNode<C, R> implements GuardedNode<R>, AutoCloseable {
     /**
      * Stops the member gracefully, and gives {@link #stop} five seconds for that. {@code raft().close()} stops without
      * waiting and begins no snapshot, which is the way to stop a faulty release. The table "The snapshot at a stop" in
-     * docs/embedding.md says when this method writes one.
+     * docs/faulty-release.md says when this method writes one.
      */
     @Override
     public void close() {

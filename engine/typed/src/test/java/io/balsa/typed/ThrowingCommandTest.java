@@ -23,7 +23,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Finds a command that throws, before production and after it, and takes the manual's way back. */
+/** Finds a command that throws, before production and after it, and takes the manual's way out. */
 class ThrowingCommandTest {
     sealed interface Command {}
 
