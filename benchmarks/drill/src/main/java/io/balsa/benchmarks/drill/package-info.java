@@ -6,6 +6,15 @@
  * group, {@code Faults} injects what a {@code Schedule} draws, one fault at a time. {@code Rounds}, {@code Tenures} and
  * {@code FeedCopy} judge the load and report to the {@code Journal}, from which {@code Page} is written.
  *
+ * <p>Padding keeps the logs moving through segments of 16 MiB, snapshots and compaction. A planted bug hits up to one
+ * write or read in seven. It lies in the service's state machine, in each shard, and between the store's clients and
+ * their sockets.
+ *
+ * <h2>Unknown outcomes</h2>
+ * One connection to each node of the store swaps a key: plainly, in transactions and in scripts. The store's
+ * {@code cut-pair} lasts 8 s, so a forwarded write ends as {@code -UNKNOWN} and arrives seconds after the partition has
+ * healed. The summary counts such writes. Broken connections and nodes of the former version are exempt from the check.
+ *
  * <h2>Broken paths</h2>
  * {@code no-route} leaves no route at all ({@code throw}), or one of the type {@code unreachable}, {@code blackhole} or
  * {@code prohibit}. {@code forwarder} imitates a NAT that still sends its tracked flows to a container that is gone.
@@ -43,5 +52,26 @@
  * usual load and its checks go on meanwhile. A flood's calls are not part of the checked history, but its streams must
  * stay in order and without a gap. Within 20 s after its callers have left, a write and a read must together take less
  * than 1 s, three times in a row. If a {@code narrow} or {@code lossy} fault overlaps, any answer within 90 s will do.
+ *
+ * <h2>A throttled client</h2>
+ * The client sends commands, queries the leader, and reads the feed in calls of 1 MiB, all on one link. Its calls are
+ * not part of the checked history, and {@code drill.log} has those that failed.
+ *
+ * <h2>Shards</h2>
+ * Each shard has two callers, padding and a consumer of the feed, all on one client's link. Above seven shards they
+ * pause longer between calls. A shard that never shows a write fails the drill, and the service is healthy when every
+ * shard is. Each fault names a shard, which decides who counts as the leader. {@code hand-over}, {@code overload},
+ * {@code hung-machine} and the padding of a fault go to that shard. The other faults hit whole hosts.
+ *
+ * <h2>Steady load</h2>
+ * The first third of the run is for warming up. A figure <i>grows</i> if both its minimum and its maximum in the last
+ * third exceed those of the middle third by more than this:
+ * <ul>
+ * <li>1 MiB of heap in use after a full GC, which the drill triggers;
+ * <li>8 MiB of native memory, on Linux only: what is resident off the heap after the C library has released its free
+ * memory, plus the full size of the shared buffers;
+ * <li>2 open files and sockets, or 2 live platform threads of Java;
+ * <li>8 MiB of files in the node's directory.
+ * </ul>
  */
 package io.balsa.benchmarks.drill;
