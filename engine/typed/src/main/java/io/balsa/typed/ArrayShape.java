@@ -29,12 +29,28 @@ record ArrayShape(Class<?> elementType, Shape element) implements Shape {
     }
 
     @Override
-    public long digestPresent(Object value) {
+    public long digestPresent(Object value, DigestWalk walk) {
+        walk.enter();
         long digest = ValueDigest.EMPTY_SEQUENCE;
         for (int i = 0, length = Array.getLength(value); i < length; i++) {
-            digest = ValueDigest.pair(digest, element.digest(Array.get(value, i)));
+            digest = ValueDigest.pair(digest, digestAt(value, i, walk));
         }
-        return digest;
+        walk.leave();
+        return walk.count(digest);
+    }
+
+    /** Spares the common arrays reflection, which is slow and makes a box for each number. */
+    private long digestAt(Object array, int index, DigestWalk walk) {
+        if (array instanceof long[] numbers) {
+            return walk.count(ValueDigest.number(numbers[index]));
+        }
+        if (array instanceof int[] numbers) {
+            return walk.count(ValueDigest.number(numbers[index]));
+        }
+        if (array instanceof double[] reals) {
+            return walk.count(ValueDigest.real(reals[index]));
+        }
+        return element.digest(array instanceof Object[] all ? all[index] : Array.get(array, index), walk);
     }
 
     @Override

@@ -34,4 +34,8 @@ final class Cbor {
 
     private Cbor() {
     }
+
+    static IllegalArgumentException tooDeep() {
+        return new IllegalArgumentException("its values are nested more than " + MAX_DEPTH + " deep");
+    }
 }

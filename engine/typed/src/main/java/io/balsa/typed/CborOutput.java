@@ -68,7 +68,7 @@ final class CborOutput {
      */
     void begin(int kind) {
         if (++depth > Cbor.MAX_DEPTH) {
-            throw new IllegalArgumentException("its values are nested more than " + Cbor.MAX_DEPTH + " deep");
+            throw Cbor.tooDeep();
         }
         deepest = Math.max(deepest, depth);
         put(kind);

@@ -60,14 +60,16 @@ record CollectionShape(String place, Class<?> declared, Shape element, Supplier<
     }
 
     @Override
-    public long digestPresent(Object value) {
+    public long digestPresent(Object value, DigestWalk walk) {
+        walk.enter(place, value);
         final boolean isOrdered = List.class.isAssignableFrom(declared) || declared == Deque.class;
         long digest = isOrdered ? ValueDigest.EMPTY_SEQUENCE : 0;
         for (final Object one : (Collection<?>) value) {
-            digest = isOrdered ? ValueDigest.pair(digest, element.digest(one))
-                : digest + ValueDigest.pair(0, element.digest(one));
+            digest = isOrdered ? ValueDigest.pair(digest, element.digest(one, walk))
+                : digest + ValueDigest.pair(0, element.digest(one, walk));
         }
-        return isOrdered ? digest : ValueDigest.unordered(digest);
+        walk.leave();
+        return walk.count(isOrdered ? digest : ValueDigest.unordered(digest));
     }
 
     @Override

@@ -1,6 +1,7 @@
 package io.balsa.typed;
 
 import static java.lang.invoke.MethodHandles.catchException;
+import static java.lang.invoke.MethodHandles.collectArguments;
 import static java.lang.invoke.MethodHandles.constant;
 import static java.lang.invoke.MethodHandles.dropArguments;
 import static java.lang.invoke.MethodHandles.empty;
@@ -12,6 +13,7 @@ import static java.lang.invoke.MethodHandles.permuteArguments;
 import static java.lang.invoke.MethodType.methodType;
 
 import java.lang.invoke.MethodHandle;
+import java.lang.invoke.MethodType;
 import java.util.List;
 import java.util.function.BinaryOperator;
 
@@ -56,9 +58,10 @@ final class CompiledRecord {
         checker = foldArguments(comparer, feed(dropArguments(constructor, 0, Object.class), viewers));
         reader = feed(finisher(shape, constructor), readers);
         final MethodHandle sum = lookup().findStatic(Long.class, "sum", methodType(long.class, long.class, long.class));
-        digester = count == 0 ? empty(methodType(long.class, Object.class))
-            : join(digesters, 0, count, (first, second) -> permuteArguments(filterArguments(sum, 0, first, second),
-                methodType(long.class, Object.class), 0, 0));
+        final MethodType digesting = methodType(long.class, Object.class, DigestWalk.class);
+        digester = count == 0 ? empty(digesting)
+            : join(digesters, 0, count, (first, second) -> permuteArguments(
+                collectArguments(collectArguments(sum, 1, second), 0, first), digesting, 0, 1, 0, 1));
     }
 
     /**
@@ -132,9 +135,9 @@ final class CompiledRecord {
     }
 
     /** Returns the sum of the digests of the components that are neither null nor absent, each with its name. */
-    long sumOfDigests(Object record) {
+    long sumOfDigests(Object record, DigestWalk walk) {
         try {
-            return (long) digester.invokeExact(record);
+            return (long) digester.invokeExact(record, walk);
         } catch (Throwable e) {
             throw rethrow(e);
         }

@@ -61,10 +61,10 @@ record ComponentHandles(byte[] name, long nameDigest, Shape shape, Field field, 
         return filterArguments(bound("isSame", boolean.class, compared, compared), 0, getter, getter);
     }
 
-    /** Returns a handle {@code (Object record) long}, which gives this component's term in the record's digest. */
+    /** Returns a handle {@code (Object record, DigestWalk) long}, which gives this component's term in the digest. */
     MethodHandle digester() throws ReflectiveOperationException {
         final Class<?> digested = type == long.class || type == int.class ? long.class : Object.class;
-        return filterReturnValue(getter(digested), bound("digest", long.class, digested));
+        return filterArguments(bound("digest", long.class, digested, DigestWalk.class), 0, getter(digested));
     }
 
     private Class<?> widened() {
@@ -171,13 +171,13 @@ record ComponentHandles(byte[] name, long nameDigest, Shape shape, Field field, 
         return view;
     }
 
-    long digest(long value) {
-        return value == 0 ? 0 : ValueDigest.pair(nameDigest, ValueDigest.number(value));
+    long digest(long value, DigestWalk walk) {
+        return value == 0 ? 0 : ValueDigest.pair(nameDigest, walk.count(ValueDigest.number(value)));
     }
 
-    long digest(@Nullable Object value) {
+    long digest(@Nullable Object value, DigestWalk walk) {
         return value == null || value.equals(shape.absent()) ? 0
-            : ValueDigest.pair(nameDigest, shape.digestPresent(value));
+            : ValueDigest.pair(nameDigest, shape.digestPresent(value, walk));
     }
 
     boolean isSame(long remade, long given) {

@@ -10,6 +10,7 @@ import java.util.Optional;
 import java.util.stream.Stream;
 
 import com.fasterxml.jackson.databind.JavaType;
+import io.balsa.raft.shared.StateContents;
 import io.balsa.raft.shared.StoredValues;
 import io.balsa.raft.shared.ThreadGuard;
 import io.balsa.raft.spi.Codec;
@@ -28,7 +29,7 @@ import org.jspecify.annotations.Nullable;
  * snapshots. The group's {@linkplain Levels level} selects which of the two forms of {@link RecordCodec} it writes.
  * Until {@code onLevel} is called it writes the exact form.
  */
-class EncodedMachine<C, R, S> implements StateMachine<R>, StoredValues.Source {
+class EncodedMachine<C, R, S> implements StateMachine<R>, StoredValues.Source, StateContents.Source {
     private static final System.Logger LOGGER = GuardedLogger.of(TypedNode.class);
     private static final ClassValue<Codecs<?, ?, ?>> CODECS = new ClassValue<>() {
         @Override
@@ -85,6 +86,11 @@ class EncodedMachine<C, R, S> implements StateMachine<R>, StoredValues.Source {
     public Optional<StoredValues> storedValues() {
         return Optional
             .of(new TypedValues(codecs.commands, codecs.replies, codecs.states, machine instanceof TypedOnDisk));
+    }
+
+    @Override
+    public Optional<StateContents> stateContents() {
+        return machine instanceof OnDisk ? Optional.empty() : Optional.of(new TypedContents(machine, codecs.states));
     }
 
     RecordGuard<C> guard() {

@@ -53,8 +53,8 @@ record EntryCodec(EntryType keys, EntryType values, KeyOrder order) {
             final Object storedKey = keys.write(key, out);
             final int keyLength = out.length();
             final Object stored = values.write(value, out);
-            final long digest =
-                ValueDigest.pair(keys.shape().digestPresent(storedKey), values.shape().digestPresent(stored));
+            final long digest = ValueDigest.pair(keys.shape().digestPresent(storedKey, DigestWalk.NONE),
+                values.shape().digestPresent(stored, DigestWalk.NONE));
             return new Encoded(Leaf.finishEntry(out, keyLength, digest), digest, out.deepest(), stored);
         } catch (IllegalArgumentException e) {
             throw new IllegalArgumentException(

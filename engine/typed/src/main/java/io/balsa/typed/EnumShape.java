@@ -38,14 +38,19 @@ final class EnumShape implements Shape {
 
     @Override
     @SuppressWarnings("EnumOrdinal") // it finds the name, and is not digested
-    public long digestPresent(Object value) {
-        return names.digest(((Enum<?>) value).ordinal());
+    public long digestPresent(Object value, DigestWalk walk) {
+        return walk.count(names.digest(((Enum<?>) value).ordinal()));
     }
 
     @Override
     @SuppressWarnings("EnumOrdinal") // it finds the mark, and is not stored
     public void findMarks(Object value, Mark.Search search) {
         search.add(marks.get(((Enum<?>) value).ordinal()));
+    }
+
+    @Override
+    public List<String> aliasedNames() {
+        return names.aliased();
     }
 
     @Override

@@ -26,8 +26,8 @@ record FrozenShape(MapShape plain, EntryCodec codec) implements Shape {
     }
 
     @Override
-    public long digestPresent(Object value) {
-        return plain.digestPresent(value);
+    public long digestPresent(Object value, DigestWalk walk) {
+        return plain.digestPresent(value, walk);
     }
 
     @Override

@@ -4,7 +4,7 @@ import org.jspecify.annotations.Nullable;
 
 /** Keeps a {@link StateMap} and its views out of snapshots, replies and reads, since later commands change them. */
 final class LiveMaps {
-    /** Is set while a thread writes a snapshot. It finds a map behind a wrapper, such as {@code unmodifiableMap}. */
+    /** Is set while a thread writes or digests a snapshot. It finds a map behind a wrapper too. */
     private static final ThreadLocal<@Nullable Boolean> IS_WRITING = new ThreadLocal<>();
 
     private LiveMaps() {

@@ -32,10 +32,7 @@ record MapShape(String place, JavaType type, Shape keys, Shape values,
         }
         out.begin(Cbor.OPEN_MAP);
         for (final Map.Entry<?, ?> entry : ((Map<?, ?>) value).entrySet()) {
-            if (entry.getKey() == null) {
-                throw new IllegalArgumentException(place + " has a null key; remove it, and refuse it where it enters");
-            }
-            keys.writePresent(entry.getKey(), out);
+            keys.writePresent(keyOf(entry), out);
             values.write(entry.getValue(), out);
         }
         out.end();
@@ -52,15 +49,26 @@ record MapShape(String place, JavaType type, Shape keys, Shape values,
     }
 
     @Override
-    public long digestPresent(Object value) {
+    public long digestPresent(Object value, DigestWalk walk) {
         if (value instanceof FrozenMap<?, ?> frozen && hasTypesOf(frozen)) {
-            return frozen.tree.digest();
+            walk.countEntries(frozen.tree);
+            return walk.count(frozen.tree.digest());
         }
+        walk.enter(place, value);
         long sum = 0;
         for (final Map.Entry<?, ?> entry : ((Map<?, ?>) value).entrySet()) {
-            sum += ValueDigest.pair(keys.digestPresent(entry.getKey()), values.digest(entry.getValue()));
+            sum += ValueDigest.pair(keys.digestPresent(keyOf(entry), walk), values.digest(entry.getValue(), walk));
         }
-        return ValueDigest.unordered(sum);
+        walk.leave();
+        return walk.count(ValueDigest.unordered(sum));
+    }
+
+    private Object keyOf(Map.Entry<?, ?> entry) {
+        final Object key = entry.getKey();
+        if (key == null) {
+            throw new IllegalArgumentException(place + " has a null key; remove it, and refuse it where it enters");
+        }
+        return key;
     }
 
     private boolean hasTypesOf(FrozenMap<?, ?> frozen) {

@@ -39,7 +39,7 @@ record Mark(int version, String place) {
         /** Begins a record. Each cycle passes through one. */
         void enter() {
             if (++depth > Cbor.MAX_DEPTH) {
-                throw new IllegalArgumentException("its values are nested more than " + Cbor.MAX_DEPTH + " deep");
+                throw Cbor.tooDeep();
             }
         }
 

@@ -63,14 +63,14 @@ record OptionalShape(Shape content, Object absent, UnaryOperator<Object> wrap, U
     }
 
     @Override
-    public long digest(@Nullable Object value) {
-        return digestPresent(value == null ? absent : value);
+    public long digest(@Nullable Object value, DigestWalk walk) {
+        return digestPresent(value == null ? absent : value, walk);
     }
 
     @Override
-    public long digestPresent(Object value) {
-        return value.equals(absent) ? ValueDigest.EMPTY_SEQUENCE
-            : ValueDigest.pair(ValueDigest.EMPTY_SEQUENCE, content.digestPresent(unwrap.apply(value)));
+    public long digestPresent(Object value, DigestWalk walk) {
+        return value.equals(absent) ? walk.count(ValueDigest.EMPTY_SEQUENCE)
+            : ValueDigest.pair(ValueDigest.EMPTY_SEQUENCE, content.digestPresent(unwrap.apply(value), walk));
     }
 
     @Override

@@ -17,6 +17,7 @@ import org.jspecify.annotations.Nullable;
  */
 final class PageTree {
     private static final long FROZEN = 0;
+    private static final int SAMPLED_ENTRIES = 16;
     private static final AtomicLong EPOCHS = new AtomicLong(FROZEN);
 
     final EntryCodec codec;
@@ -107,6 +108,17 @@ final class PageTree {
     /** Returns the digest that {@link MapShape} gives any map with these entries. */
     long digest() {
         return ValueDigest.unordered(digestSum);
+    }
+
+    /** Estimates the bytes of all keys and values from a few entries. The layout of the pages has no influence. */
+    long estimateBytes() {
+        final int samples = Math.min(size, SAMPLED_ENTRIES);
+        long bytes = 0;
+        for (int sample = 0; sample < samples; sample++) {
+            final Position at = at((int) ((long) size * sample / samples));
+            bytes += Leaf.valueEnd(at.leaf(), at.slot()) - Leaf.start(at.leaf(), at.slot());
+        }
+        return samples == 0 ? 0 : bytes / samples * size;
     }
 
     /** Searches for a key that {@link EntryCodec#requireKey} has passed. */

@@ -33,8 +33,8 @@ record PersistentShape(Persistent kind, Shape plain) implements Shape {
     }
 
     @Override
-    public long digestPresent(Object value) {
-        return plain.digestPresent(value);
+    public long digestPresent(Object value, DigestWalk walk) {
+        return plain.digestPresent(value, walk);
     }
 
     @Override

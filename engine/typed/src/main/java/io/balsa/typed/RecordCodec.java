@@ -6,6 +6,7 @@ import java.io.OutputStream;
 import java.io.PushbackInputStream;
 import java.io.UncheckedIOException;
 import java.util.List;
+import java.util.Set;
 import java.util.random.RandomGenerator;
 import java.util.stream.Stream;
 
@@ -211,6 +212,11 @@ public final class RecordCodec<T> implements Codec<T> {
     /** Returns the shapes of the records within the type. */
     List<RecordShape> records() {
         return types.records();
+    }
+
+    /** Returns the stored names within the type that have an alias. */
+    Set<String> aliasedNames() {
+        return types.aliasedNames();
     }
 
     /** Returns the latest {@link Since} within the type. */

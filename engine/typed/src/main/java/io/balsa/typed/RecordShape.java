@@ -1,7 +1,9 @@
 package io.balsa.typed;
 
 import java.util.ArrayList;
+import java.util.Collection;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.ForkJoinPool;
 import java.util.concurrent.RejectedExecutionException;
@@ -38,8 +40,8 @@ final class RecordShape implements Shape {
     private final AtomicInteger uses = new AtomicInteger();
     private volatile @Nullable CompiledRecord compiled;
     /**
-     * Whether no component can hold a record; it is set before {@code compiled}. A digest does not know its depth, so
-     * only such a record is digested by method handles.
+     * Whether no component can hold a record; it is set before {@code compiled}. An entry's digest does not know its
+     * depth, so only such a record is digested by method handles.
      */
     private boolean isFlat;
 
@@ -221,19 +223,53 @@ final class RecordShape implements Shape {
     }
 
     @Override
-    public long digestPresent(Object record) {
+    public long digestPresent(Object record, DigestWalk walk) {
         final CompiledRecord code = compiled;
-        if (code != null && isFlat) {
-            return ValueDigest.unordered(code.sumOfDigests(record));
-        }
+        walk.enter();
+        final long sum = code != null && isFlat ? code.sumOfDigests(record, walk) : sumByReflection(record, walk);
+        walk.leave();
+        return walk.count(ValueDigest.unordered(sum));
+    }
+
+    private long sumByReflection(Object record, DigestWalk walk) {
         long sum = 0;
         for (int place = 0; place < shapes.length; place++) {
             final Object value = parts.get(record, place);
             if (value != null && isStored(place, value)) {
-                sum += ValueDigest.pair(names.digest(place), shapes[place].digestPresent(value));
+                sum += digestWithName(place, value, walk);
             }
         }
-        return ValueDigest.unordered(sum);
+        if (walk != DigestWalk.NONE) { // a state may be walked many times before its first snapshot is written
+            countUse();
+        }
+        return sum;
+    }
+
+    private long digestWithName(int place, Object component, DigestWalk walk) {
+        return ValueDigest.pair(names.digest(place), shapes[place].digestPresent(component, walk));
+    }
+
+    /**
+     * Adds the digests of a state's components to {@code digests}, by their stored names. An empty map or collection
+     * is left out as null is: where a release has added one, an older snapshot gives null and a replay gives it empty.
+     */
+    void digestComponents(Object record, DigestWalk walk, Map<String, Long> digests) {
+        walk.enter();
+        for (int place = 0; place < shapes.length; place++) {
+            final Object value = parts.get(record, place);
+            if (value != null && isStored(place, value)) {
+                final long digest = digestWithName(place, value, walk);
+                if (!isEmpty(value)) {
+                    digests.merge(names.stored(place), digest, Long::sum);
+                }
+            }
+        }
+        walk.leave();
+        walk.count(0);
+    }
+
+    private static boolean isEmpty(Object value) {
+        return value instanceof Map<?, ?> map ? map.isEmpty() : value instanceof Collection<?> all && all.isEmpty();
     }
 
     @Override
@@ -248,6 +284,11 @@ final class RecordShape implements Shape {
             }
         }
         search.leave();
+    }
+
+    @Override
+    public List<String> aliasedNames() {
+        return names.aliased();
     }
 
     @Override

@@ -49,8 +49,9 @@ record Scalar<T>(Class<T> type, BiConsumer<CborOutput, T> writer, Function<CborI
     }
 
     @Override
-    public long digestPresent(Object value) {
-        return ValueDigest.scalar(value, this);
+    public long digestPresent(Object value, DigestWalk walk) {
+        walk.countLength(value);
+        return walk.count(ValueDigest.scalar(value, this));
     }
 
     @Override

@@ -54,9 +54,12 @@ final class SealedShape implements Shape {
     }
 
     @Override
-    public long digestPresent(Object value) {
+    public long digestPresent(Object value, DigestWalk walk) {
         final int place = placeOf(value);
-        return ValueDigest.pair(names.digest(place), shapes[place].digestPresent(value));
+        walk.enter();
+        final long digest = shapes[place].digestPresent(value, walk);
+        walk.leave();
+        return ValueDigest.pair(names.digest(place), digest);
     }
 
     @Override
@@ -67,6 +70,11 @@ final class SealedShape implements Shape {
                 shapes[place].findMarks(value, search);
             }
         }
+    }
+
+    @Override
+    public List<String> aliasedNames() {
+        return names.aliased();
     }
 
     @Override

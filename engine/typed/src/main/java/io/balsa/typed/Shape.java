@@ -32,7 +32,7 @@ interface Shape {
     Object readPresent(CborInput in);
 
     /** Returns the {@link ValueDigest} of a value that is not null, and that writing accepts. */
-    long digestPresent(Object value);
+    long digestPresent(Object value, DigestWalk walk);
 
     /**
      * Returns a random value, often one at the edge of the type.
@@ -56,8 +56,8 @@ interface Shape {
         return in.skip(Cbor.NULL) ? null : readPresent(in);
     }
 
-    default long digest(@Nullable Object value) {
-        return value == null ? ValueDigest.NULL : digestPresent(value);
+    default long digest(@Nullable Object value, DigestWalk walk) {
+        return value == null ? walk.count(ValueDigest.NULL) : digestPresent(value, walk);
     }
 
     /**
@@ -85,6 +85,11 @@ interface Shape {
     /** Returns the latest mark on this type and on its own components, constants or cases. */
     default Mark latestMark() {
         return Mark.NONE;
+    }
+
+    /** Returns the stored names of this type's own components, cases or constants that have an alias. */
+    default List<String> aliasedNames() {
+        return List.of();
     }
 
     /** Returns the components, cases or constants of this type. */

@@ -63,6 +63,7 @@ final class StorableTypes {
     private final Set<String> doubts = new LinkedHashSet<>();
     private final Set<String> losses = new LinkedHashSet<>();
     private final List<String> mutablePlaces = new ArrayList<>();
+    private final Set<String> aliasedNames = new LinkedHashSet<>();
     private final Shape root;
     private boolean isAnnotated;
     private Mark latestMark = Mark.NONE;
@@ -103,6 +104,11 @@ final class StorableTypes {
     /** Returns the places that declare a mutable class of collections or maps, each with that class. */
     List<String> mutablePlaces() {
         return mutablePlaces;
+    }
+
+    /** Returns the stored names within the type that have an alias. */
+    Set<String> aliasedNames() {
+        return aliasedNames;
     }
 
     /** Returns whether an annotation makes Jackson do more than rename. */
@@ -163,6 +169,7 @@ final class StorableTypes {
         isAnnotated |= doubts.addAll(JsonAnnotations.on(raw));
         final Shape shape = raw.isEnum() ? new EnumShape(raw) : raw.isRecord() ? record(type) : choice(type, place);
         latestMark = latestMark.orLater(shape.latestMark());
+        aliasedNames.addAll(shape.aliasedNames());
         return shape;
     }
 

@@ -34,6 +34,8 @@ final class StoredNames {
     /** Maps each of {@code names} to the index of its member. Aliases follow the names that are written. */
     private final int[] places;
     private final long[] digests;
+    private final List<String> stored;
+    private final List<String> aliased;
 
     /**
      * Names one component, constant or case.
@@ -88,6 +90,9 @@ final class StoredNames {
         }
         names = all.stream().map(name -> name.getKey().getBytes(UTF_8)).toArray(byte[][]::new);
         places = all.stream().mapToInt(Map.Entry::getValue).toArray();
+        stored = members.stream().map(Member::stored).toList();
+        aliased = members.stream().filter(member -> member.aliases().findAny().isPresent()).map(Member::stored)
+            .toList();
         digests = new long[members.size()];
         for (int place = 0; place < digests.length; place++) {
             digests[place] = ValueDigest.text(members.get(place).stored());
@@ -110,6 +115,16 @@ final class StoredNames {
     /** Returns the name under which this member is written. */
     String written(int place) {
         return new String(names[place], UTF_8);
+    }
+
+    /** Returns this member's name without a qualifier. */
+    String stored(int place) {
+        return stored.get(place);
+    }
+
+    /** Returns the stored names of the members that have an alias. */
+    List<String> aliased() {
+        return aliased;
     }
 
     /** Returns the digest of this member's stored name. It lacks the qualifier, so an added clash changes no hash. */

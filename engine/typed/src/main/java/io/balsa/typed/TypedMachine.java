@@ -41,6 +41,9 @@ public interface TypedMachine<C, R, S> {
      * values, such as {@code TreePMap}, may be returned as they are. A small state may be copied, into a sorted or
      * linked collection: {@code Map.copyOf} and {@code Set.copyOf} iterate in an order that differs between JVMs.
      *
+     * <p>In a group without a {@link #stateHash}, each member also calls this method at most every few seconds while
+     * commands arrive, and after a restart, to compare a digest of the value with the others'.
+     *
      * <p>Maps and sets are written in their iteration order. That order may differ between members, as long as no reply
      * or change depends on it. {@link StateMachine.View#writeTo} says what equal bytes are good for.
      */
@@ -51,10 +54,11 @@ public interface TypedMachine<C, R, S> {
 
     /**
      * Returns a digest of the state, by which the members detect one that diverges. See
-     * {@link StateMachine#stateHash()}. The default is {@code StateMachine.NO_HASH}, with which the states are not
-     * compared. Return {@link StateMap#hash()} where the state is such a map. {@code NO_HASH} is 0, as is your own
-     * running sum over an empty state, so return {@code sum == 0 ? 1 : sum}. Never use {@code hashCode()}, since that
-     * of an enum or array differs between processes.
+     * {@link StateMachine#stateHash()}. The default is {@code StateMachine.NO_HASH}, with which the members compare
+     * further {@link #snapshot}s instead, and only warn of a difference. Return {@link StateMap#hash()} where the state
+     * is such a map. {@code NO_HASH} is 0, as is your own running sum over an empty state, so return
+     * {@code sum == 0 ? 1 : sum}. Never use {@code hashCode()}, since that of an enum or array differs between
+     * processes.
      */
     default long stateHash() {
         return StateMachine.NO_HASH;
@@ -62,7 +66,8 @@ public interface TypedMachine<C, R, S> {
 
     /**
      * Returns the version of {@link #stateHash()}; raise it whenever the hash of a state changes. See
-     * {@link StateMachine#stateHashVersion()}. The default is 0.
+     * {@link StateMachine#stateHashVersion()}. The default is 0. Members without a hash compare their snapshots only
+     * where this version is equal, too.
      */
     default int stateHashVersion() {
         return 0;

@@ -62,7 +62,7 @@ final class ValueDigest {
             return number(truth ? 1 : 0);
         }
         if (value instanceof Double real) {
-            return number(Double.doubleToLongBits(real));
+            return real(real);
         }
         if (value instanceof byte[] bytes) {
             return StateHash.of(bytes);
@@ -79,6 +79,10 @@ final class ValueDigest {
         final CborOutput out = new CborOutput();
         shape.writePresent(value, out);
         return StateHash.of(out.toByteArray());
+    }
+
+    static long real(double value) {
+        return number(Double.doubleToLongBits(value));
     }
 
     static long number(long value) {

@@ -32,7 +32,13 @@ final class BothCodecs<T> {
         for (int i = 0; i < count; i++) {
             final T value = reflecting.sample(random);
             final byte[] bytes = HexFormat.of().parseHex(write(value));
-            assertEquals(reflecting.shape().digest(value), compiled.shape().digest(value));
+            final DigestWalk reflectingWalk = new DigestWalk(null);
+            final DigestWalk compiledWalk = new DigestWalk(null);
+            assertEquals(reflecting.shape().digest(value, DigestWalk.NONE),
+                compiled.shape().digest(value, compiledWalk));
+            assertEquals(reflecting.shape().digest(value, reflectingWalk),
+                compiled.shape().digest(value, DigestWalk.NONE));
+            assertEquals(reflectingWalk.values(), compiledWalk.values());
             read(bytes);
             read(Arrays.copyOf(bytes, random.nextInt(1, bytes.length)));
             for (int damage = 0; damage < DAMAGES; damage++) {

@@ -99,6 +99,7 @@ class RoundTripPropertyTest {
             final byte[] cut = Arrays.copyOf(exact, random.nextInt(1, exact.length));
             assertThrows(IllegalArgumentException.class, () -> codec.decode(cut));
             checkFormer(codec, value, expected);
+            TypedContentsTest.assertSurvivesSnapshots(codec, value);
         }
     }
 
