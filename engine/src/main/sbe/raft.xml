@@ -68,6 +68,13 @@
       <validValue name="DONE" description="number: the entry; bytes: its membership">1</validValue>
       <validValue name="REFUSED" description="bytes: the reason, UTF-8">2</validValue>
     </enum>
+    <enum name="DigestOutcome" encodingType="uint8">
+      <validValue name="DIGESTED">0</validValue>
+      <validValue name="NO_DIGEST" description="none was asked for, or the sender has passed the entry">1</validValue>
+      <validValue name="HAS_LEFT" description="the sender gives no digest until its next start">2</validValue>
+      <validValue name="HAS_HASH" description="the same, since its state machine has a hash">3</validValue>
+      <validValue name="WANTS_ROUND" description="answers no question: the sender has started">4</validValue>
+    </enum>
   </types>
 
   <sbe:message name="Hello" id="1" description="Says which run of a process this is, until the peer has answered">
@@ -270,5 +277,34 @@
     <field name="generation" id="4" type="int64"/>
     <field name="kind" id="5" type="NoticeKind"/>
     <field name="asks" id="6" type="BooleanType" description="whether the sender wants to know what the receiver runs"/>
+  </sbe:message>
+
+  <sbe:message name="DigestQuestion" id="26" description="From the leader, to a member whose handshake has COMPARES_STATES; repeated until it is answered">
+    <field name="envelope" id="1" type="Envelope"/>
+    <field name="term" id="2" type="int64"/>
+    <field name="serial" id="3" type="int64" description="rises with each new question of the term"/>
+    <field name="index" id="4" type="int64" description="0, or the entry after which the state is to be digested"/>
+    <field name="stateValues" id="5" type="int64" description="0, or the size of the state at the last round"/>
+    <field name="comparedIndex" id="6" type="int64" description="0, or the entry of the last round that compared members"/>
+    <field name="equalIndex" id="7" type="int64" description="0, or the last entry after which all were equal"/>
+    <field name="differedIndex" id="8" type="int64" description="0, or the entry of the finding that the rest describes"/>
+    <field name="warnedIndex" id="9" type="int64" description="the entry of its last warning"/>
+    <group name="nodes" id="10" dimensionType="groupSizeEncoding">
+      <field name="nodeId" id="11" type="uint16"/>
+    </group>
+    <data name="place" id="12" type="varAsciiEncoding"/>
+  </sbe:message>
+
+  <sbe:message name="DigestAnswer" id="27" description="To a leader whose handshake has COMPARES_STATES">
+    <field name="envelope" id="1" type="Envelope"/>
+    <field name="term" id="2" type="int64"/>
+    <field name="serial" id="3" type="int64" description="as in the question"/>
+    <field name="stateValues" id="4" type="int64"/>
+    <field name="rules" id="5" type="int32" description="only digests by the same rules are comparable"/>
+    <field name="outcome" id="6" type="DigestOutcome"/>
+    <group name="components" id="7" dimensionType="groupSizeEncoding">
+      <field name="digest" id="8" type="int64"/>
+      <data name="name" id="9" type="varAsciiEncoding"/>
+    </group>
   </sbe:message>
 </sbe:messageSchema>

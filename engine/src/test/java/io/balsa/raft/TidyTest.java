@@ -49,7 +49,7 @@ final class TidyTest {
     private static final List<String> LAYERS = List.of(API + ".spi", API + ".shared", API + ".core", API + ".wire",
         INTERNAL + ".time", API, INTERNAL + ".thread", INTERNAL + ".status", INTERNAL + ".peer",
         INTERNAL + ".identity", INTERNAL + ".call", INTERNAL + ".session", INTERNAL + ".snapshot", INTERNAL + ".apply",
-        INTERNAL + ".host", INTERNAL, INTERNAL + ".scratch");
+        INTERNAL + ".compare", INTERNAL + ".host", INTERNAL, INTERNAL + ".scratch");
     private static final Pattern FACADES = Pattern.compile(
         API + "\\.(RaftNode|RaftHost|RaftAgent|ExactlyOnce|GuardedNode|FuturePool|StreamAgent|WarmUp|"
             + "ScratchGroup)\\b.*");

@@ -12,6 +12,7 @@ import java.util.function.Predicate;
 import java.util.function.UnaryOperator;
 
 import io.balsa.raft.RaftConfig;
+import io.balsa.raft.internal.compare.RoundBudget;
 import io.balsa.raft.internal.host.DirectMemory;
 import io.balsa.raft.internal.host.GroupTransport;
 import io.balsa.raft.internal.host.HostLoop;
@@ -72,6 +73,7 @@ public final class HostRunner {
     private final HostLoop<PooledNodeRunner<?>> loop;
     private final PooledNodeRunner.Host shared;
     private final WriteSlots snapshotWrites = new WriteSlots(this::nowNs);
+    private final RoundBudget rounds = new RoundBudget(this::nowNs);
     private final SilentHosts silentHosts;
     private final Thread watcher;
     private final WatcherSleep watcherSleep = new WatcherSleep();
@@ -190,6 +192,9 @@ public final class HostRunner {
             final PooledNodeRunner<R> member =
                 new PooledNodeRunner<>(shared, config, storage, visits, share, stateMachine);
             member.parts.snapshots.shareDisk(snapshotWrites.new Slot(visits::wake), followsSnapshotLength);
+            if (member.parts.comparisons != null) {
+                member.parts.comparisons.shareBudget(rounds);
+            }
             member.parts.attendance.deferTo(silentHosts);
             synchronized (this) {
                 requirePlaceFor(storage.groupName(), storage.identity().clusterId());

@@ -9,6 +9,7 @@ import io.balsa.raft.internal.apply.ClusterTime;
 import io.balsa.raft.internal.call.ForwardedChanges;
 import io.balsa.raft.internal.call.PeerChanges;
 import io.balsa.raft.internal.call.Reads;
+import io.balsa.raft.internal.compare.Comparisons;
 import io.balsa.raft.internal.identity.Credentials;
 import io.balsa.raft.internal.identity.FoundingFence;
 import io.balsa.raft.internal.identity.HandshakeReceiver;
@@ -38,6 +39,8 @@ import io.balsa.raft.wire.BooleanType;
 import io.balsa.raft.wire.ChangeAnswerDecoder;
 import io.balsa.raft.wire.ChangeRequestDecoder;
 import io.balsa.raft.wire.ClockDecoder;
+import io.balsa.raft.wire.DigestAnswerDecoder;
+import io.balsa.raft.wire.DigestQuestionDecoder;
 import io.balsa.raft.wire.EnvelopeDecoder;
 import io.balsa.raft.wire.ForwardDecoder;
 import io.balsa.raft.wire.ForwardRefusalDecoder;
@@ -85,6 +88,8 @@ public final class Inbox implements Transport.FrameHandler {
     /** Holds the changes of members that this member passes to the leader. */
     private final ForwardedChanges passedOn;
     private final PeerChanges peerChanges;
+    /** Null where this member takes no part in them. */
+    private final Comparisons comparisons;
     private final long clusterId;
     private final int selfId;
 
@@ -105,6 +110,8 @@ public final class Inbox implements Transport.FrameHandler {
     private final ForwardRefusalDecoder forwardRefusal = new ForwardRefusalDecoder();
     private final ChangeRequestDecoder changeRequest = new ChangeRequestDecoder();
     private final ChangeAnswerDecoder changeAnswer = new ChangeAnswerDecoder();
+    private final DigestQuestionDecoder digestQuestion = new DigestQuestionDecoder();
+    private final DigestAnswerDecoder digestAnswer = new DigestAnswerDecoder();
     private final InstallSnapshotDecoder installSnapshot = new InstallSnapshotDecoder();
     private final SnapshotResultDecoder snapshotResult = new SnapshotResultDecoder();
     private final ReceivedEntries received = new ReceivedEntries();
@@ -118,11 +125,12 @@ public final class Inbox implements Transport.FrameHandler {
     private long heartbeats;
     private volatile String otherCluster;
 
-    /** Creates the inbox. {@code sessions} is null if the state machine has no sessions. */
+    /** Creates the inbox. {@code sessions} and {@code comparisons} are null if the member has none. */
     Inbox(RaftCore core, Storage storage, PeerParts peers, StateParts<?> state, CallParts<?> calls,
           SessionParts<?> sessions, HandshakeReceiver handshakes, SnapshotReceiver receiver,
-          PublishedLeadership leadership) {
+          PublishedLeadership leadership, Comparisons comparisons) {
         this.core = core;
+        this.comparisons = comparisons;
         this.storage = storage;
         this.handshakes = handshakes;
         this.receiver = receiver;
@@ -281,6 +289,8 @@ public final class Inbox implements Transport.FrameHandler {
             case ChangeAnswerDecoder.TEMPLATE_ID -> ChangeAnswerDecoder.BLOCK_LENGTH;
             case InstallSnapshotDecoder.TEMPLATE_ID -> InstallSnapshotDecoder.BLOCK_LENGTH;
             case SnapshotResultDecoder.TEMPLATE_ID -> SnapshotResultDecoder.BLOCK_LENGTH;
+            case DigestQuestionDecoder.TEMPLATE_ID -> DigestQuestionDecoder.BLOCK_LENGTH;
+            case DigestAnswerDecoder.TEMPLATE_ID -> DigestAnswerDecoder.BLOCK_LENGTH;
             default -> Integer.MAX_VALUE;
         };
     }
@@ -381,6 +391,14 @@ public final class Inbox implements Transport.FrameHandler {
             case ChangeAnswerDecoder.TEMPLATE_ID -> {
                 changeAnswer.wrapAndApplyHeader(buffer, offset, header);
                 dropped += passedOn.onAnswer(row, changeAnswer, end) ? 0 : 1;
+            }
+            case DigestQuestionDecoder.TEMPLATE_ID -> {
+                digestQuestion.wrapAndApplyHeader(buffer, offset, header);
+                dropped += comparisons != null && comparisons.onQuestion(row, digestQuestion, end, nowNs) ? 0 : 1;
+            }
+            case DigestAnswerDecoder.TEMPLATE_ID -> {
+                digestAnswer.wrapAndApplyHeader(buffer, offset, header);
+                dropped += comparisons != null && comparisons.onAnswer(row, digestAnswer, end, nowNs) ? 0 : 1;
             }
             default -> dropped++;
         }

@@ -80,7 +80,8 @@ public final class NodeReports {
                 .map(time -> time.watch().read()).orElse(RaftMetrics.ClockOffsets.NONE),
             parts.reads.leaseCounts(),
             parts.sessions == null ? RaftMetrics.Replies.NONE : parts.sessions.machine.replies(),
-            RaftMetrics.PendingForce.NONE, parts.effects.meters().startedEarly(), parts.identity.versions.report());
+            RaftMetrics.PendingForce.NONE, parts.effects.meters().startedEarly(), parts.identity.versions.report(),
+            parts.comparisons == null ? Optional.empty() : parts.comparisons.describeDifference());
     }
 
     private static RaftStatus awaitingCheck(RaftStatus status) {

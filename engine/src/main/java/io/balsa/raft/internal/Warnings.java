@@ -5,6 +5,8 @@ import java.util.function.LongSupplier;
 
 import io.balsa.raft.internal.apply.ApplyCall;
 import io.balsa.raft.internal.apply.SlowCalls;
+import io.balsa.raft.internal.compare.Comparisons;
+import io.balsa.raft.internal.compare.Notice;
 import io.balsa.raft.internal.host.Mismatch;
 import io.balsa.raft.internal.peer.Attendance;
 import io.balsa.raft.internal.session.Submissions;
@@ -37,6 +39,8 @@ final class Warnings {
     private volatile String snapshotTrouble;
     private volatile String quorumTrouble;
     private volatile String stateTrouble;
+    private volatile Notice comparison;
+    private volatile boolean leavingIsLogged;
     private volatile String clockTrouble;
     private volatile Submissions.Refusal refusal;
     private volatile boolean otherClusterIsLogged;
@@ -90,6 +94,9 @@ final class Warnings {
         logSnapshotTrouble(parts.snapshots.warningToLog());
         logQuorumTrouble(parts.peers.trouble.warningToLog());
         logStateTrouble(parts.peers.checks.warningToLog());
+        if (parts.comparisons != null) {
+            logComparison(parts.comparisons);
+        }
         logResignation(parts.events.takeResignation());
         logNotices(isClosing ? Long.MAX_VALUE : clock.getAsLong() - NOTICES_HELD_NS);
         if (parts.time.isPresent()) {
@@ -164,6 +171,7 @@ final class Warnings {
                 case APPLY -> "apply entry ";
                 case FREEZE -> "freeze its state after entry ";
                 case HASH -> "hash its state after entry ";
+                case DIGEST -> "take its state for a comparison after entry ";
                 case CHECKPOINT -> "commit its state after entry ";
                 case LOOK -> "run a caller's function of its state after entry ";
                 case RESTORE -> "restore its state of entry ";
@@ -222,6 +230,23 @@ final class Warnings {
         if (trouble != null && !trouble.equals(stateTrouble)) {
             warn(trouble);
             stateTrouble = trouble;
+        }
+    }
+
+    private void logComparison(Comparisons comparisons) {
+        final Notice notice = comparisons.noticeToLog();
+        if (notice != null && notice != comparison) {
+            comparison = notice;
+            if (notice.isWarning()) {
+                warn(notice.text());
+            } else {
+                log.info(notice.text());
+            }
+        }
+        if (!leavingIsLogged && comparisons.hasLeft()) {
+            final String line = comparisons.describeLeaving(); // first, since a full heap may be the cause
+            leavingIsLogged = true;
+            warn(line);
         }
     }
 

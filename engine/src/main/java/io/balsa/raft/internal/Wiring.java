@@ -27,6 +27,7 @@ import io.balsa.raft.internal.call.LevelWaits;
 import io.balsa.raft.internal.call.Proposals;
 import io.balsa.raft.internal.call.Reads;
 import io.balsa.raft.internal.call.VersionGate;
+import io.balsa.raft.internal.compare.Comparisons;
 import io.balsa.raft.internal.peer.Attendance;
 import io.balsa.raft.internal.peer.PublishedLeadership;
 import io.balsa.raft.internal.session.OrderedStream;
@@ -89,6 +90,8 @@ public final class Wiring<R> {
     final SnapshotReceiver receiver;
     final StartCheck startCheck;
     public final FreshCheck freshCheck;
+    /** Null unless {@link Comparisons#areWanted}. */
+    public final Comparisons comparisons;
     public final LoopOwner loopOwner = new LoopOwner();
     public final NodeEvents events = new NodeEvents();
     /** When the present cycle began; {@code DutyCycle} sets it. */
@@ -152,7 +155,12 @@ public final class Wiring<R> {
         replayNotices = new ReplayNotices(core, state, () -> isCaughtUp() && !peers.checks.statesDiffer(), nowNs);
         receiver = new SnapshotReceiver(core, peers.outbox, peers.links, storage.snapshots(), state.snapshots,
             state.applier::catchUpTo, state.offLoop.new Lane(), Members.founding(config.members()));
-        inbox = new Inbox(core, storage, peers, state, calls, sessions, identity.receiver, receiver, leadership);
+        comparisons = Comparisons.areWanted(config, stateMachine)
+            ? new Comparisons(config, stateMachine, core, configurations, state.applier, state.snapshots, peers.links,
+                peers.credentials, peers.outbox, peers.checks, this::hasCaughtUpSinceStart, nowNs)
+            : null;
+        inbox = new Inbox(core, storage, peers, state, calls, sessions, identity.receiver, receiver, leadership,
+            comparisons);
         startCheck = new StartCheck(config, core, state.applier, peers.checks, inbox.meters()::leaderCommitIndex,
             this::isAlone, nowNs);
         freshCheck = new FreshCheck(config, core, log, peers.links, peers.checks);
@@ -167,6 +175,10 @@ public final class Wiring<R> {
         snapshots = state.snapshots;
         stages = state.stages;
         attendance = peers.attendance;
+    }
+
+    private boolean hasCaughtUpSinceStart() {
+        return startCheck.hasCaughtUp();
     }
 
     private boolean isAlone() {

@@ -31,6 +31,8 @@ public enum MessageRule {
     FORWARD_REFUSAL("ForwardRefusal", Sender.ANY_PEER, Ranges.LEFT_TO_PART, Queued.CONTROL),
     CHANGE_REQUEST("ChangeRequest", Sender.ANY_PEER, Ranges.LEFT_TO_PART, Queued.CONTROL),
     CHANGE_ANSWER("ChangeAnswer", Sender.ANY_PEER, Ranges.LEFT_TO_PART, Queued.CONTROL),
+    DIGEST_QUESTION("DigestQuestion", Sender.ANY_PEER, Ranges.LEFT_TO_PART, Queued.CONTROL),
+    DIGEST_ANSWER("DigestAnswer", Sender.ANY_PEER, Ranges.LEFT_TO_PART, Queued.CONTROL),
     LEADER_COUNT("LeaderCount", Sender.HOST, Ranges.LEFT_TO_PART, Queued.CONTROL),
     GROUP_NOTICE("GroupNotice", Sender.HOST, Ranges.LEFT_TO_PART, Queued.CONTROL);
 

@@ -10,7 +10,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Counts the calls of the state machine that keep the loop waiting, and chooses those to warn of. Restores are exempt,
- * since nothing can be applied until they end.
+ * since nothing can be applied until they end. A slow call for a digest has a warning of its own, and no successor.
  */
 @NullMarked
 public final class SlowCalls {
@@ -56,7 +56,8 @@ public final class SlowCalls {
      */
     void onReturn(boolean seen) {
         final long tookNs = call.endedNs - call.startedNs;
-        if (tookNs > slowNs && (seen || tookNs / UNSEEN <= slowNs) && call.kind != ApplyCall.Kind.RESTORE) {
+        if (tookNs > slowNs && (seen || tookNs / UNSEEN <= slowNs) && call.kind != ApplyCall.Kind.RESTORE
+            && call.kind != ApplyCall.Kind.DIGEST) {
             countSlow(tookNs, seen);
         }
     }
@@ -100,7 +101,8 @@ public final class SlowCalls {
      * toward the duration at once, and toward the number once it is slow.
      */
     public RaftStatus.SlowApplies status() {
-        final boolean counts = loopOwner.isAway() && call.kind != ApplyCall.Kind.RESTORE;
+        final boolean counts = loopOwner.isAway() && call.kind != ApplyCall.Kind.RESTORE
+            && call.kind != ApplyCall.Kind.DIGEST;
         final long soFarNs = counts ? clock.getAsLong() - call.startedNs : 0;
         return new RaftStatus.SlowApplies(count + (soFarNs > slowNs ? 1 : 0), Math.max(slowestNs, soFarNs) / 1_000_000);
     }

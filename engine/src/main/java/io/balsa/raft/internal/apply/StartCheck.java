@@ -59,6 +59,11 @@ public final class StartCheck {
         return isAwaited;
     }
 
+    /** Returns whether this member has applied all that was committed when it first heard a leader. */
+    public boolean hasCaughtUp() {
+        return step != Step.FIND_LEADER && step != Step.CATCH_UP;
+    }
+
     /** Takes the steps that are due. Returns 1 if it has given the applier work, and otherwise 0. */
     public int poll(long nowNs) {
         if (step == Step.DONE) {

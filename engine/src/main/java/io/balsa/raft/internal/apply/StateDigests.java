@@ -3,8 +3,10 @@ package io.balsa.raft.internal.apply;
 import io.balsa.raft.internal.session.SessionMachine;
 import io.balsa.raft.internal.status.HashVersions;
 import io.balsa.raft.internal.thread.NodeLog;
+import io.balsa.raft.shared.StateContents;
 import io.balsa.raft.spi.Levels;
 import io.balsa.raft.spi.StateMachine;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Asks the state machine for its digest, in the forms that peers and snapshots get. It is used only at the start, by
@@ -36,6 +38,11 @@ final class StateDigests {
 
     private long unmarked() {
         return machine instanceof SessionMachine<?> sessions ? sessions.comparedHash() : machine.stateHash();
+    }
+
+    /** Takes the state of a machine that has {@link StateContents}, or returns null if it has a hash. */
+    StateContents.@Nullable Frozen freezeContents() {
+        return unmarked() == StateMachine.NO_HASH ? StateContents.of(machine).orElseThrow().freeze() : null;
     }
 
     /** Returns the digest for the header of a snapshot. */

@@ -28,6 +28,8 @@ public final class Credentials implements Rows.Table {
      * {@link io.balsa.raft.spi.Storage#upgradesByItself}.
      */
     public static final long IS_FOUNDER = 4;
+    /** Handshake flag: the sender takes a DigestQuestion and a DigestAnswer. */
+    public static final long COMPARES_STATES = 1 << 20;
     /** The second byte of the flags is the level that the sender knows to be committed; 0 in older programs. */
     static final int LEVEL_SHIFT = 8;
     /** The most snapshot bytes that a receiver buffers. They pile up only if its disk stalls on a long, fast path. */
@@ -45,6 +47,7 @@ public final class Credentials implements Rows.Table {
     private final boolean[] lacksSessions = new boolean[Rows.MAX];
     private final boolean[] hasSnapshotRoom = new boolean[Rows.MAX];
     private final boolean[] isFounder = new boolean[Rows.MAX];
+    private final boolean[] comparesStates = new boolean[Rows.MAX];
     private final int[] committedLevel = new int[Rows.MAX];
     private final short[] wish = new short[Rows.MAX];
     private final String[] address = new String[Rows.MAX];
@@ -71,6 +74,7 @@ public final class Credentials implements Rows.Table {
         lacksSessions[row] = false;
         hasSnapshotRoom[row] = false;
         isFounder[row] = false;
+        comparesStates[row] = false;
         committedLevel[row] = 0;
         wish[row] = Wish.NOTHING.value();
         address[row] = "";
@@ -106,6 +110,7 @@ public final class Credentials implements Rows.Table {
         lacksSessions[row] = (flags & HAS_SESSIONS) == 0;
         hasSnapshotRoom[row] = (flags & HAS_SNAPSHOT_ROOM) != 0;
         isFounder[row] = (flags & IS_FOUNDER) != 0;
+        comparesStates[row] = (flags & COMPARES_STATES) != 0;
         committedLevel[row] = (int) (flags >>> LEVEL_SHIFT) & 0xFF;
         if (isLevelCredible(row)) { // no leader sends this node the entry of a level that it does not know
             Levels.requireKnown(committedLevel[row], ownLevel);
@@ -140,6 +145,11 @@ public final class Credentials implements Rows.Table {
 
     boolean isFounder(int row) {
         return isFounder[row];
+    }
+
+    /** Returns whether this peer's last handshake had {@link #COMPARES_STATES}. */
+    public boolean comparesStates(int row) {
+        return comparesStates[row];
     }
 
     /** Returns the level that this peer knows to be committed; 0 if it does not say. */

@@ -1,5 +1,6 @@
 package io.balsa.raft.internal.peer;
 
+import java.util.function.Consumer;
 import java.util.function.LongSupplier;
 
 import io.balsa.raft.core.Rows;
@@ -22,6 +23,8 @@ import io.balsa.raft.wire.ChangeRequestEncoder;
 import io.balsa.raft.wire.ChangeVerdict;
 import io.balsa.raft.wire.ClockEncoder;
 import io.balsa.raft.wire.CountsWhen;
+import io.balsa.raft.wire.DigestAnswerEncoder;
+import io.balsa.raft.wire.DigestQuestionEncoder;
 import io.balsa.raft.wire.EnvelopeEncoder;
 import io.balsa.raft.wire.ForwardEncoder;
 import io.balsa.raft.wire.ForwardRefusalEncoder;
@@ -130,6 +133,8 @@ public final class Outbox implements Rows.Table, Shrinkable {
     private final ForwardRefusalEncoder forwardRefusal = new ForwardRefusalEncoder();
     private final ChangeRequestEncoder changeRequest = new ChangeRequestEncoder();
     private final ChangeAnswerEncoder changeAnswer = new ChangeAnswerEncoder();
+    private final DigestQuestionEncoder digestQuestion = new DigestQuestionEncoder();
+    private final DigestAnswerEncoder digestAnswer = new DigestAnswerEncoder();
     private final InstallSnapshotEncoder installSnapshot = new InstallSnapshotEncoder();
     private final SnapshotResultEncoder snapshotResult = new SnapshotResultEncoder();
     private final RaftLog.EntryConsumer packEntry = this::packEntry;
@@ -426,6 +431,20 @@ public final class Outbox implements Rows.Table, Shrinkable {
                 .partOffset(sent).putPart(bytes, sent, part);
             sent += part;
         } while (send(row, Transport.APPEND, changeAnswer.limit()) == Transport.ACCEPTED && sent < bytes.length);
+    }
+
+    /** Sends the question whose fields {@code content} writes. */
+    public void digestQuestion(int row, Consumer<DigestQuestionEncoder> content) {
+        address(digestQuestion.wrapAndApplyHeader(frame, 0, header).envelope(), row);
+        content.accept(digestQuestion);
+        send(row, Transport.CONTROL, digestQuestion.limit());
+    }
+
+    /** Answers the {@link #digestQuestion} with this serial. {@code content} writes the further fields. */
+    public void digestAnswer(int row, long term, long serial, Consumer<DigestAnswerEncoder> content) {
+        address(digestAnswer.wrapAndApplyHeader(frame, 0, header).envelope(), row);
+        content.accept(digestAnswer.term(term).serial(serial));
+        send(row, Transport.CONTROL, digestAnswer.limit());
     }
 
     /**

@@ -176,6 +176,16 @@ public final class Snapshots {
             .map(all -> new Membership.Entry(all.indexAt(index), ((Members) all.at(index)).membership()));
     }
 
+    /** Returns whether a view of the state waits for its turn, or is being written. */
+    public boolean holdsView() {
+        return writing || waiting != null;
+    }
+
+    /** Returns the lane on which views of the state are read. */
+    public OffLoop.Lane lane() {
+        return lane;
+    }
+
     /** Returns whether a view of the state is being written. */
     public boolean isWriting() {
         return writing;

@@ -71,6 +71,7 @@ public final class StateChecks implements Rows.Table {
     /** The last entry that may have changed the state before this member had caught up. */
     private long replayedIndex = NEVER;
     private boolean lacksHash;
+    private boolean hasHash;
     /** The check that this member asks for, or 0. */
     private long askedIndex;
     /** The highest check that a peer has asked for since {@link #takeRequest}, or 0. */
@@ -164,9 +165,15 @@ public final class StateChecks implements Rows.Table {
         return lacksHash;
     }
 
+    /** Returns whether the state machine has given a hash since the start. */
+    public boolean hasHash() {
+        return hasHash;
+    }
+
     /** Records whether the state machine has a hash. */
     public void probed(long hash) {
         lacksHash = hash == NO_HASH;
+        hasHash |= !lacksHash;
     }
 
     /** Asks whoever leads to reach the check at {@code index}. With 0, it stops asking. */

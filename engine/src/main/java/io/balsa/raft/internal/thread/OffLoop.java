@@ -70,8 +70,8 @@ public final class OffLoop {
 
         private void startNextIfIdle() {
             if (!busy && !waiting.isEmpty()) {
-                busy = true;
                 executor.execute(waiting.remove());
+                busy = true; // only now, so that the lane survives an executor that throws
             }
         }
 

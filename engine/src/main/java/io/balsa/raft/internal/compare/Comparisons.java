@@ -1,0 +1,191 @@
+package io.balsa.raft.internal.compare;
+
+import java.util.Optional;
+import java.util.function.BooleanSupplier;
+
+import io.balsa.raft.RaftConfig;
+import io.balsa.raft.core.Configurations;
+import io.balsa.raft.core.RaftCore;
+import io.balsa.raft.core.Role;
+import io.balsa.raft.internal.apply.Applier;
+import io.balsa.raft.internal.identity.Credentials;
+import io.balsa.raft.internal.peer.Links;
+import io.balsa.raft.internal.peer.Outbox;
+import io.balsa.raft.internal.snapshot.Snapshots;
+import io.balsa.raft.internal.status.HashVersions;
+import io.balsa.raft.internal.status.StateChecks;
+import io.balsa.raft.shared.StateContents;
+import io.balsa.raft.spi.StateMachine;
+import io.balsa.raft.wire.DigestAnswerDecoder;
+import io.balsa.raft.wire.DigestQuestionDecoder;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Runs a member's part in the rounds: it answers the leader's questions, or asks them while the member leads. An
+ * {@code Error} in here, as from a full heap, only ends this member's digests.
+ */
+public final class Comparisons {
+    private final RaftCore core;
+    private final Applier<?> applier;
+    private final Links links;
+    private final Credentials credentials;
+    private final Outbox outbox;
+    private final StateChecks checks;
+    private final BooleanSupplier hasCaughtUp;
+    private final OwnDigest own;
+    private final Findings findings = new Findings();
+    private final RoundPace pace;
+    private final FirstRound first;
+    private final DigestRounds rounds;
+
+    /** The leader's newest question, or null. */
+    private @Nullable Question question;
+    private boolean owesAnswer;
+
+    /** Creates the parts, and announces them in this member's handshakes. */
+    public Comparisons(RaftConfig config, StateMachine<?> machine, RaftCore core, Configurations configurations,
+                       Applier<?> applier, Snapshots snapshots, Links links, Credentials credentials, Outbox outbox,
+                       StateChecks checks, BooleanSupplier hasCaughtUp, long nowNs) {
+        this.core = core;
+        this.applier = applier;
+        this.links = links;
+        this.credentials = credentials;
+        this.outbox = outbox;
+        this.checks = checks;
+        this.hasCaughtUp = hasCaughtUp;
+        own = new OwnDigest(applier, snapshots, HashVersions.of(machine));
+        pace = new RoundPace(nowNs);
+        first = new FirstRound(nowNs);
+        final Participants members = new Participants(config.nodeId(), links, credentials, configurations,
+            2 * config.electionTimeout().toNanos());
+        rounds = new DigestRounds(core, applier, outbox, members, own, findings, pace);
+        outbox.addHandshakeFlags(Credentials.COMPARES_STATES);
+    }
+
+    /** Returns whether a member takes part. A program without periodic snapshots may not expect the calls. */
+    public static boolean areWanted(RaftConfig config, StateMachine<?> machine) {
+        return config.stateHashEvery() > 0 && config.snapshotEveryBytes() > 0 && StateContents.of(machine).isPresent();
+    }
+
+    /** Makes this member take turns with the others of its host. Call it before the first cycle. */
+    public void shareBudget(RoundBudget host) {
+        rounds.shareBudget(host);
+    }
+
+    /** Takes the steps that are due. Call it once in a heartbeat interval. */
+    public void poll(long nowNs) {
+        if (checks.hasHash()) {
+            own.onHash();
+        }
+        own.onTick();
+        if (pace.values() == 0) {
+            pace.onSize(own.values());
+        }
+        try {
+            if (core.role() == Role.LEADER) {
+                lead(nowNs);
+            } else {
+                follow(nowNs);
+            }
+        } catch (Error e) {
+            own.onFailed(e);
+        }
+    }
+
+    private void lead(long nowNs) {
+        if (!own.hasHash()) {
+            if (first.claimRequest(wantsRound(), core.currentTerm(), nowNs)) {
+                rounds.requestOwn();
+            }
+            rounds.poll(nowNs);
+        }
+    }
+
+    private void follow(long nowNs) {
+        final int leader = links.rowOf(core.leaderId());
+        if (leader < 0 || !credentials.comparesStates(leader)) {
+            return;
+        }
+        final Question asked = question != null && question.term() == core.currentTerm() ? question : null;
+        if (asked != null && owesAnswer) {
+            final Answer answer = own.answerFor(asked.index());
+            if (answer != null) {
+                owesAnswer = false;
+                outbox.digestAnswer(leader, asked.term(), asked.serial(), answer::writeTo);
+            }
+        }
+        if (first.claimRequest(wantsRound() && (asked == null || asked.index() == 0), core.currentTerm(), nowNs)) {
+            outbox.digestAnswer(leader, core.currentTerm(), 0, Answer.WANTS_ROUND::writeTo);
+        }
+    }
+
+    private boolean wantsRound() {
+        final boolean isCompared = own.firstIndex() > 0 && findings.verdict().index() >= own.firstIndex();
+        return !isCompared && own.takesPart() && applier.changedIndex() > 0 && hasCaughtUp.getAsBoolean();
+    }
+
+    /** Takes a question from the peer in {@code row}. Returns false if the frame, which ends there, is malformed. */
+    public boolean onQuestion(int row, DigestQuestionDecoder message, int end, long nowNs) {
+        try {
+            final Question asked = Question.read(message, end);
+            if (asked != null && asked.term() == core.currentTerm() && links.id(row) == core.leaderId()
+                && (question == null || question.term() != asked.term() || question.serial() <= asked.serial())) {
+                take(asked, nowNs);
+            }
+            return asked != null;
+        } catch (Error e) {
+            own.onFailed(e);
+            return true;
+        }
+    }
+
+    private void take(Question asked, long nowNs) {
+        if (asked.index() > 0 || asked.verdict().index() > findings.verdict().index()) {
+            pace.onRound(nowNs);
+        }
+        pace.onSize(asked.values());
+        findings.adopt(asked.verdict(), nowNs);
+        own.ask(asked.index());
+        question = asked;
+        owesAnswer = true;
+    }
+
+    /** Takes an answer, as {@link #onQuestion} does a question. */
+    public boolean onAnswer(int row, DigestAnswerDecoder message, int end, long nowNs) {
+        try {
+            final Answer answer = Answer.read(message, end);
+            if (answer != null && core.role() == Role.LEADER) {
+                rounds.onAnswer(row, message.term(), message.serial(), answer, nowNs);
+            }
+            return answer != null;
+        } catch (Error e) {
+            own.onFailed(e);
+            return true;
+        }
+    }
+
+    /** Says where the members' states differ, or returns empty if no difference is known. */
+    public Optional<String> describeDifference() {
+        return own.hasHash() ? Optional.empty() : findings.describe();
+    }
+
+    /** Returns this member's newest line as a leader, or null. Any thread may call it. */
+    public @Nullable Notice noticeToLog() {
+        return findings.notice();
+    }
+
+    /** Returns whether a slow call or a failure has ended this member's digests. Any thread may call it. */
+    public boolean hasLeft() {
+        return own.hasLeft();
+    }
+
+    /** Returns the warning for {@link #hasLeft}. Any thread may call it. */
+    public String describeLeaving() {
+        return own.describeLeaving();
+    }
+
+    /** Ends this member's digests without a warning. Any thread may call it. */
+    public void stop() {
+        own.stop();
+    }
+}

@@ -1,0 +1,215 @@
+package io.balsa.raft.internal.compare;
+
+import java.util.SortedMap;
+import java.util.TreeMap;
+
+import io.balsa.raft.core.RaftCore;
+import io.balsa.raft.internal.apply.Applier;
+import io.balsa.raft.internal.compare.Participants.Participant;
+import io.balsa.raft.internal.compare.Verdict.Finding;
+import io.balsa.raft.internal.peer.Outbox;
+import io.balsa.raft.wire.DigestOutcome;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Begins and ends the rounds of a leader. There is one question at a time, which names the entry of a round or brings
+ * the verdict. It is repeated until each member has answered it.
+ */
+final class DigestRounds {
+    private static final long REPEAT_NS = 1_000_000_000;
+    /** A round waits this long, and one pause more, for a member that is behind. */
+    private static final long PATIENCE_NS = 10_000_000_000L;
+    /** Once two members differ, the others have a second and this part of a pause, which exceeds a cold walk. */
+    private static final int GRACES_IN_A_PAUSE = 50;
+
+    private final RaftCore core;
+    private final Applier<?> applier;
+    private final Outbox outbox;
+    private final Participants members;
+    private final OwnDigest own;
+    private final Findings findings;
+    private final RoundPace pace;
+
+    /** Null unless the member is hosted. */
+    private RoundBudget.@Nullable Share budget;
+    private long term;
+    private long serial;
+    /** The entry of the open round, or 0. */
+    private long index;
+    private long deadlineNs;
+    private final SortedMap<Integer, Answer> digests = new TreeMap<>();
+
+    DigestRounds(RaftCore core, Applier<?> applier, Outbox outbox, Participants members, OwnDigest own,
+                 Findings findings, RoundPace pace) {
+        this.core = core;
+        this.applier = applier;
+        this.outbox = outbox;
+        this.members = members;
+        this.own = own;
+        this.findings = findings;
+        this.pace = pace;
+    }
+
+    void shareBudget(RoundBudget host) {
+        budget = host.new Share();
+    }
+
+    /** Takes the steps that are due. A leader calls it once in a heartbeat interval. */
+    void poll(long nowNs) {
+        if (term != core.currentTerm()) {
+            term = core.currentTerm();
+            // The former leader may have ruled the finding out without telling this member.
+            members.self().isUncompared = findings.verdict().finding() != null;
+            ask(0, nowNs);
+        }
+        members.self().isOut |= !own.takesPart();
+        if (index > 0) {
+            take(members.self(), own.answerFor(index), nowNs);
+            if (nowNs >= deadlineNs || haveAllAnswered(nowNs)) {
+                end(nowNs);
+            }
+        } else if (isDue(nowNs) && (budget == null || budget.tryBegin(pace.values()))) {
+            begin(nowNs);
+        }
+        dropFindingWithoutMembers(nowNs);
+        sendDue(nowNs);
+    }
+
+    /** Lets the next round begin without the usual pause, since this leader has not been compared since its start. */
+    void requestOwn() {
+        members.self().wantsRound = true;
+    }
+
+    void onAnswer(int row, long itsTerm, long itsSerial, Answer answer, long nowNs) {
+        final Participant member = members.at(row);
+        if (member == null || itsTerm != term) {
+            return;
+        }
+        if (answer.outcome() == DigestOutcome.WANTS_ROUND) {
+            member.wantsRound = !digests.containsKey(member.id);
+        } else if (itsSerial == serial) {
+            take(member, answer, nowNs);
+        }
+    }
+
+    private void take(Participant member, @Nullable Answer answer, long nowNs) {
+        if (answer == null || member.answer != null) {
+            return;
+        }
+        member.answer = answer;
+        member.hasHash |= answer.outcome() == DigestOutcome.HAS_HASH;
+        member.isOut |= member.hasHash || answer.outcome() == DigestOutcome.HAS_LEFT;
+        if (index > 0 && answer.hasDigest()) {
+            digests.put(member.id, answer);
+            if (Findings.differ(digests)) {
+                deadlineNs = Math.min(deadlineNs, nowNs + REPEAT_NS + pace.pauseNs() / GRACES_IN_A_PAUSE);
+            }
+        }
+    }
+
+    private boolean isDue(long nowNs) {
+        int able = 0;
+        boolean isAskedFor = false;
+        boolean isNeeded = applier.changedIndex() > findings.verdict().index() || hasFindingLostMembers();
+        for (int place = 0; place < members.count(); place++) {
+            final Participant member = members.at(place);
+            if (member != null && !member.isOut && members.isPresent(member, nowNs)) {
+                able++;
+                isAskedFor |= member.wantsRound;
+                isNeeded |= member.isUncompared;
+            }
+        }
+        return able > 1 && (isNeeded || isAskedFor) && pace.allowsRound(isAskedFor, nowNs);
+    }
+
+    /** No member has applied an entry beyond the leader's last, so each can still stop there. */
+    private void begin(long nowNs) {
+        pace.onRound(nowNs);
+        deadlineNs = nowNs + PATIENCE_NS + pace.pauseNs();
+        ask(core.lastIndex(), nowNs);
+    }
+
+    private boolean haveAllAnswered(long nowNs) {
+        for (int place = 0; place < members.count(); place++) {
+            final Participant member = members.at(place);
+            if (member != null && member.answer == null && !member.isOut && members.isPresent(member, nowNs)) {
+                return false;
+            }
+        }
+        return true;
+    }
+
+    private void end(long nowNs) {
+        boolean isComplete = true;
+        for (int place = 0; place < members.count(); place++) {
+            final Participant member = members.at(place);
+            if (member != null) {
+                final boolean hasDigest = member.answer != null && member.answer.hasDigest();
+                if (!hasDigest) {
+                    digests.remove(member.id); // it is of a former incarnation
+                }
+                member.wantsRound &= !hasDigest && member.answer != null;
+                member.isUncompared = !hasDigest;
+                isComplete &= hasDigest || member.isOut;
+            }
+        }
+        pace.onSize(digests.values().stream().mapToLong(Answer::values).max().orElse(0));
+        pace.onRound(nowNs);
+        if (budget != null) {
+            budget.onEnded(pace.values());
+        }
+        findings.onRound(index, digests, isComplete, members::mayDiffer, nowNs);
+        ask(0, nowNs);
+    }
+
+    private boolean hasFindingLostMembers() {
+        final Finding finding = findings.verdict().finding();
+        return finding != null && membersLeftOf(finding) < finding.nodes().size();
+    }
+
+    private void dropFindingWithoutMembers(long nowNs) {
+        final Finding finding = findings.verdict().finding();
+        if (index == 0 && finding != null && membersLeftOf(finding) < 2) {
+            findings.dropFinding();
+            ask(0, nowNs);
+        }
+    }
+
+    private int membersLeftOf(Finding finding) {
+        int left = 0;
+        for (int i = 0; i < finding.nodes().size(); i++) {
+            left += members.mayDiffer(finding.nodes().get(i)) ? 1 : 0;
+        }
+        return left;
+    }
+
+    /** Replaces the question by one for this entry, or with 0 by one that only brings the verdict. */
+    private void ask(long entry, long nowNs) {
+        index = entry;
+        serial++;
+        digests.clear();
+        own.ask(entry);
+        for (int place = 0; place < members.count(); place++) {
+            final Participant member = members.at(place);
+            if (member != null) {
+                member.answer = null;
+                member.askNs = nowNs;
+            }
+        }
+    }
+
+    private void sendDue(long nowNs) {
+        if (index == 0 && findings.verdict().index() == 0) {
+            return;
+        }
+        for (int place = 0; place < members.count() - 1; place++) {
+            final Participant peer = members.at(place);
+            if (peer != null && peer.answer == null && !peer.hasHash && nowNs >= peer.askNs
+                && members.isPresent(peer, nowNs)) {
+                peer.askNs = nowNs + REPEAT_NS;
+                outbox.digestQuestion(peer.row,
+                    new Question(term, serial, index, pace.values(), findings.verdict())::writeTo);
+            }
+        }
+    }
+}

@@ -1,0 +1,159 @@
+package io.balsa.raft.internal.compare;
+
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.SortedMap;
+import java.util.SortedSet;
+import java.util.TreeMap;
+import java.util.TreeSet;
+import java.util.function.IntPredicate;
+import java.util.stream.Collectors;
+
+import io.balsa.raft.internal.compare.Verdict.Finding;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Turns the digests of a round into the {@link Verdict}, and decides what the leader logs. It blames nobody, since the
+ * leader or a majority may be the wrong side.
+ */
+final class Findings {
+    private static final long WARN_EVERY_NS = 3_600_000_000_000L;
+    /** Bounds the warnings until an hour has passed without one, since a finding may change in each round. */
+    private static final int MAX_WARNINGS = 8;
+    private static final int MAX_NAMED_COMPONENTS = 8;
+    private static final String ADVICE = ". All go on serving, so what a caller reads may depend on the member. This is"
+        + " harmless if snapshot() puts the entries of a hash table into a list, names its member, or has another shape"
+        + " in a new release. Otherwise follow docs/faulty-release.md#a-warning-without-a-hash before you restart a"
+        + " member. stateHashEvery(0) turns this check off";
+
+    private Verdict verdict = Verdict.NONE;
+    private long warnedNs;
+    private int warnings;
+    private volatile @Nullable Notice notice;
+
+    Verdict verdict() {
+        return verdict;
+    }
+
+    /** Adopts a leader's verdict, unless this member knows a later one. */
+    void adopt(Verdict told, long nowNs) {
+        if (told.index() >= verdict.index()) {
+            warnedNs = warnedIndexOf(told) == warnedIndexOf(verdict) ? warnedNs : nowNs;
+            verdict = told;
+        }
+    }
+
+    private static long warnedIndexOf(Verdict verdict) {
+        return verdict.finding() == null ? 0 : verdict.finding().warnedIndex();
+    }
+
+    /**
+     * Compares the digests after entry {@code index}. Fewer than two count as nothing.
+     *
+     * @param answers the answers that have a digest, by node id
+     * @param isComplete whether they are of all members that could have given one
+     * @param isAwaited tells the members that a former finding must still wait for
+     */
+    void onRound(long index, SortedMap<Integer, Answer> answers, boolean isComplete, IntPredicate isAwaited,
+                 long nowNs) {
+        final Finding former = verdict.finding();
+        final SortedMap<Integer, Answer> digests = comparableOf(answers);
+        if (digests.size() < 2) {
+            if (answers.size() > 1) { // another round at this entry would meet the same rules
+                verdict = new Verdict(index, verdict.equalIndex(), former);
+            }
+            return;
+        }
+        final SortedSet<Integer> nodes = new TreeSet<>(digests.keySet());
+        if (former != null) {
+            former.nodes().stream().filter(isAwaited::test).forEach(nodes::add);
+        }
+        final Collection<List<Integer>> groups = groupsOf(digests);
+        if (groups.size() > 1) {
+            onDifference(index, List.copyOf(nodes), placeOf(digests.values(), groups), nowNs);
+        } else if (former != null && nodes.size() > digests.size()) {
+            verdict = new Verdict(index, verdict.equalIndex(),
+                new Finding(former.index(), former.warnedIndex(), List.copyOf(nodes), former.place()));
+        } else {
+            final boolean areAllEqual = isComplete && digests.size() == answers.size();
+            verdict = new Verdict(index, areAllEqual ? index : verdict.equalIndex(), null);
+            if (former != null && former.warnedIndex() > 0) {
+                notice = new Notice(false, "the states of nodes " + nodes + " are equal again after entry " + index);
+            }
+        }
+    }
+
+    private void onDifference(long index, List<Integer> nodes, String place, long nowNs) {
+        final Finding former = verdict.finding();
+        final boolean hasHourPassed = nowNs - warnedNs >= WARN_EVERY_NS;
+        warnings = hasHourPassed ? 0 : warnings;
+        final boolean isNews = former == null || !former.place().equals(place);
+        final boolean warns = hasHourPassed || (isNews && warnings < MAX_WARNINGS);
+        verdict = new Verdict(index, verdict.equalIndex(),
+            new Finding(index, warns ? index : warnedIndexOf(verdict), nodes, place));
+        if (warns) {
+            warnedNs = nowNs;
+            warnings++;
+            notice = new Notice(true, describe().orElseThrow() + ADVICE);
+        }
+    }
+
+    /** Drops the finding, since too few of its members are left to differ. */
+    void dropFinding() {
+        verdict = new Verdict(verdict.index(), verdict.equalIndex(), null);
+    }
+
+    /** Returns whether {@link #onRound} would find a difference among these answers. */
+    static boolean differ(SortedMap<Integer, Answer> answers) {
+        return groupsOf(comparableOf(answers)).size() > 1;
+    }
+
+    /** Returns the answers whose rules most members have. In a tie the newer rules count. */
+    private static SortedMap<Integer, Answer> comparableOf(SortedMap<Integer, Answer> answers) {
+        final SortedMap<Integer, SortedMap<Integer, Answer>> byRules = new TreeMap<>();
+        answers.forEach(
+            (node, answer) -> byRules.computeIfAbsent(answer.rules(), rules -> new TreeMap<>()).put(node, answer));
+        return byRules.values().stream().reduce((older, newer) -> older.size() > newer.size() ? older : newer)
+            .orElse(answers);
+    }
+
+    /** Returns the ids of the members with equal digests, in the order of each group's lowest id. */
+    private static Collection<List<Integer>> groupsOf(SortedMap<Integer, Answer> digests) {
+        final Map<Long, List<Integer>> groups = new LinkedHashMap<>();
+        digests.forEach((node, answer) -> groups.computeIfAbsent(answer.sum(), sum -> new ArrayList<>()).add(node));
+        return groups.values();
+    }
+
+    private static String placeOf(Collection<Answer> digests, Collection<List<Integer>> groups) {
+        final SortedMap<String, Long> first = digests.iterator().next().components();
+        final List<String> names = digests.stream().flatMap(answer -> answer.components().keySet().stream())
+            .filter(name -> !name.isEmpty() && digests.stream()
+                .anyMatch(answer -> !Objects.equals(answer.components().get(name), first.get(name))))
+            .distinct().sorted().toList();
+        final int unnamed = names.size() - MAX_NAMED_COMPONENTS;
+        final String components = names.stream().limit(MAX_NAMED_COMPONENTS).collect(Collectors.joining(", "))
+            + (unnamed > 0 ? " and " + unnamed + " more" : "");
+        return (names.isEmpty() ? "" : ", in " + components) + ": nodes "
+            + groups.stream().map(List::toString).collect(Collectors.joining(" against "));
+    }
+
+    /** Says where the states differ, or returns empty if no difference is known. */
+    Optional<String> describe() {
+        final Finding finding = verdict.finding();
+        return finding == null ? Optional.empty()
+            : Optional.of("the members' states differ after entry " + finding.index() + finding.place() + "; "
+                + (verdict.equalIndex() > 0 ? "all were equal after entry " + verdict.equalIndex()
+                    : "no entry is known after which all were equal"));
+    }
+
+    /** Returns the newest line to log, or null. Any thread may call it. */
+    @Nullable
+    Notice notice() {
+        return notice;
+    }
+}

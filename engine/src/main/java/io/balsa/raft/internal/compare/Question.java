@@ -1,0 +1,60 @@
+package io.balsa.raft.internal.compare;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+import java.util.ArrayList;
+import java.util.List;
+
+import io.balsa.raft.internal.compare.Verdict.Finding;
+import io.balsa.raft.wire.DigestQuestionDecoder;
+import io.balsa.raft.wire.DigestQuestionEncoder;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Holds a leader's DigestQuestion.
+ *
+ * @param serial rises with each new question of the term, and comes back in the answer
+ * @param index the entry of the open round, or 0 if the question only brings the verdict
+ * @param values the size of the state at the last round, or 0
+ */
+record Question(long term, long serial, long index, long values, Verdict verdict) {
+    private static final Finding NO_FINDING = new Finding(0, 0, List.of(), "");
+
+    void writeTo(DigestQuestionEncoder message) {
+        final Finding finding = verdict.finding() == null ? NO_FINDING : verdict.finding();
+        message.term(term).serial(serial).index(index).stateValues(values).comparedIndex(verdict.index())
+            .equalIndex(verdict.equalIndex()).differedIndex(finding.index()).warnedIndex(finding.warnedIndex());
+        final DigestQuestionEncoder.NodesEncoder nodes = message.nodesCount(finding.nodes().size());
+        for (final int node : finding.nodes()) {
+            nodes.next().nodeId(node);
+        }
+        message.place(finding.place());
+    }
+
+    /** Reads a message that ends at the offset {@code end}, or returns null if it is malformed. */
+    static @Nullable Question read(DigestQuestionDecoder message, int end) {
+        if (message.limit() + DigestQuestionDecoder.NodesDecoder.HEADER_SIZE > end
+            || (message.index() | message.stateValues() | message.comparedIndex()) < 0) {
+            return null;
+        }
+        final DigestQuestionDecoder.NodesDecoder group = message.nodes();
+        final long placeAt = message.limit() + (long) group.count() * group.actingBlockLength()
+            + DigestQuestionDecoder.placeHeaderLength();
+        if (group.actingBlockLength() < DigestQuestionDecoder.NodesDecoder.sbeBlockLength() || placeAt > end) {
+            return null;
+        }
+        final List<Integer> nodes = new ArrayList<>();
+        while (group.hasNext()) {
+            nodes.add(group.next().nodeId());
+        }
+        if (message.placeLength() > end - placeAt) {
+            return null;
+        }
+        final byte[] place = new byte[message.placeLength()];
+        message.getPlace(place, 0, place.length);
+        final Finding finding = message.differedIndex() == 0 ? null
+            : new Finding(message.differedIndex(), message.warnedIndex(), nodes, new String(place, UTF_8));
+        return new Question(message.term(), message.serial(), message.index(), message.stateValues(),
+            new Verdict(message.comparedIndex(), message.equalIndex(), finding));
+    }
+}
