@@ -44,7 +44,8 @@ class PublishedTextsTest {
             + read("log-mmap/src/test/java/io/balsa/mmap/StockTailerTest.java");
         final String embedIt = all("(?s)\n## Embed it\n(.*?)\n## ", read("README.md")).getFirst();
         final String pages = embedIt + read("docs/embedding.md") + read("docs/api.md") + read("docs/testing.md")
-            + read("docs/state-machines.md") + read("docs/recovery.md");
+            + read("docs/state-machines.md") + read("docs/recovery.md") + read("docs/byte-api.md")
+            + read("docs/clocks.md");
         all("(?s)```java\n(.*?)\n```", pages).forEach(snippet -> assertTrue(sources.contains(snippet), snippet));
     }
 
