@@ -11,7 +11,9 @@ public enum MapKind {
     /** Keeps only 1,024 of the keys in a {@code TreePMap}, which shows the tail of a small state in the same run. */
     SMALL,
     /** Keeps one {@code StateMap}. */
-    STATE_MAP;
+    STATE_MAP,
+    /** Keeps one mutable map, and copies all of it for a snapshot. */
+    COPIED;
 
     @Override
     public String toString() {

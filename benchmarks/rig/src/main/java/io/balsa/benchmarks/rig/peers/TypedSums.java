@@ -48,6 +48,8 @@ abstract class TypedSums<S extends Map<String, ?>> implements TypedMachine<Typed
                 };
             case COPY_ON_WRITE -> new TypedSums<Map<String, Long>>(applied, new CopyOnWriteSums()) {
             };
+            case COPIED -> new TypedSums<Map<String, Long>>(applied, new CopiedSums()) {
+            };
         };
     }
 

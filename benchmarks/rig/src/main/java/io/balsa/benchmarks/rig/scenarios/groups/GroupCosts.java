@@ -98,7 +98,7 @@ final class GroupCosts implements AutoCloseable {
         final List<String> options = new ArrayList<>(JvmArguments.ofBalsa());
         options.addAll(plan.jvmOptions("-Xms16m", "-Xmx" + Math.max(1024, 2 * plan.groups) + 'm',
             "-D" + Ports.PROPERTY + '=' + Ports.of(0, 0)));
-        hosts[id] = Jvm.of(HostProcess.class, options).with(id, asHost).with(setting.arguments())
+        hosts[id] = Jvm.of(HostProcess.class, options).with(id, asHost, plan.typed).with(setting.arguments())
             .errorsTo(Redirect.INHERIT).start();
     }
 
@@ -137,12 +137,8 @@ final class GroupCosts implements AutoCloseable {
         askAll(Request.WRITE);
         awaitEven();
         final Results before = askAll(Request.COUNT);
-        TimeUnit.NANOSECONDS.sleep(GroupsPlan.ns(plan.idleSeconds));
-        final long[] cpuNs = Stream.of(hosts).mapToLong(Child::cpuNs).toArray();
-        final long fromNs = System.nanoTime();
-        TimeUnit.NANOSECONDS.sleep(GroupsPlan.ns(plan.idleSeconds));
-        tell("an idle host: CPU, % of a core",
-            100 * most(id -> (double) (hosts[id].cpuNs() - cpuNs[id])) / (System.nanoTime() - fromNs));
+        tell("a host just after its last commands: CPU, % of a core", percentOfCoreAtRest());
+        tell("an idle host: CPU, % of a core", percentOfCoreAtRest());
         final Results after = askAll(Request.COUNT);
         tell("an idle host: Java threads", spread(after, "javaThreads").greatest());
         tell("an idle host: all threads", spread(after, "threads").greatest());
@@ -151,6 +147,13 @@ final class GroupCosts implements AutoCloseable {
         tell("transfers while idle", allGrowth(before, after, "transfers"));
         tell("leaders of a host, fewest", spread(after, "leaders").least());
         tell("leaders of a host, most", spread(after, "leaders").greatest());
+    }
+
+    private double percentOfCoreAtRest() throws InterruptedException {
+        final long[] cpuNs = Stream.of(hosts).mapToLong(Child::cpuNs).toArray();
+        final long fromNs = System.nanoTime();
+        TimeUnit.NANOSECONDS.sleep(GroupsPlan.ns(plan.idleSeconds));
+        return 100 * most(id -> (double) (hosts[id].cpuNs() - cpuNs[id])) / (System.nanoTime() - fromNs);
     }
 
     /** Goes on with uneven leaders too. Their counts then explain the transfers. */

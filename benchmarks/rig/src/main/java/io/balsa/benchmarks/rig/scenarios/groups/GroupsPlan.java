@@ -158,6 +158,9 @@ public abstract sealed class GroupsPlan {
         int snapshotMib = 256;
         @Option(names = "--parts", paramLabel = "NAME", description = "sizes, idle, load, faults")
         List<Part> parts = List.of(Part.values());
+        @Option(names = "--typed", description = "gives the groups typed state machines without a hash; only for the "
+            + "parts sizes and idle")
+        boolean typed;
 
         /** Names what can be measured alone. */
         enum Part {
@@ -178,6 +181,8 @@ public abstract sealed class GroupsPlan {
             requireWithin("--idle", idleSeconds, 0.1, MAX_SECONDS);
             requireWithin("--snapshot-mib", snapshotMib, 1, 16_384);
             require(!parts.isEmpty(), "--parts needs a name");
+            require(!typed || List.of(Part.SIZES, Part.IDLE).containsAll(parts),
+                "--typed needs --parts with only sizes or idle");
         }
 
         @Override

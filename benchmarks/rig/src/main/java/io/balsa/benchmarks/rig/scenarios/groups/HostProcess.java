@@ -37,6 +37,8 @@ import io.balsa.raft.ExactlyOnce;
 import io.balsa.raft.Leadership;
 import io.balsa.raft.RaftNode;
 import io.balsa.raft.spi.Codec;
+import io.balsa.raft.spi.StateMachine;
+import io.balsa.typed.TypedNode;
 import org.HdrHistogram.Histogram;
 
 /**
@@ -53,6 +55,7 @@ final class HostProcess {
     private static final byte[] PLAIN = Disturbance.NONE.command(0);
 
     private final IntFunction<BalsaNode> members;
+    private final boolean isTyped;
     private final List<RaftNode<Long>> nodes = new ArrayList<>();
     private final Map<String, Future<Histogram>> probes = new HashMap<>();
     private final Map<Integer, Transfers> transfers = new HashMap<>();
@@ -80,19 +83,21 @@ final class HostProcess {
         DISTURB
     }
 
-    private HostProcess(IntFunction<BalsaNode> members) {
+    private HostProcess(IntFunction<BalsaNode> members, boolean isTyped) {
         this.members = members;
+        this.isTyped = isTyped;
     }
 
-    /** Arguments: the id, whether it is a host or else a single member, and a {@link Setting}. */
+    /** Arguments: the id, whether it is a host or else a single member, whether it is typed, and a {@link Setting}. */
     @SuppressWarnings("CatchAndPrintStackTrace") // the process halts before a handler would print it
     public static void main(String[] args) {
         Logger.getLogger("").setLevel(Level.SEVERE);
         final int id = Integer.parseInt(args[0]);
-        final Setting setting = Setting.parse(List.of(args).subList(2, args.length));
+        final Setting setting = Setting.parse(List.of(args).subList(3, args.length));
         int status = 1;
         try (BufferedReader lines = new BufferedReader(new InputStreamReader(System.in, StandardCharsets.UTF_8))) {
-            final HostProcess process = new HostProcess(members(id, Boolean.parseBoolean(args[1]), setting));
+            final HostProcess process =
+                new HostProcess(members(id, Boolean.parseBoolean(args[1]), setting), Boolean.parseBoolean(args[2]));
             for (String line = lines.readLine(); line != null; line = lines.readLine()) {
                 System.out.println(Cell.of(Map.of("host", args[0]), process.answer(line.split(" ", -1))).line());
             }
@@ -122,8 +127,8 @@ final class HostProcess {
                 }
                 figures.put("timeoutNs", (double) nodes.getFirst().config().electionTimeout().toNanos());
             }
-            case WRITE -> nodes.stream().map(node -> node.submitAsync(PLAIN, TIMEOUT)).toList()
-                .forEach(outcome -> outcome.join().orElseThrow());
+            case WRITE -> nodes.stream().map(node -> node.submitAsync(isTyped ? TypedCount.COMMAND : PLAIN, TIMEOUT))
+                .toList().forEach(outcome -> outcome.join().orElseThrow());
             case LOAD -> figures.putAll(LeaderLoad.run(nodes, Double.parseDouble(words[1])));
             case COUNT -> count(figures);
             case WEIGH -> weigh(figures);
@@ -157,8 +162,9 @@ final class HostProcess {
     }
 
     private RaftNode<Long> start(int group, boolean isFirstStart) {
-        return members.apply(group).bootstrap(isFirstStart)
-            .start(ExactlyOnce.of(new Disturbance.Replica(), Codec.LONG));
+        final StateMachine<Long> machine =
+            isTyped ? TypedNode.stateMachine(new TypedCount()) : new Disturbance.Replica();
+        return members.apply(group).bootstrap(isFirstStart).start(ExactlyOnce.of(machine, Codec.LONG));
     }
 
     private void count(Map<String, Double> figures) throws IOException {

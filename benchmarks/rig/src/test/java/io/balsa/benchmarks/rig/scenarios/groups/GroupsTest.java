@@ -22,7 +22,7 @@ final class GroupsTest {
     @ParameterizedTest
     @ValueSource(strings = {"groups --groups 0", "groups --systems etcd", "groups --outstanding 205",
         "groups --seconds NaN", "group-costs --groups 8", "group-costs --idle 0", "group-costs --parts ,",
-        "followers --rounds 0", "followers --mtu 15", "groups --mtu -1"})
+        "followers --rounds 0", "followers --mtu 15", "groups --mtu -1", "group-costs --typed"})
     void aWrongOptionIsNamed(String line) {
         final List<String> words = List.of(line.split(" ", -1));
         final String refusal =
