@@ -43,8 +43,8 @@ import org.jspecify.annotations.NullMarked;
  *                          budget of their own. Where the default can stretch, that is always the upper limit, even
  *                          without a backlog; on a host, in an agent, or with any other value it is this value
  * @param stateHashEvery    the members compare {@link StateMachine#stateHash() digests} of their states every so many
- *                          entries, and one that differs from a majority stops; equal on all members; 0: never;
- *                          1,024 by default
+ *                          entries, and one that differs from a majority stops; equal on all members; 0: never,
+ *                          and typed state machines without a hash are not compared either; 1,024 by default
  * @param snapshotEveryBytes a snapshot is taken when the entries applied since the last one have this many bytes, as
  *                          they travel; 0: only when asked for; 256 MiB by default; a restart replays that much.
  *                          A state machine on disk takes a checkpoint instead, after this much or 16 MiB, whichever
