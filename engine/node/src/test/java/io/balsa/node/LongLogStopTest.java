@@ -149,7 +149,7 @@ class LongLogStopTest {
             awaitLine("has replayed its log, and serves");
             faulty.stop(PATIENCE);
         }
-        awaitLine("way back");
+        awaitLine("by replay");
         assertRun(1, COMMANDS, COMMANDS);
         assertRescueSays("replayed " + COMMANDS + " commands");
     }

@@ -96,7 +96,7 @@ public final class StopSnapshot {
     void giveUp() {
         outcome.complete("has no more time for the snapshot of its stop, so the next start may replay its log; give"
             + " stop more time, or take a snapshot before it if the same release restarts (before a change of release"
-            + " that ends the way back, and without a stateHash it can leave different states unreported)");
+            + " that prevents a repair by replay, and without a stateHash it can leave different states)");
     }
 
     boolean hasBegun() {
@@ -136,7 +136,7 @@ public final class StopSnapshot {
                 + " of 0, and keep stateHashEvery above 0";
         }
         if (!trust.mayStoreAtStop(nowNs)) {
-            return "it started less than an hour ago, and keeps the way back from a faulty release open";
+            return "it started less than an hour ago, and keeps the repair of a faulty release by replay possible";
         }
         if (snapshots.hasFailed()) {
             return "its last snapshot has failed";

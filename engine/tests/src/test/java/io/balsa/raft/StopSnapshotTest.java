@@ -114,7 +114,7 @@ class StopSnapshotTest {
         commit(LONG);
         assertEquals(LONG, ledger.applied.size());
         assertEquals(2 * LONG, ledger.entries().size());
-        assertStop("way back", 0);
+        assertStop("by replay", 0);
     }
 
     @Test
@@ -135,7 +135,7 @@ class StopSnapshotTest {
     private void assertWaitsAnHour(int minutes) {
         passMinutes(minutes);
         if (minutes < 60) {
-            assertStop("way back", 0);
+            assertStop("by replay", 0);
         } else {
             assertStop("stops with a snapshot", 1);
         }
@@ -324,7 +324,7 @@ class StopSnapshotTest {
         restart();
         commit(2048);
         assertTrue(group.agent(1).status().stateCheck().agreedIndex() > LONG + 1024);
-        assertStop("way back", 0);
+        assertStop("by replay", 0);
     }
 
     @Test
@@ -333,7 +333,7 @@ class StopSnapshotTest {
         restart();
         takeSnapshot();
         commit(LONG);
-        assertStop("way back", 1);
+        assertStop("by replay", 1);
     }
 
     @Test
