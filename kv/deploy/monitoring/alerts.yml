@@ -88,6 +88,12 @@ groups:
         labels: {severity: critical}
         annotations:
           summary: "{{ with $labels.group }}Group {{ . }}: {{ end }}{{ $labels.instance }} has seen state hashes differ. Its log says what to do."
+      # Every member reports the same finding.
+      - alert: BalsaStatesDiffer
+        expr: max by (job, group) (raft_state_differs) == 1
+        labels: {severity: warning}
+        annotations:
+          summary: "{{ with $labels.group }}Group {{ . }}: {{ end }}The members of {{ $labels.job }} have different states, and go on serving. Their page says where."
       - alert: BalsaSnapshotFailing
         expr: raft_snapshot_failing == 1
         for: 10m

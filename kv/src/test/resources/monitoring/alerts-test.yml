@@ -237,6 +237,22 @@ tests:
       - expr: count by (alertname, group) (ALERTS{alertstate="firing"})
         eval_time: 40m
         exp_samples: [{labels: '{alertname="BalsaFewDescriptors"}', value: 1}]
+  # A group raises one alert, however many of its members report the difference.
+  - interval: 1m
+    input_series:
+      - {series: 'raft_state_differs{job="shop",instance="x",group="a"}', values: 0x9 1x30 0x10}
+      - {series: 'raft_state_differs{job="shop",instance="y",group="a"}', values: 0x9 1x30 0x10}
+      - {series: 'raft_state_differs{job="shop",instance="z",group="a"}', values: 0x51}
+      - {series: 'raft_state_differs{job="shop",instance="x",group="b"}', values: 0x51}
+    promql_expr_test:
+      - {expr: ALERTS, eval_time: 9m}
+      - {expr: ALERTS, eval_time: 45m}
+    alert_rule_test:
+      - alertname: BalsaStatesDiffer
+        eval_time: 40m
+        exp_alerts:
+          - exp_labels: {severity: warning, job: shop, group: a}
+            exp_annotations: {summary: "Group a: The members of shop have different states, and go on serving. Their page says where."}
   # A summary names a hosted group.
   - interval: 1m
     input_series:

@@ -56,6 +56,7 @@ public final class Monitor implements AutoCloseable {
         new LinkedBlockingQueue<>(), Thread.ofPlatform().daemon().name("balsa-monitor-disks").factory()));
 
     private final RaftNode<?> node;
+    private final Supplier<RaftMetrics> readings;
     private final CompletableFuture<Optional<String>> ended;
     private final List<Consumer<MetricSink>> sources;
     private final Optional<Supplier<List<JobProgress>>> jobs;
@@ -92,6 +93,7 @@ public final class Monitor implements AutoCloseable {
 
         private final RaftNode<?> node;
         private final List<Consumer<MetricSink>> sources = new ArrayList<>();
+        private Supplier<RaftMetrics> readings;
         private Optional<Path> directory = Optional.empty();
         private Optional<Supplier<List<JobProgress>>> jobs = Optional.empty();
         private Supplier<Optional<List<WorkerLoad>>> workers = Optional::empty;
@@ -101,6 +103,13 @@ public final class Monitor implements AutoCloseable {
 
         private Builder(RaftNode<?> node) {
             this.node = Objects.requireNonNull(node, "node");
+            readings = node::metrics;
+        }
+
+        /** Replaces the node's own readings, for a test. */
+        Builder readings(Supplier<RaftMetrics> source) {
+            readings = source;
+            return this;
         }
 
         /** Names the node's directory. Without it, free space and the lengths of files are left out. */
@@ -190,6 +199,7 @@ public final class Monitor implements AutoCloseable {
 
     private Monitor(Builder builder) {
         node = builder.node;
+        readings = builder.readings;
         ended = node.ended();
         sources = List.copyOf(builder.sources);
         jobs = builder.jobs;
@@ -197,7 +207,7 @@ public final class Monitor implements AutoCloseable {
         unreadiness = builder.unreadiness;
         store = builder.store;
         clusterName = builder.clusterName.or(node::hostedGroup);
-        final RaftMetrics first = node.metrics();
+        final RaftMetrics first = readings.get();
         sample = new Sample(Instant.now(), first, first, Health.STARTING);
     }
 
@@ -294,7 +304,7 @@ public final class Monitor implements AutoCloseable {
         final RaftMetrics now;
         final Health ofNode;
         try {
-            now = node.metrics();
+            now = readings.get();
             ofNode = check.judge(now, System.nanoTime());
         } catch (LinkageError e) { // A class that met a full heap at its first use fails every later reading too.
             onFailure(e);

@@ -14,7 +14,7 @@ record PageState(String cluster, int id, long nowMs, Role role, long term, Integ
                  Health health, List<String> troubles, List<Member> members, List<RaftStatus.Stage> stages,
                  Snapshot snapshot, Space disk, Space heap, List<History.Point> points, List<History.Leader> leaders,
                  List<Events.Note> notes, List<JobProgress> jobs, String name, StoreUsage store,
-                 List<WorkerLoad> workers) {
+                 List<WorkerLoad> workers, String stateDifference) {
     private static final Gson GSON = new Gson();
 
     /** Describes a member; only a leader knows {@code lag}, {@code why} and {@code silent}. */
@@ -47,7 +47,8 @@ record PageState(String cluster, int id, long nowMs, Role role, long term, Integ
             disk.map(usage -> new Space(usage.size() - usage.free(), usage.size())).orElse(null),
             new Space(jvm.totalMemory() - jvm.freeMemory(), jvm.maxMemory()), history.pointsAfter(second),
             history.leaders(), monitor.events().notes(), monitor.jobs().orElse(null),
-            monitor.clusterName().orElse(null), monitor.store().orElse(null), monitor.workers().orElse(null));
+            monitor.clusterName().orElse(null), monitor.store().orElse(null), monitor.workers().orElse(null),
+            sample.now().stateDifference().orElse(null));
     }
 
     private static Member member(Membership.Member member, Sample sample, Addresses addresses, String path) {

@@ -18,6 +18,7 @@ import java.util.Optional;
 import java.util.OptionalInt;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.atomic.AtomicReference;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
@@ -170,6 +171,26 @@ class MetricsTest {
             "raft_peer_version_stored{peer=\"7\"}", 2.0),
             versionSeries(plain, new Versions(3, 4,
                 Map.of(0, new Versions.Member(1, 5, 3), 7, new Versions.Member(0, 6, 2)), OptionalInt.of(2))));
+    }
+
+    @Test
+    @Tag("system")
+    void aDifferenceWithoutAHashSetsItsGaugeAndLeavesTheProbesAlone() throws IOException {
+        final AtomicReference<Optional<String>> difference = new AtomicReference<>(Optional.of("they differ"));
+        try (Watched one = Watched.alone(dir, machine, true).ready();
+             Monitor monitor = one.monitorWith(difference::get)) {
+            final MonitorServer http = one.http().serve(monitor, Access.OPEN);
+            monitor.refresh();
+            final String metrics = Watched.ask(http, "GET /metrics", "Host: localhost");
+            assertTrue(metrics.contains("\nraft_state_differs 1") && metrics.contains("\nraft_state_diverged 0"));
+            assertEquals(Health.READY, monitor.health());
+            assertTrue(Watched.ask(http, "GET /ready", "Host: localhost").startsWith("HTTP/1.1 200"));
+            assertTrue(Watched.ask(http, "GET /live", "Host: localhost").startsWith("HTTP/1.1 200"));
+
+            difference.set(Optional.empty());
+            monitor.refresh();
+            assertTrue(Watched.ask(http, "GET /metrics", "Host: localhost").contains("\nraft_state_differs 0"));
+        }
     }
 
     private static Map<String, Double> versionSeries(RaftMetrics rest, Versions versions) {

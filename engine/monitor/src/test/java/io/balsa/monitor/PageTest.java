@@ -158,6 +158,25 @@ class PageTest {
         }
     }
 
+    @Test
+    void aDifferenceOfStatesShowsAsTextAndBlamesNoMember() throws IOException {
+        nodes.add(Watched.alone(dir, MACHINE, true).ready());
+        final AtomicReference<Optional<String>> difference = new AtomicReference<>(Optional.of(
+            "the members' states differ after entry 2246, in <i>carts</i>: nodes [0, 2] against [1]"));
+        try (Monitor monitor = nodes.getFirst().monitorWith(difference::get)) {
+            browser.resize(1200, 900);
+            browser.open(URI.create(nodes.getFirst().http().serve(monitor, Access.OPEN).url()));
+            await("#verdict.warn", "^The members. states differ. Node 0 leads");
+            await("#difference", "entry 2246, in <i>carts<.i>: nodes .0, 2. against .1.");
+            await("#node-0 .state.good", "In step");
+            browser.screenshot(Path.of("target/screenshots/difference.png"));
+
+            difference.set(Optional.empty());
+            await("#verdict.good", "^Node 0 leads");
+            assertEquals("true", browser.evaluate("document.querySelector('#difference').hidden"));
+        }
+    }
+
     private static void signIn(String password) {
         browser.type("[name=user]", "ops");
         browser.type("[name=password]", password);

@@ -10,13 +10,16 @@ import java.net.URI;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
+import java.util.function.Supplier;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 
 import io.balsa.harness.Poll;
 import io.balsa.mmap.MmapConfig;
 import io.balsa.node.BalsaNode;
+import io.balsa.raft.RaftMetrics;
 import io.balsa.raft.RaftNode;
 import io.balsa.raft.spi.StateMachine;
 import io.balsa.raft.testkit.FreePorts;
@@ -45,6 +48,17 @@ record Watched(RaftNode<Long> node, Monitor monitor, MonitorServer http) impleme
     private static Map<Integer, String> addresses(int size, int port) {
         return IntStream.range(0, size).boxed()
             .collect(Collectors.toMap(id -> id, id -> "127.0.0.1:" + (port + 3 * id)));
+    }
+
+    /** Starts a further monitor, whose readings of the node have this difference of states. */
+    Monitor monitorWith(Supplier<Optional<String>> difference) {
+        return Monitor.of(node).readings(() -> {
+            final RaftMetrics own = node.metrics();
+            return new RaftMetrics(own.status(), own.clockNs(), own.leaderContactNs(), own.leaderCommitIndex(),
+                own.elections(), own.calls(), own.stages(), own.disk(), own.followers(), own.clockOffsets(),
+                own.leases(), own.replies(), own.pendingForce(), own.earlyElections(), own.versions(),
+                difference.get());
+        }).start();
     }
 
     Watched ready() {

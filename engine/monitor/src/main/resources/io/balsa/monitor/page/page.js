@@ -54,7 +54,13 @@ function showVerdict(tone, verdict, detail) {
   document.title = `${verdict} · ${cluster.home.state?.name || 'Balsa'}`;
 }
 
-function showSummary(best, rows) {
+/** Stands apart from the members' troubles, since a comparison without a hash blames nobody. */
+function showDifference(difference) {
+  $('#difference').hidden = !difference;
+  fill($('#difference'), difference && `Warning: ${difference}.`);
+}
+
+function showSummary(best, rows, difference) {
   const leads = `Node ${best.leader} leads in term ${best.term}`;
   const troubled = rows.filter(row => row.tone && row.tone !== 'good');
   const describe = some => some.map(row => `Node ${row.member.id}${row.lost ? ' is' : ':'} ${row.text}.`).join(' ');
@@ -78,6 +84,8 @@ function showSummary(best, rows) {
     const ids = troubled.filter(row => row.lost || !lost.length).map(row => row.member.id);
     const who = ids.length > 1 ? `Nodes ${ids.join(', ')} are` : `Node ${ids[0]} is`;
     showVerdict('warn', `${who} ${lost.length ? 'lost' : 'in trouble'}. ${leads}`, describe(troubled));
+  } else if (difference) {
+    showVerdict('warn', `The members’ states differ. ${leads}`, 'All members go on serving.');
   } else if (best.role !== 'LEADER') {
     showVerdict('', leads, `As node ${best.id} sees it. The leader’s own page shows all members.`);
   } else {
@@ -206,6 +214,8 @@ function show() {
   $('#login').hidden = !needsLogin;
   $('main').hidden = needsLogin || !cluster.home.state;
   $('main').classList.toggle('stale', !source);
+  const difference = source?.state.stateDifference;
+  showDifference(difference);
   if (needsLogin) {
     const wrong = refusal.login != null;
     showVerdict(wrong ? 'bad' : '', 'Sign in', wrong ? 'Wrong user or password.' : 'Use any user of this cluster.');
@@ -216,7 +226,7 @@ function show() {
     const rows = best.members.map(member => judge(member, best));
     fill($('#cluster'), 'cluster ', best.name && [element('b', {}, best.name), ' · '], best.cluster);
     $('#metrics').href = `${(cluster.home.answers ? cluster.home : source).url}metrics`;
-    showSummary(best, rows);
+    showSummary(best, rows, difference);
     showStore(best);
     fill($('#members'), rows.map(row => memberRow(row, best)));
     showCharts();
