@@ -201,6 +201,7 @@ class TypedContentsTest {
     }
 
     @Test
+    @SuppressWarnings("NullOptional") // a snapshot turns it into an empty one
     void whatASnapshotNormalisesHasNoInfluence() throws IOException {
         final float oddFloat = Float.intBitsToFloat(0xFFC0_0001);
         final double oddDouble = Double.longBitsToDouble(0xFFF8_0000_0000_0001L);
