@@ -148,7 +148,7 @@ final class DigestRounds {
                 if (!hasDigest) {
                     digests.remove(member.id); // it is of a former incarnation
                 }
-                member.wantsRound &= !hasDigest && member.answer != null;
+                member.wantsRound = false; // a member that has missed the round asks again, but only a few times
                 member.isUncompared = !hasDigest;
                 isComplete &= hasDigest || member.isOut;
             }

@@ -5,6 +5,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import java.util.ArrayList;
 import java.util.List;
 
+import io.balsa.raft.core.Rows;
 import io.balsa.raft.internal.compare.Verdict.Finding;
 import io.balsa.raft.wire.DigestQuestionDecoder;
 import io.balsa.raft.wire.DigestQuestionEncoder;
@@ -19,6 +20,8 @@ import org.jspecify.annotations.Nullable;
  */
 record Question(long term, long serial, long index, long values, Verdict verdict) {
     private static final Finding NO_FINDING = new Finding(0, 0, List.of(), "");
+    /** Exceeds any place of {@link Findings}. A longer one might not fit a frame once its receiver leads. */
+    private static final int MAX_PLACE_BYTES = 3 << 10;
 
     void writeTo(DigestQuestionEncoder message) {
         final Finding finding = verdict.finding() == null ? NO_FINDING : verdict.finding();
@@ -40,7 +43,8 @@ record Question(long term, long serial, long index, long values, Verdict verdict
         final DigestQuestionDecoder.NodesDecoder group = message.nodes();
         final long placeAt = message.limit() + (long) group.count() * group.actingBlockLength()
             + DigestQuestionDecoder.placeHeaderLength();
-        if (group.actingBlockLength() < DigestQuestionDecoder.NodesDecoder.sbeBlockLength() || placeAt > end) {
+        if (group.actingBlockLength() < DigestQuestionDecoder.NodesDecoder.sbeBlockLength() || placeAt > end
+            || group.count() > Rows.MAX + 1) {
             return null;
         }
         final List<Integer> nodes = new ArrayList<>();
@@ -50,10 +54,12 @@ record Question(long term, long serial, long index, long values, Verdict verdict
         if (message.placeLength() > end - placeAt) {
             return null;
         }
-        final byte[] place = new byte[message.placeLength()];
-        message.getPlace(place, 0, place.length);
+        final String place = message.place();
+        if (place.getBytes(UTF_8).length > MAX_PLACE_BYTES) {
+            return null;
+        }
         final Finding finding = message.differedIndex() == 0 ? null
-            : new Finding(message.differedIndex(), message.warnedIndex(), nodes, new String(place, UTF_8));
+            : new Finding(message.differedIndex(), message.warnedIndex(), nodes, place);
         return new Question(message.term(), message.serial(), message.index(), message.stateValues(),
             new Verdict(message.comparedIndex(), message.equalIndex(), finding));
     }

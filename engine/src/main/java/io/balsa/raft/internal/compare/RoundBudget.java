@@ -11,6 +11,8 @@ import java.util.function.LongSupplier;
 public final class RoundBudget {
     /** Covers the messages and wake-ups of a round over a small state. */
     private static final long MIN_COST_NS = 200_000_000;
+    /** A reservation lapses this long after its time, or groups that lead again would all begin at once. */
+    private static final long LAPSE_NS = 5_000_000_000L;
 
     private final LongSupplier clock;
     /** By how much rounds have exceeded their reservations. The budget's time lags by it, which moves the others. */
@@ -39,7 +41,7 @@ public final class RoundBudget {
         /** Reserves a time for a round over about this many values, once, and returns whether it has come. */
         boolean tryBegin(long values) {
             synchronized (RoundBudget.this) {
-                if (!isReserved) {
+                if (!isReserved || nowNs() - startNs > LAPSE_NS) {
                     reservedNs = costNs(values);
                     startNs = Math.max(freeNs, nowNs());
                     freeNs = startNs + reservedNs;
