@@ -21,8 +21,9 @@ import io.balsa.raft.wire.DigestQuestionDecoder;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Runs a member's part in the rounds: it answers the leader's questions, or asks them while the member leads. An
- * {@code Error} in here, as from a full heap, only ends this member's digests.
+ * Runs a member's part in the rounds: it answers the leader's questions, or asks them while the member leads. A full
+ * heap or a class that cannot be loaded only ends this member's digests. Any other error stops the member as usual,
+ * since it may come from the transport.
  */
 public final class Comparisons {
     private final RaftCore core;
@@ -87,7 +88,7 @@ public final class Comparisons {
             } else {
                 follow(nowNs);
             }
-        } catch (Error e) {
+        } catch (OutOfMemoryError | LinkageError e) {
             own.onFailed(e);
         }
     }
@@ -133,7 +134,7 @@ public final class Comparisons {
                 take(asked, nowNs);
             }
             return asked != null;
-        } catch (Error e) {
+        } catch (OutOfMemoryError | LinkageError e) {
             own.onFailed(e);
             return true;
         }
@@ -158,7 +159,7 @@ public final class Comparisons {
                 rounds.onAnswer(row, message.term(), message.serial(), answer, nowNs);
             }
             return answer != null;
-        } catch (Error e) {
+        } catch (OutOfMemoryError | LinkageError e) {
             own.onFailed(e);
             return true;
         }
