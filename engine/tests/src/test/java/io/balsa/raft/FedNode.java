@@ -11,7 +11,11 @@ import java.util.SplittableRandom;
 import java.util.concurrent.Future;
 
 import io.balsa.raft.core.Role;
+import io.balsa.raft.internal.Resources;
+import io.balsa.raft.internal.Wiring;
+import io.balsa.raft.internal.identity.Credentials;
 import io.balsa.raft.spi.SnapshotStore.Snapshot;
+import io.balsa.raft.spi.StateMachine;
 import io.balsa.raft.spi.Transport;
 import io.balsa.raft.wire.BooleanType;
 import io.balsa.raft.wire.Wish;
@@ -26,6 +30,8 @@ final class FedNode implements Transport {
         .windowBytes(64 << 10).proposalBytes(16 << 10).maxPending(8).stateHashEvery(2).keepLogBytes(0).build();
     private static final List<byte[]> HELLO_2 = new ScriptedPeer(2).hello(Wish.NOTHING, BooleanType.NO, "b");
     private static final List<byte[]> HELLO_3 = new ScriptedPeer(3).hello(Wish.NOTHING, BooleanType.NO, "c");
+    private static final List<byte[]> COMPARING_HELLO_2 =
+        new ScriptedPeer(2).with(Credentials.COMPARES_STATES).hello(Wish.NOTHING, BooleanType.NO, "b");
     private static final List<byte[]> VOTES = new ScriptedPeer(2).says(out -> {
         out.vote(0, 1, true, true);
         out.vote(0, 1, true, false);
@@ -34,19 +40,47 @@ final class FedNode implements Transport {
     private final Queue<byte[]> inbound = new ArrayDeque<>();
     private final Map<Integer, String> addresses = new HashMap<>(Map.of(1, "a"));
     private final MemoryStorage storage = new MemoryStorage(1, new RingLog(64, MAX_COMMAND)).reopenedAtLevel(2);
+    private final Wiring<Long> parts;
     private final RaftAgent<Long> agent;
     private long nowNs;
 
     /** Starts a follower with an empty log that knows both peers. */
     FedNode() {
-        agent = new RaftAgent<>(CONFIG, storage, this, new Ledger(0), Runnable::run, new SplittableRandom(1), 0);
-        feed(HELLO_2);
+        this(CONFIG, new Ledger(0), HELLO_2);
+    }
+
+    private FedNode(RaftConfig config, StateMachine<Long> machine, List<byte[]> hello2) {
+        parts = new Wiring<>(config, storage, storage.votes(), this, machine, Runnable::run, new SplittableRandom(1), 0,
+            null, Resources.ofOwn(Long.MAX_VALUE));
+        agent = new RaftAgent<>(parts);
+        feed(hello2);
         feed(HELLO_3);
+    }
+
+    /** Returns such a follower without a state hash, which compares its state with that of node 2. */
+    static FedNode comparing(Fees machine) {
+        return new FedNode(CONFIG.toBuilder().checkQuorum(false).build(), machine, COMPARING_HELLO_2);
     }
 
     /** Returns the leader of term 1. Node 2 lacks its last two entries, node 3 needs its snapshot. */
     static FedNode leader() {
-        final FedNode node = new FedNode();
+        return elected(new FedNode());
+    }
+
+    /** Returns such a leader in a round, which waits for the digest of node 2. */
+    static FedNode leaderInARound() {
+        final Fees machine = new Fees();
+        final FedNode node = elected(comparing(machine));
+        final ScriptedPeer follower = new ScriptedPeer(2);
+        for (int heartbeat = 0; heartbeat < 200 && machine.walked == 0; heartbeat++) {
+            final long last = node.status().lastIndex();
+            node.takes(follower.says(out -> out.appendSuccess(0, 1, 0, last, last)));
+        }
+        assertEquals(1, machine.walked, () -> node.status().toString());
+        return node;
+    }
+
+    private static FedNode elected(FedNode node) {
         while (node.status().role() == Role.FOLLOWER) {
             node.cycle(CONFIG.heartbeatInterval().toNanos());
         }
@@ -84,6 +118,10 @@ final class FedNode implements Transport {
 
     RaftStatus status() {
         return agent.status();
+    }
+
+    boolean findsADifference() {
+        return parts.comparisons.describeDifference().isPresent();
     }
 
     Snapshot snapshot() {

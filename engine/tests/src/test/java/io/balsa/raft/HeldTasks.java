@@ -8,14 +8,24 @@ import java.util.concurrent.Executor;
 final class HeldTasks implements Executor {
     private final Queue<Runnable> waiting = new ArrayDeque<>();
     private boolean held;
+    private RuntimeException refusal;
 
     @Override
     public void execute(Runnable task) {
+        if (refusal != null) {
+            final RuntimeException thrown = refusal;
+            refusal = null;
+            throw thrown;
+        }
         if (held) {
             waiting.add(task);
         } else {
             task.run();
         }
+    }
+
+    void refuseNext(RuntimeException thrown) {
+        refusal = thrown;
     }
 
     /** From now on tasks wait. */

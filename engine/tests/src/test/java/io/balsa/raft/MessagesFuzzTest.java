@@ -25,6 +25,7 @@ import io.balsa.raft.testkit.fuzz.Fuzzer;
 import io.balsa.raft.testkit.fuzz.Pieces;
 import io.balsa.raft.wire.BooleanType;
 import io.balsa.raft.wire.ChangeVerdict;
+import io.balsa.raft.wire.DigestOutcome;
 import io.balsa.raft.wire.Wish;
 import org.agrona.concurrent.UnsafeBuffer;
 import org.junit.jupiter.api.Tag;
@@ -122,6 +123,40 @@ class MessagesFuzzTest {
             new ScriptedPeer(3).says(out -> out.snapshotResult(0, 1, snapshot.index(), snapshot.contentHash(), 9, 1)),
             close.hello(Wish.TO_BE_NAMED, BooleanType.YES, "m".repeat(255)),
             new ScriptedPeer(4).hello(Wish.TO_JOIN, BooleanType.NO, "d")).map(Pieces::join).toList(), 1_000);
+    }
+
+    @Test
+    void digestQuestions() {
+        final RingLog log = new RingLog(1, 8);
+        append(log, 1, RaftLog.COMMAND, new byte[8]);
+        final List<byte[]> frames = new ScriptedPeer(2, log).says(out -> {
+            out.appendEntries(0, 1, 1, 0, 0, 1, 1);
+            out.digestQuestion(0, question -> {
+                question.term(1).serial(2).index(1).stateValues(3).comparedIndex(1).equalIndex(0).differedIndex(1)
+                    .warnedIndex(1).nodesCount(2).next().nodeId(1).next().nodeId(2);
+                question.place(", in fees: nodes [1] against [2]");
+            });
+        });
+        final Fees machine = new Fees();
+        assertTrue(FedNode.comparing(machine).takes(frames));
+        assertEquals(1, machine.walked);
+        fuzzer("digest-question", () -> FedNode.comparing(new Fees())).allocates(64 << 10, 256)
+            .run(List.of(Pieces.join(frames)), 1_000);
+    }
+
+    @Test
+    void digestAnswers() {
+        final ScriptedPeer peer = new ScriptedPeer(2);
+        final List<byte[]> digest = peer.says(out -> out.digestAnswer(0, 1, 2,
+            answer -> answer.stateValues(3).rules(1 << 16).outcome(DigestOutcome.DIGESTED).componentsCount(2)
+                .next().digest(4).name("count").next().digest(1).name("fees")));
+        final List<byte[]> request = peer.says(out -> out.digestAnswer(0, 1, 0,
+            answer -> answer.stateValues(0).rules(0).outcome(DigestOutcome.WANTS_ROUND).componentsCount(0)));
+        final FedNode leader = FedNode.leaderInARound();
+        assertTrue(leader.takes(digest));
+        assertTrue(leader.findsADifference());
+        fuzzer("digest-answer", FedNode::leaderInARound).allocates(1 << 20, 256)
+            .run(List.of(Pieces.join(digest), Pieces.join(request)), 500);
     }
 
     @Test

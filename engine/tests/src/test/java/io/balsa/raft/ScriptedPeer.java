@@ -32,6 +32,11 @@ final class ScriptedPeer implements Transport {
         this(id, new RingLog(1, 1));
     }
 
+    ScriptedPeer with(long handshakeFlags) {
+        outbox.addHandshakeFlags(handshakeFlags);
+        return this;
+    }
+
     List<byte[]> says(Consumer<Outbox> script) {
         frames.clear();
         script.accept(outbox);

@@ -27,8 +27,8 @@ class WarningsTest {
     private static final long SECOND_NS = 1_000_000_000;
 
     /** Keeps the messages of all levels. */
-    private static final class Lines implements System.Logger {
-        private final List<String> all = new ArrayList<>();
+    static final class Lines implements System.Logger {
+        final List<String> all = new ArrayList<>();
 
         @Override
         public String getName() {

@@ -1,0 +1,22 @@
+package io.balsa.raft.internal;
+
+import java.util.List;
+
+import io.balsa.raft.internal.thread.NodeLog;
+
+/** Collects what a member without threads would log. */
+public final class LoggedWarnings {
+    private final WarningsTest.Lines lines = new WarningsTest.Lines();
+    private final Warnings warnings;
+
+    public LoggedWarnings(Wiring<?> parts) {
+        warnings = new Warnings(new NodeLog(lines, "node " + parts.config.nodeId()), parts, () -> 0);
+    }
+
+    /** Returns the lines that have arisen since the last call. */
+    public List<String> poll() {
+        lines.all.clear();
+        warnings.logPending();
+        return List.copyOf(lines.all);
+    }
+}
