@@ -7,6 +7,8 @@ import io.balsa.raft.wire.BooleanType;
 import io.balsa.raft.wire.ChangeAnswerDecoder;
 import io.balsa.raft.wire.ChangeRequestDecoder;
 import io.balsa.raft.wire.ClockDecoder;
+import io.balsa.raft.wire.DigestAnswerDecoder;
+import io.balsa.raft.wire.DigestQuestionDecoder;
 import io.balsa.raft.wire.EnvelopeDecoder;
 import io.balsa.raft.wire.ForwardDecoder;
 import io.balsa.raft.wire.ForwardRefusalDecoder;
@@ -47,6 +49,8 @@ public final class FrameView {
     private final ReadAnswerDecoder readAnswer = new ReadAnswerDecoder();
     private final ClockDecoder clock = new ClockDecoder();
     private final ForwardDecoder forward = new ForwardDecoder();
+    private final DigestQuestionDecoder digestQuestion = new DigestQuestionDecoder();
+    private final DigestAnswerDecoder digestAnswer = new DigestAnswerDecoder();
     private final EnvelopeDecoder envelope = new EnvelopeDecoder();
 
     private Kind kind;
@@ -151,6 +155,16 @@ public final class FrameView {
                 address(envelope.wrap(buffer, offset + MessageHeaderDecoder.ENCODED_LENGTH));
                 term = 0;
             }
+            case DigestQuestionDecoder.TEMPLATE_ID -> {
+                kind = Kind.FORWARD; // callers switch over the kinds, so those gain no constant
+                address(digestQuestion.wrapAndApplyHeader(buffer, offset, header).envelope());
+                term = digestQuestion.term();
+            }
+            case DigestAnswerDecoder.TEMPLATE_ID -> {
+                kind = Kind.FORWARD;
+                address(digestAnswer.wrapAndApplyHeader(buffer, offset, header).envelope());
+                term = digestAnswer.term();
+            }
             default -> throw new IllegalArgumentException("no such message: template " + header.templateId());
         }
     }
@@ -207,6 +221,16 @@ public final class FrameView {
         return snapshotBytes;
     }
 
+    /** Returns the entry after which a DigestQuestion says that all members were equal, or 0. */
+    long equalIndex() {
+        return header.templateId() == DigestQuestionDecoder.TEMPLATE_ID ? digestQuestion.equalIndex() : 0;
+    }
+
+    /** Returns the entry of the last round that a DigestQuestion says has compared members, or 0. */
+    long comparedIndex() {
+        return header.templateId() == DigestQuestionDecoder.TEMPLATE_ID ? digestQuestion.comparedIndex() : 0;
+    }
+
     /** Returns the frame as a line of a transcript. */
     public String describe() {
         return switch (kind) {
@@ -236,6 +260,11 @@ public final class FrameView {
                 case ChangeAnswerDecoder.TEMPLATE_ID -> "ChangeAnswer";
                 case ForwardRunDecoder.TEMPLATE_ID -> "ForwardRun";
                 case ForwardRefusalDecoder.TEMPLATE_ID -> "ForwardRefusal";
+                case DigestQuestionDecoder.TEMPLATE_ID -> "DigestQuestion term=" + term + " serial="
+                    + digestQuestion.serial() + " index=" + digestQuestion.index() + " compared=" + comparedIndex()
+                    + " equal=" + equalIndex() + " differed=" + digestQuestion.differedIndex();
+                case DigestAnswerDecoder.TEMPLATE_ID -> "DigestAnswer term=" + term + " serial=" + digestAnswer.serial()
+                    + " " + digestAnswer.outcome();
                 default -> "Forward " + forward.ticket() + " from byte " + forward.partOffset();
             };
             case TIMEOUT_NOW -> "TimeoutNow term=" + term + " last=" + timeoutNow.lastLogIndex();

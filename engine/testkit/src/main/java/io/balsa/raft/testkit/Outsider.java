@@ -6,7 +6,9 @@ import java.util.random.RandomGenerator;
 import io.balsa.raft.RaftAgent;
 import io.balsa.raft.RaftStatus;
 import io.balsa.raft.core.Role;
+import io.balsa.raft.shared.StateContents;
 import io.balsa.raft.spi.RaftException;
+import io.balsa.raft.spi.StateMachine;
 import io.balsa.raft.spi.Transport;
 import io.balsa.raft.testkit.checks.Violation;
 
@@ -40,8 +42,15 @@ final class Outsider<R> {
         transport = plug.get();
         world.story().beforeStart(node, disk);
         agent = new RaftAgent<>(disk.startOptions(node.config()), disk.open(), transport,
-            world.story().wrap(world.newMachine(disk, new KillSwitch())),
+            world.story().wrap(newMachine()),
             disk.isFounding() ? task -> {} : Runnable::run, random, node.clock());
+    }
+
+    /** No {@link SimProcess} stands before this machine to keep it out of the rounds of a run that plays none. */
+    private StateMachine<R> newMachine() {
+        final StateMachine<R> machine = world.newMachine(disk, new KillSwitch());
+        return StateContents.of(machine).isPresent() && world.story().contentsOf(node, machine).isEmpty()
+            ? RecodedReplies.unchanged(machine) : machine;
     }
 
     int id() {

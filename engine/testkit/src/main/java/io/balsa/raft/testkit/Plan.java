@@ -79,6 +79,23 @@ record Plan(long seed, List<Integer> members, Duration electionTimeout, Duration
             random.nextBoolean() ? link : Optional.empty());
     }
 
+    /**
+     * Returns a plan whose faults span many rounds that compare states. Those are seconds apart and need periodic
+     * snapshots. Long election timeouts keep such a run cheap.
+     */
+    Plan forRounds() {
+        final RandomGenerator random = new SplittableRandom(Mix.in(seed, 41));
+        final Duration timeout = Duration.ofMillis(200 + random.nextInt(800));
+        final long ns = timeout.toNanos();
+        return new Plan(seed, members, timeout, timeout.dividedBy(3 + random.nextInt(3)), preVote, checkQuorum,
+            Math.min(maxCommandBytes, (4 << 10) - 64), windowBytes, maxPending, controlFrame,
+            Math.min(appendFrame, 8 << 10), controlWindow, appendWindow, 0, pendingBytes, ns / (1 + random.nextInt(2)),
+            readShare, Math.min(burst, 4), Math.max(400, snapshotEveryBytes), keepLogBytes,
+            Duration.ofSeconds(30 + random.nextInt(30)).toNanos(),
+            Faults.draw(random, ns).withSnapshots(faults.snapshots()), durability, newcomers,
+            ns * (2 + random.nextInt(20)), link);
+    }
+
     /** Returns this plan with enough pending calls at each member for a {@link Crowd}. */
     Plan roomy() {
         return new Plan(seed, members, electionTimeout, heartbeat, preVote, checkQuorum, maxCommandBytes, windowBytes,

@@ -34,6 +34,11 @@ class RecodedReplies<O, R> extends WrappedMachine<O, R> implements StoredValues.
             ? of(machine, own.get().replies(), (Codec<R>) newest.get().replies()) : (StateMachine<R>) machine;
     }
 
+    /** Leaves the replies as they are. Like all of these wrappers, it hides the contents that rounds would digest. */
+    static <R> StateMachine<R> unchanged(StateMachine<R> machine) {
+        return of(machine, Function.<R>identity());
+    }
+
     private static <O, R> StateMachine<R> of(StateMachine<O> machine, Function<O, R> convert) {
         return machine instanceof Timed timed ? new WithTime<>(machine, convert, timed)
             : new RecodedReplies<>(machine, convert);

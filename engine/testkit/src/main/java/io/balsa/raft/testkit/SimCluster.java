@@ -18,6 +18,7 @@ import io.balsa.raft.RaftConfig;
 import io.balsa.raft.RaftStatus;
 import io.balsa.raft.core.Role;
 import io.balsa.raft.shared.KnownVersions;
+import io.balsa.raft.shared.StateContents;
 import io.balsa.raft.spi.Codec;
 import io.balsa.raft.spi.Membership;
 import io.balsa.raft.spi.SnapshotStore;
@@ -60,37 +61,38 @@ public final class SimCluster<R> implements SimWorld.Story<R> {
     private final Optional<SimOverload<R>> overload;
     private final Optional<Releases<R>> releases;
     private final Optional<Rollout<R>> rollout;
-    private final Optional<StateViews> views;
     private final List<SimWorkload<R>> workloads = new ArrayList<>();
+    private Optional<StateViews> views;
 
     SimCluster(Simulation<R> simulation, long seed, boolean transcribed) {
         this(simulation, seed, transcribed, true);
     }
 
     SimCluster(Simulation<R> simulation, long seed, boolean transcribed, boolean mayHaveLink) {
-        this(simulation, seed, transcribed, mayHaveLink, Optional.empty(), UnaryOperator.identity(), false);
+        this(simulation, seed, transcribed, mayHaveLink, Optional.empty(), UnaryOperator.identity(),
+            UnaryOperator.identity());
     }
 
     /** Makes a group whose members change the settings that the seed has drawn. */
     SimCluster(Simulation<R> simulation, long seed, UnaryOperator<RaftConfig> settings) {
-        this(simulation, seed, false, true, Optional.empty(), settings, false);
+        this(simulation, seed, false, true, Optional.empty(), settings, UnaryOperator.identity());
     }
 
     /** Makes one of several groups on hosts. The caller takes it through the steps of {@link #run}. */
     SimCluster(Simulation<R> simulation, SimHosting hosting, boolean transcribed) {
         this(simulation, hosting.plan().seed(), transcribed, false, Optional.of(hosting), UnaryOperator.identity(),
-            false);
+            UnaryOperator.identity());
     }
 
     private SimCluster(Simulation<R> simulation, long seed, boolean transcribed, boolean mayHaveLink,
-                       Optional<SimHosting> hosting, UnaryOperator<RaftConfig> settings, boolean isBrief) {
+                       Optional<SimHosting> hosting, UnaryOperator<RaftConfig> settings, UnaryOperator<Plan> form) {
         this.hosting = hosting;
         this.simulation = simulation;
         final SplittableRandom random = new SplittableRandom(seed);
         final Plan drawn = hosting.map(SimHosting::plan).orElseGet(() -> Plan.draw(seed, random.split(),
             simulation.groupSizes(), simulation.durability(), simulation.newcomers(), mayHaveLink));
         final Plan adapted = simulation.commands() instanceof SimWorkload.Source source ? source.adapt(drawn)
-            : isBrief ? drawn.brief() : drawn;
+            : form.apply(drawn);
         final List<Supplier<? extends StateMachine<R>>> machines = new ArrayList<>(simulation.earlierReleases());
         machines.add(simulation.machine());
         this.plan = (isOverloaded() ? adapted.roomy() : adapted).lengthened(Math.max(1, machines.size() - 1));
@@ -150,12 +152,19 @@ public final class SimCluster<R> implements SimWorld.Story<R> {
     /** Makes a brief run whose members change the settings that the seed has drawn. */
     static <R> SimCluster<R> brief(Simulation<R> simulation, long seed, boolean transcribed,
                                    UnaryOperator<RaftConfig> settings) {
-        return new SimCluster<>(simulation, seed, transcribed, true, Optional.empty(), settings, true);
+        return new SimCluster<>(simulation, seed, transcribed, true, Optional.empty(), settings, Plan::brief);
+    }
+
+    /** Makes a group that plays its seed's plan in the form {@linkplain Plan#forRounds for rounds}. */
+    static <R> SimCluster<R> forRounds(Simulation<R> simulation, long seed, boolean transcribed) {
+        return new SimCluster<>(simulation, seed, transcribed, true, Optional.empty(), UnaryOperator.identity(),
+            Plan::forRounds);
     }
 
     /** Adds a test's own workload, before the run. */
     void add(SimWorkload<R> workload) {
         workloads.add(workload);
+        views = views.filter(all -> !workload.splitsStates());
     }
 
     /** Returns the callers of an overload, in a run that has one. */
@@ -291,7 +300,7 @@ public final class SimCluster<R> implements SimWorld.Story<R> {
         if (processes.stream().map(SimProcess::comparedHash).distinct().count() != 1) {
             throw new Violation("state hashes differ at index " + last.index() + ": " + describeNodes());
         }
-        views.orElseThrow().requireEqual(processes, last.index());
+        views.ifPresent(all -> all.requireEqual(processes, last.index()));
         return true;
     }
 
@@ -411,6 +420,17 @@ public final class SimCluster<R> implements SimWorld.Story<R> {
     @Override
     public void afterEvent() {
         leases.ifPresent(SimLeases::check);
+        workloads.forEach(SimWorkload::afterEvent);
+    }
+
+    @Override
+    public void onSend(FrameView frame) {
+        workloads.forEach(workload -> workload.onSend(frame));
+    }
+
+    @Override
+    public Optional<StateContents> contentsOf(SimNode<R> node, StateMachine<R> machine) {
+        return workloads.stream().flatMap(workload -> workload.contentsOf(node, machine).stream()).findFirst();
     }
 
     @Override

@@ -10,6 +10,7 @@ import java.util.random.RandomGenerator;
 import io.balsa.raft.RaftAgent;
 import io.balsa.raft.RaftStatus;
 import io.balsa.raft.core.Role;
+import io.balsa.raft.shared.StateContents;
 import io.balsa.raft.spi.OnDisk;
 import io.balsa.raft.spi.RaftException;
 import io.balsa.raft.spi.RaftLog;
@@ -29,7 +30,7 @@ import org.agrona.concurrent.UnsafeBuffer;
  * Runs one incarnation (a <i>life</i>) of a {@link SimNode}: it connects a real {@link RaftAgent} to the simulated disk
  * and network, and schedules its duty cycles. It also wraps the state machine, so that the checks see its calls.
  */
-final class SimProcess<R> implements StateMachine<R> {
+final class SimProcess<R> implements StateMachine<R>, StateContents.Source {
     /** How late a thread may wake for work that is due. */
     private static final long LATE_NS = 1_000_000;
 
@@ -446,6 +447,11 @@ final class SimProcess<R> implements StateMachine<R> {
     @Override
     public Optional<OnDisk> onDisk() {
         return machine.onDisk();
+    }
+
+    @Override
+    public Optional<StateContents> stateContents() {
+        return world.story().contentsOf(node, machine);
     }
 
     @Override

@@ -1,9 +1,12 @@
 package io.balsa.raft.testkit;
 
 import java.util.List;
+import java.util.Optional;
 import java.util.function.Supplier;
 
+import io.balsa.raft.shared.StateContents;
 import io.balsa.raft.spi.Codec;
+import io.balsa.raft.spi.StateMachine;
 
 /** Drives and checks the clients of one feature. {@link SimCluster} runs all workloads at the same time. */
 interface SimWorkload<R> {
@@ -37,6 +40,23 @@ interface SimWorkload<R> {
     /** Returns how long the command takes that {@code node} applies now. */
     default long takeCommandNs(SimNode<R> node) {
         return 0;
+    }
+
+    /** Lets {@code node} take part in rounds; see {@link SimWorld.Story#contentsOf}. */
+    default Optional<StateContents> contentsOf(SimNode<R> node, StateMachine<R> machine) {
+        return Optional.empty();
+    }
+
+    /** Returns whether this workload makes the members' states differ, so that their views must go unchecked. */
+    default boolean splitsStates() {
+        return false;
+    }
+
+    default void afterEvent() {
+    }
+
+    /** Called for each frame that a member sends. */
+    default void onSend(FrameView frame) {
     }
 
     /** Called before a process opens {@code disk} under this node's id. */

@@ -16,6 +16,7 @@ import java.util.stream.IntStream;
 import io.balsa.raft.RaftConfig;
 import io.balsa.raft.RaftStatus;
 import io.balsa.raft.core.Role;
+import io.balsa.raft.shared.StateContents;
 import io.balsa.raft.spi.Durability;
 import io.balsa.raft.spi.SnapshotStore;
 import io.balsa.raft.spi.StateMachine;
@@ -68,6 +69,18 @@ final class SimWorld<R> {
         /** Returns the comparison of the machines' views; empty where only replies and hashes are compared. */
         default Optional<StateViews> views() {
             return Optional.empty();
+        }
+
+        /**
+         * Returns what this node digests in the rounds that compare states without a hash. Empty keeps it out of them,
+         * since their messages would change the runs of existing seeds.
+         */
+        default Optional<StateContents> contentsOf(SimNode<R> node, StateMachine<R> machine) {
+            return Optional.empty();
+        }
+
+        /** Called for each frame that a member sends. */
+        default void onSend(FrameView frame) {
         }
 
         /** Called before a process opens {@code disk} under this node's id. It may be an {@link Outsider}'s disk. */
@@ -424,6 +437,7 @@ final class SimWorld<R> {
                 if (frame.kind() == FrameView.Kind.INSTALL_SNAPSHOT) {
                     transfers.onSend(frame);
                 }
+                story.onSend(frame);
                 voteSafety.onSend(frame, sender.disk().currentTerm(), sender.disk().votedFor());
                 sender.process().ifPresent(process -> process.progress().onSend(frame, log(sender)));
                 if (frame.kind() == FrameView.Kind.APPEND_ENTRIES || frame.kind() == FrameView.Kind.APPEND_PART) {

@@ -4,6 +4,7 @@ import java.io.IOException;
 import java.io.InputStream;
 import java.util.Optional;
 
+import io.balsa.raft.shared.StateContents;
 import io.balsa.raft.spi.OnDisk;
 import io.balsa.raft.spi.StateMachine;
 import io.balsa.raft.spi.Timed;
@@ -11,7 +12,7 @@ import io.balsa.raft.spi.Versioned;
 import org.agrona.DirectBuffer;
 
 /** Presents a {@link SimProcess} to its node as a {@link Timed} machine that reads the simulated wall clock. */
-final class TimedProcess<R> implements StateMachine<R>, Timed {
+final class TimedProcess<R> implements StateMachine<R>, Timed, StateContents.Source {
     private final SimProcess<R> process;
     private final Timed machine;
     private final SimNode<R> node;
@@ -60,6 +61,11 @@ final class TimedProcess<R> implements StateMachine<R>, Timed {
     @Override
     public Optional<Versioned> versioned() {
         return process.versioned();
+    }
+
+    @Override
+    public Optional<StateContents> stateContents() {
+        return process.stateContents();
     }
 
     @Override
