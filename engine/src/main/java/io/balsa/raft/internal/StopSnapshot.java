@@ -131,9 +131,9 @@ public final class StopSnapshot {
         }
         // Members stop at different entries, so each would keep the former release's rules up to another one.
         if ((config.stateHashEvery() == 0 || checks.lacksHash()) && !isAlone.getAsBoolean()) {
-            return "the members' states are not compared, so a change of release could leave different ones"
-                + " unreported; implement stateHash if it is missing or was removed, let it return 1 in place of a sum"
-                + " of 0, and keep stateHashEvery above 0";
+            return "the members' states are not compared by a hash, so after a change of release different ones could"
+                + " serve on; implement stateHash if it is missing or was removed, let it return 1 in place of a"
+                + " sum of 0, and keep stateHashEvery above 0";
         }
         if (!trust.mayStoreAtStop(nowNs)) {
             return "it started less than an hour ago, and keeps the repair of a faulty release by replay possible";

@@ -39,9 +39,9 @@ public interface StateContents {
     /**
      * Holds the result of a walk.
      *
-     * @param rules the version of the rules that made the digests; only equal versions are comparable
-     * @param components the digest of each component that the state's record stores, by its stored name. Each digest
-     *     covers its name, so equal states have equal sums. Any other state has one component with an empty name
+     * @param rules identifies the rules that made the digests, which are comparable only if it is equal
+     * @param components the digest of each component of the state's record that is neither absent nor empty, by its
+     *     stored name. Each digest covers its name. Any other state has one component with an empty name
      * @param values the size of the state. Each scalar, record and collection counts as one, and so does each further
      *     64 bytes of a text or an array of bytes
      */

@@ -31,10 +31,10 @@ final class TypedContents implements StateContents {
 
     @Override
     public Frozen freeze() {
-        return new FrozenState(states, machine.snapshot(), machine.stateHashVersion());
+        return new FrozenState(states, machine.snapshot());
     }
 
-    private record FrozenState(RecordCodec<?> codec, @Nullable Object state, int hashVersion) implements Frozen {
+    private record FrozenState(RecordCodec<?> codec, @Nullable Object state) implements Frozen {
         @Override
         public Digest digest(Runnable onProgress) {
             final DigestWalk walk = new DigestWalk(onProgress);
@@ -57,7 +57,7 @@ final class TypedContents implements StateContents {
          * changes one keeps the former as an alias. The JDK specifies the hash code of a set of texts.
          */
         private int rules() {
-            return RULES + 31 * (hashVersion + 31 * codec.aliasedNames().hashCode());
+            return RULES + 31 * codec.aliasedNames().hashCode();
         }
     }
 }

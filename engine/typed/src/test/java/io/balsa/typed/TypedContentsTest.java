@@ -79,7 +79,6 @@ class TypedContentsTest {
     private static class Holder<S> implements TypedMachine<Long, Long, S> {
         S state;
         int snapshots;
-        int hashVersion;
 
         @Override
         public Long apply(Long command) {
@@ -95,11 +94,6 @@ class TypedContentsTest {
         @Override
         public void restore(S restored) {
             state = restored;
-        }
-
-        @Override
-        public int stateHashVersion() {
-            return hashVersion;
         }
     }
 
@@ -145,8 +139,6 @@ class TypedContentsTest {
         assertNotEquals(after.components().get("cents"), digest(new Account(8, "ann")).components().get("cents"));
 
         assertEquals(1, after.rules());
-        machine.hashVersion = 1;
-        assertNotEquals(1, contents.freeze().digest(() -> {}).rules());
     }
 
     @Test

@@ -41,8 +41,8 @@ record Answer(DigestOutcome outcome, int rules, SortedMap<String, Long> componen
             components.merge(components.size() >= MAX_COMPONENTS - 1 ? FURTHER
                 : name.substring(0, Math.min(name.length(), MAX_NAME_CHARS)), component.getValue(), Long::sum);
         }
-        return new Answer(DigestOutcome.DIGESTED, digest.rules() << Short.SIZE | hashVersion, components,
-            digest.values());
+        return new Answer(DigestOutcome.DIGESTED, Integer.rotateLeft(digest.rules(), Short.SIZE) ^ hashVersion,
+            components, digest.values());
     }
 
     boolean hasDigest() {

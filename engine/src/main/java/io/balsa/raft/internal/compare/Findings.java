@@ -113,12 +113,12 @@ final class Findings {
         return groupsOf(comparableOf(answers)).size() > 1;
     }
 
-    /** Returns the answers whose rules most members have. In a tie the newer rules count. */
+    /** Returns the answers whose rules most members have. In a tie the higher number counts. */
     private static SortedMap<Integer, Answer> comparableOf(SortedMap<Integer, Answer> answers) {
         final SortedMap<Integer, SortedMap<Integer, Answer>> byRules = new TreeMap<>();
         answers.forEach(
             (node, answer) -> byRules.computeIfAbsent(answer.rules(), rules -> new TreeMap<>()).put(node, answer));
-        return byRules.values().stream().reduce((older, newer) -> older.size() > newer.size() ? older : newer)
+        return byRules.values().stream().reduce((lower, higher) -> lower.size() > higher.size() ? lower : higher)
             .orElse(answers);
     }
 
