@@ -76,6 +76,22 @@ class ComparisonCostsTest {
     }
 
     @Test
+    void aWalkThatOutlastsItsRoundStillLengthensThePause() {
+        group = new ComparedGroup();
+        group.round();
+        for (int id = 1; id <= 3; id++) {
+            group.machine(id).values = 2_000_000;
+            group.nodes.offLoop(id).hold();
+        }
+        group.work(30);
+        for (int id = 1; id <= 3; id++) {
+            group.nodes.offLoop(id).release();
+        }
+        group.work(60);
+        assertEquals(List.of(2, 2, 2), group.taken());
+    }
+
+    @Test
     void aStartedMemberThatKeepsMissingItsRoundShortensOnlyAFewPauses() {
         group = new ComparedGroup(machine -> machine.values = 2_000_000);
         group.round();
@@ -215,7 +231,7 @@ class ComparisonCostsTest {
         group.nodes.offLoop(2).hold();
         group.round();
         if (isGraceful) {
-            group.nodes.parts(2).drain.begin();
+            assertFalse(group.nodes.parts(2).drain.begin().isDone());
         } else {
             group.nodes.stops(2);
         }

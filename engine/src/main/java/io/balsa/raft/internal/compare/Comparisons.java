@@ -79,7 +79,7 @@ public final class Comparisons {
             own.onHash();
         }
         own.onTick();
-        if (pace.values() == 0) {
+        if (own.takesPart() && own.values() > pace.values()) { // a walk over a grown state may outlast its round
             pace.onSize(own.values());
         }
         try {

@@ -26,10 +26,11 @@ final class Findings {
     /** Bounds the warnings until an hour has passed without one, since a finding may change in each round. */
     private static final int MAX_WARNINGS = 8;
     private static final int MAX_NAMED_COMPONENTS = 8;
-    private static final String ADVICE = ". All go on serving, so what a caller reads may depend on the member. This is"
-        + " harmless if snapshot() puts the entries of a hash table into a list, names its member, or has another shape"
-        + " in a new release. Otherwise follow docs/faulty-release.md#a-warning-without-a-hash before you restart a"
-        + " member. stateHashEvery(0) turns this check off";
+    private static final String ADVICE = ". All go on serving, so what a caller reads may depend on the member. Look"
+        + " for a clock, chance, or a host's time zone or settings in the state machine, and follow"
+        + " docs/faulty-release.md#a-warning-without-a-hash before you restart a member. The difference is harmless if"
+        + " snapshot() puts the entries of a hash table into a list, names its member, or has another shape in a new"
+        + " release. stateHashEvery(0) turns this check off";
 
     private Verdict verdict = Verdict.NONE;
     private long warnedNs;
@@ -74,7 +75,10 @@ final class Findings {
             former.nodes().stream().filter(isAwaited::test).forEach(nodes::add);
         }
         final Collection<List<Integer>> groups = groupsOf(digests);
-        if (groups.size() > 1) {
+        // A round among some of a finding's members says less than it, and would turn a majority into a tie.
+        final boolean saysLess = former != null && nodes.size() > digests.size()
+            && former.nodes().containsAll(digests.keySet()) && nowNs - warnedNs < WARN_EVERY_NS;
+        if (groups.size() > 1 && !saysLess) {
             onDifference(index, List.copyOf(nodes), placeOf(digests.values(), groups), nowNs);
         } else if (former != null && nodes.size() > digests.size()) {
             verdict = new Verdict(index, verdict.equalIndex(),

@@ -155,8 +155,8 @@ final class OwnDigest implements DigestTaker {
             return "the state could not be digested (" + Stop.oneLine(thrown) + ")" + consequence
                 + "Unless memory was short, snapshots will fail too: check what snapshot() returns";
         }
-        return "snapshot() held up commands for " + slowCallNs / 1_000_000 + " ms"
+        return "snapshot() held up commands for " + Math.ceilDiv(slowCallNs, 1_000_000) + " ms"
             + (slowCallNs > MAX_CALL_NS ? "" : ", and was slow the last time too") + consequence
-            + "Keep the state in a StateMap, or implement stateHash";
+            + "Unless the process lacked CPU or was paused, keep the state in a StateMap, or implement stateHash";
     }
 }

@@ -85,7 +85,7 @@ final class Participants implements Rows.Table {
 
     /** Returns whether the leader hears this member, and sends it entries. */
     boolean isPresent(Participant member, long nowNs) {
-        return member.row < 0 || (links.isKnown(member.row) && credentials.count(member.row)
+        return member.row < 0 || (links.isKnown(member.row) && credentials.canRead(member.row)
             && !links.isSilent(member.row, silenceNs, nowNs));
     }
 

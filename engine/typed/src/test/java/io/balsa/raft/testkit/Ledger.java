@@ -47,26 +47,26 @@ abstract class Ledger<S> implements TypedMachine<Ledger.Pay, Long, S> {
     }
 
     /** Is the first release. */
-    static final class First extends Ledger<First.State> {
-        record State(Map<String, Long> balances, long fees, long paidIndex) {
+    static final class First extends Ledger<First.FirstState> {
+        record FirstState(Map<String, Long> balances, long fees, long paidIndex) {
         }
 
         @Override
-        public State snapshot() {
-            return new State(new HashMap<>(balances), fees, paidIndex);
+        public FirstState snapshot() {
+            return new FirstState(new HashMap<>(balances), fees, paidIndex);
         }
 
         @Override
-        public void restore(State state) {
+        public void restore(FirstState state) {
             restore(state.balances(), state.fees(), state.paidIndex());
         }
     }
 
     /** Follows {@link First}, and gains a component when the version is raised. */
-    static final class Second extends Ledger<Second.State> implements Versioned {
+    static final class Second extends Ledger<Second.SecondState> implements Versioned {
         private Long raisedAfter;
 
-        record State(Map<String, Long> balances, long fees, long paidIndex, @Since(1) Long raisedAfter) {
+        record SecondState(Map<String, Long> balances, long fees, long paidIndex, @Since(1) Long raisedAfter) {
         }
 
         @Override
@@ -82,25 +82,25 @@ abstract class Ledger<S> implements TypedMachine<Ledger.Pay, Long, S> {
         }
 
         @Override
-        public State snapshot() {
-            return new State(new HashMap<>(balances), fees, paidIndex, raisedAfter);
+        public SecondState snapshot() {
+            return new SecondState(new HashMap<>(balances), fees, paidIndex, raisedAfter);
         }
 
         @Override
-        public void restore(State state) {
+        public void restore(SecondState state) {
             restore(state.balances(), state.fees(), state.paidIndex());
             raisedAfter = state.raisedAfter();
         }
     }
 
     /** Sets a timer after a payment, so that time entries change its state too. */
-    static final class WithTimer extends Ledger<WithTimer.State> implements Timed {
+    static final class WithTimer extends Ledger<WithTimer.TimerState> implements Timed {
         private static final long DELAY_MS = 300;
 
         private long now;
         private long dueAt = NEVER;
 
-        record State(Map<String, Long> balances, long fees, long paidIndex, long now, long dueAt) {
+        record TimerState(Map<String, Long> balances, long fees, long paidIndex, long now, long dueAt) {
         }
 
         @Override
@@ -126,12 +126,12 @@ abstract class Ledger<S> implements TypedMachine<Ledger.Pay, Long, S> {
         }
 
         @Override
-        public State snapshot() {
-            return new State(new HashMap<>(balances), fees, paidIndex, now, dueAt);
+        public TimerState snapshot() {
+            return new TimerState(new HashMap<>(balances), fees, paidIndex, now, dueAt);
         }
 
         @Override
-        public void restore(State state) {
+        public void restore(TimerState state) {
             restore(state.balances(), state.fees(), state.paidIndex());
             now = state.now();
             dueAt = state.dueAt();

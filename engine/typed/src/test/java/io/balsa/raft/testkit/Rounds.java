@@ -18,7 +18,6 @@ import java.util.stream.Collectors;
 import io.balsa.raft.RaftAgent;
 import io.balsa.raft.internal.Wiring;
 import io.balsa.raft.shared.StateContents;
-import io.balsa.raft.spi.Membership;
 import io.balsa.raft.spi.StateMachine;
 import io.balsa.raft.testkit.checks.Violation;
 
@@ -146,15 +145,12 @@ final class Rounds implements SimWorkload<Long> {
             return MethodHandles.privateLookupIn(RaftAgent.class, MethodHandles.lookup())
                 .findVarHandle(RaftAgent.class, "parts", Wiring.class);
         } catch (ReflectiveOperationException e) {
-            throw new AssertionError(e);
+            throw new LinkageError("RaftAgent has no field parts", e);
         }
     }
 
     @Override
     public void requireService(Supplier<List<SimNode<Long>>> members) {
-        if (members.get().stream().anyMatch(Rounds::hasUnlistedDirectory)) {
-            return;
-        }
         for (final SimNode<Long> node : world.nodes()) {
             if (leavers.contains(node.id()) && node.isUp()) {
                 node.stop("restarts to take part in rounds again");
@@ -172,13 +168,6 @@ final class Rounds implements SimWorkload<Long> {
         } while (!showTheirStates(members.get()));
         final Collection<List<Integer>> groups = groupsOf(members.get());
         hasNamedSlip = groups.size() > 1 && groups.contains(List.of(slipping));
-    }
-
-    /** A leader asks no such member for a digest, so no round is complete until an operator has replaced it. */
-    private static boolean hasUnlistedDirectory(SimNode<Long> node) {
-        return node.process().orElseThrow().status().members().membership().members().stream()
-            .anyMatch(listed -> listed.id() == node.id() && listed.store() != Membership.ANY_STORE
-                && listed.store() != node.disk().storeId());
     }
 
     /** Snapshots may spread or mend a slip, so the expected groups come from the machines. */

@@ -84,6 +84,18 @@ class FindingsTest {
     }
 
     @Test
+    void aFindingKeepsItsMajorityWhileAMemberIsMissing() {
+        assertTrue(warns(A, B, A));
+        assertFalse(warns(A, B));
+        assertFinding("1, in carts: nodes [0, 2] against [1]; no entry is known after which all were equal");
+        assertFalse(warns(A, B, A));
+
+        nowNs = HOUR_NS;
+        assertTrue(warns(A, C));
+        assertFinding("4, in stock: nodes [0] against [1]; no entry is known after which all were equal");
+    }
+
+    @Test
     void theSameFindingIsRepeatedAfterAnHour() {
         assertTrue(warns(A, A, B));
         nowNs = HOUR_NS - 1;
