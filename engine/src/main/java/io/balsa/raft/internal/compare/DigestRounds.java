@@ -164,7 +164,7 @@ final class DigestRounds {
 
     private boolean hasFindingLostMembers() {
         final Finding finding = findings.verdict().finding();
-        return finding != null && membersLeftOf(finding) < finding.nodes().size();
+        return finding != null && membersLeftOf(finding) < finding.sides().size();
     }
 
     private void dropFindingWithoutMembers(long nowNs) {
@@ -177,8 +177,8 @@ final class DigestRounds {
 
     private int membersLeftOf(Finding finding) {
         int left = 0;
-        for (int i = 0; i < finding.nodes().size(); i++) {
-            left += members.mayDiffer(finding.nodes().get(i)) ? 1 : 0;
+        for (final int node : finding.sides().keySet()) {
+            left += members.mayDiffer(node) ? 1 : 0;
         }
         return left;
     }

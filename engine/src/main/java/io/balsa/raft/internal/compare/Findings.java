@@ -8,9 +8,7 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.SortedMap;
-import java.util.SortedSet;
 import java.util.TreeMap;
-import java.util.TreeSet;
 import java.util.function.IntPredicate;
 import java.util.stream.Collectors;
 
@@ -70,36 +68,48 @@ final class Findings {
             }
             return;
         }
-        final SortedSet<Integer> nodes = new TreeSet<>(digests.keySet());
-        if (former != null) {
-            former.nodes().stream().filter(isAwaited::test).forEach(nodes::add);
-        }
         final Collection<List<Integer>> groups = groupsOf(digests);
-        // A round among some of a finding's members says less than it, and would turn a majority into a tie.
-        final boolean saysLess = former != null && nodes.size() > digests.size()
-            && former.nodes().containsAll(digests.keySet()) && nowNs - warnedNs < WARN_EVERY_NS;
-        if (groups.size() > 1 && !saysLess) {
-            onDifference(index, List.copyOf(nodes), placeOf(digests.values(), groups), nowNs);
-        } else if (former != null && nodes.size() > digests.size()) {
+        final Map<Integer, Integer> sides = new TreeMap<>();
+        groups.forEach(group -> group.forEach(node -> sides.put(node, group.getFirst())));
+        final Map<Integer, Integer> awaited = new TreeMap<>(former == null ? Map.of() : former.sides());
+        awaited.keySet().removeIf(node -> !sides.containsKey(node) && !isAwaited.test(node));
+        final boolean lacksMembers = !sides.keySet().containsAll(awaited.keySet());
+        if (former != null && lacksMembers && groups.size() == 1) {
             verdict = new Verdict(index, verdict.equalIndex(),
-                new Finding(former.index(), former.warnedIndex(), List.copyOf(nodes), former.place()));
+                new Finding(former.index(), former.warnedIndex(), awaited, former.place()));
+        } else if (former != null && lacksMembers && fits(sides, awaited)) {
+            onDifference(index, former.index(), awaited, former.place(), nowNs); // or a majority would become a tie
+        } else if (groups.size() > 1) {
+            awaited.keySet().forEach(node -> sides.putIfAbsent(node, node));
+            onDifference(index, index, sides, placeOf(digests.values(), groups), nowNs);
         } else {
             final boolean areAllEqual = isComplete && digests.size() == answers.size();
             verdict = new Verdict(index, areAllEqual ? index : verdict.equalIndex(), null);
             if (former != null && former.warnedIndex() > 0) {
-                notice = new Notice(false, "the states of nodes " + nodes + " are equal again after entry " + index);
+                notice = new Notice(false,
+                    "the states of nodes " + sides.keySet() + " are equal again after entry " + index);
             }
         }
     }
 
-    private void onDifference(long index, List<Integer> nodes, String place, long nowNs) {
+    /** Returns whether any two members of a round agree just where they did before. */
+    private static boolean fits(Map<Integer, Integer> sides, Map<Integer, Integer> before) {
+        return before.keySet().containsAll(sides.keySet()) && sides.keySet().stream().allMatch(one -> sides.keySet()
+            .stream().allMatch(other -> areOnOneSide(sides, one, other) == areOnOneSide(before, one, other)));
+    }
+
+    private static boolean areOnOneSide(Map<Integer, Integer> sides, int one, int other) {
+        return Objects.equals(sides.get(one), sides.get(other));
+    }
+
+    private void onDifference(long index, long seenIndex, Map<Integer, Integer> sides, String place, long nowNs) {
         final Finding former = verdict.finding();
         final boolean hasHourPassed = nowNs - warnedNs >= WARN_EVERY_NS;
         warnings = hasHourPassed ? 0 : warnings;
         final boolean isNews = former == null || !former.place().equals(place);
         final boolean warns = hasHourPassed || (isNews && warnings < MAX_WARNINGS);
         verdict = new Verdict(index, verdict.equalIndex(),
-            new Finding(index, warns ? index : warnedIndexOf(verdict), nodes, place));
+            new Finding(seenIndex, warns ? index : warnedIndexOf(verdict), sides, place));
         if (warns) {
             warnedNs = nowNs;
             warnings++;

@@ -2,8 +2,8 @@ package io.balsa.raft.internal.compare;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
-import java.util.ArrayList;
-import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
 
 import io.balsa.raft.core.Rows;
 import io.balsa.raft.internal.compare.Verdict.Finding;
@@ -19,7 +19,7 @@ import org.jspecify.annotations.Nullable;
  * @param values the size of the state at the last round, or 0
  */
 record Question(long term, long serial, long index, long values, Verdict verdict) {
-    private static final Finding NO_FINDING = new Finding(0, 0, List.of(), "");
+    private static final Finding NO_FINDING = new Finding(0, 0, Map.of(), "");
     /** Exceeds any place of {@link Findings}. A longer one might not fit a frame once its receiver leads. */
     private static final int MAX_PLACE_BYTES = 3 << 10;
 
@@ -27,10 +27,8 @@ record Question(long term, long serial, long index, long values, Verdict verdict
         final Finding finding = verdict.finding() == null ? NO_FINDING : verdict.finding();
         message.term(term).serial(serial).index(index).stateValues(values).comparedIndex(verdict.index())
             .equalIndex(verdict.equalIndex()).differedIndex(finding.index()).warnedIndex(finding.warnedIndex());
-        final DigestQuestionEncoder.NodesEncoder nodes = message.nodesCount(finding.nodes().size());
-        for (final int node : finding.nodes()) {
-            nodes.next().nodeId(node);
-        }
+        final DigestQuestionEncoder.NodesEncoder nodes = message.nodesCount(finding.sides().size());
+        finding.sides().forEach((node, side) -> nodes.next().nodeId(node).side(side));
         message.place(finding.place());
     }
 
@@ -47,9 +45,9 @@ record Question(long term, long serial, long index, long values, Verdict verdict
             || group.count() > Rows.MAX + 1) {
             return null;
         }
-        final List<Integer> nodes = new ArrayList<>();
+        final Map<Integer, Integer> sides = new TreeMap<>();
         while (group.hasNext()) {
-            nodes.add(group.next().nodeId());
+            sides.put(group.next().nodeId(), group.side());
         }
         if (message.placeLength() > end - placeAt) {
             return null;
@@ -59,7 +57,7 @@ record Question(long term, long serial, long index, long values, Verdict verdict
             return null;
         }
         final Finding finding = message.differedIndex() == 0 ? null
-            : new Finding(message.differedIndex(), message.warnedIndex(), nodes, place);
+            : new Finding(message.differedIndex(), message.warnedIndex(), sides, place);
         return new Question(message.term(), message.serial(), message.index(), message.stateValues(),
             new Verdict(message.comparedIndex(), message.equalIndex(), finding));
     }

@@ -1,6 +1,6 @@
 package io.balsa.raft.internal.compare;
 
-import java.util.List;
+import java.util.Map;
 
 import org.jspecify.annotations.Nullable;
 
@@ -19,9 +19,10 @@ record Verdict(long index, long equalIndex, @Nullable Finding finding) {
      *
      * @param index the entry after which it was last seen
      * @param warnedIndex the entry of the last warning about it, or 0
-     * @param nodes the members that must be found equal to rule it out
+     * @param sides the members that must be found equal to rule it out, each with the lowest id among those that agreed
+     *     with it
      * @param place names the components and the groups of members that agree
      */
-    record Finding(long index, long warnedIndex, List<Integer> nodes, String place) {
+    record Finding(long index, long warnedIndex, Map<Integer, Integer> sides, String place) {
     }
 }

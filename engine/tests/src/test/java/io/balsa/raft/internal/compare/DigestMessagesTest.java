@@ -5,11 +5,11 @@ import static org.junit.jupiter.api.Assertions.assertNull;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import java.util.Arrays;
-import java.util.Collections;
 import java.util.List;
 import java.util.Map;
 import java.util.SortedMap;
 import java.util.TreeMap;
+import java.util.stream.IntStream;
 
 import io.balsa.raft.core.Rows;
 import io.balsa.raft.internal.compare.Verdict.Finding;
@@ -66,7 +66,9 @@ class DigestMessagesTest {
     }
 
     private static Question asking(List<Integer> nodes, String place) {
-        return new Question(1, 2, 9, 4, new Verdict(8, 5, new Finding(7, 6, nodes, place)));
+        final Map<Integer, Integer> sides = new TreeMap<>();
+        nodes.forEach(node -> sides.put(node, nodes.getFirst()));
+        return new Question(1, 2, 9, 4, new Verdict(8, 5, new Finding(7, 6, sides, place)));
     }
 
     @Test
@@ -127,7 +129,7 @@ class DigestMessagesTest {
 
     @Test
     void aVerdictThatItsReceiverCouldNotSendAsLeaderIsMalformed() {
-        assertNull(questionIn(frameOf(asking(Collections.nCopies(2_100, 1), ""))));
+        assertNull(questionIn(frameOf(asking(IntStream.range(0, 2_100).boxed().toList(), ""))));
         assertNull(questionIn(frameOf(asking(List.of(), "p".repeat(MAX_FRAME)))));
         final byte[] noUtf8 = frameOf(asking(List.of(), "p".repeat(1_500)));
         Arrays.fill(noUtf8, noUtf8.length - 1_500, noUtf8.length, (byte) 0xFF); // each is read as three bytes

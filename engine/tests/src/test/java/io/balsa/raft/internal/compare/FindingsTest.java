@@ -88,11 +88,19 @@ class FindingsTest {
         assertTrue(warns(A, B, A));
         assertFalse(warns(A, B));
         assertFinding("1, in carts: nodes [0, 2] against [1]; no entry is known after which all were equal");
-        assertFalse(warns(A, B, A));
-
         nowNs = HOUR_NS;
+        assertTrue(warns(A, B));
+        assertFinding("1, in carts: nodes [0, 2] against [1]; no entry is known after which all were equal");
+        assertFalse(warns(A, B, A));
+    }
+
+    @Test
+    void membersThatAgreedAreReportedAtOnceWhileAnotherIsMissing() {
+        assertTrue(warns(A, A, B));
         assertTrue(warns(A, C));
-        assertFinding("4, in stock: nodes [0] against [1]; no entry is known after which all were equal");
+        assertFinding("2, in stock: nodes [0] against [1]; no entry is known after which all were equal");
+        assertFalse(warns(A, A));
+        assertTrue(findings.describe().isPresent(), "node 2 has yet to be found equal");
     }
 
     @Test
