@@ -69,8 +69,14 @@ public final class Members implements Configuration {
         return membership.members().isEmpty();
     }
 
+    /** Allocates nothing, since an idle leader asks at each tick. */
     public boolean isMember(int server) {
-        return membership.find(server).isPresent();
+        for (int i = 0; i < membership.members().size(); i++) {
+            if (membership.members().get(i).id() == server) {
+                return true;
+            }
+        }
+        return false;
     }
 
     @Override
