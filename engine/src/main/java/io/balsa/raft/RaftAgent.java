@@ -42,6 +42,7 @@ import org.agrona.DirectBuffer;
 public final class RaftAgent<R> {
     static {
         MemberAccess.provideReplayCount(agent -> ((RaftAgent<?>) agent).parts.replay.commands());
+        MemberAccess.provideStateDifference(agent -> ((RaftAgent<?>) agent).parts.describeStateDifference());
     }
 
     private final Wiring<R> parts;

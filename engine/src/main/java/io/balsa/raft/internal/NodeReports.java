@@ -81,7 +81,7 @@ public final class NodeReports {
             parts.reads.leaseCounts(),
             parts.sessions == null ? RaftMetrics.Replies.NONE : parts.sessions.machine.replies(),
             RaftMetrics.PendingForce.NONE, parts.effects.meters().startedEarly(), parts.identity.versions.report(),
-            parts.comparisons == null ? Optional.empty() : parts.comparisons.describeDifference());
+            parts.describeStateDifference());
     }
 
     private static RaftStatus awaitingCheck(RaftStatus status) {

@@ -203,6 +203,11 @@ public final class Wiring<R> {
             && (!config.noOpPerTerm() || core.termAt(core.commitIndex()) == core.currentTerm());
     }
 
+    /** Says where the members' states differ, or returns empty if {@code comparisons} know of no difference. */
+    public Optional<String> describeStateDifference() {
+        return comparisons == null ? Optional.empty() : comparisons.describeDifference();
+    }
+
     /** Sets the listener for events, which runs on the loop. Call this before the first cycle. */
     public void publishTo(Consumer<RaftEvent> listener) {
         events.begin(listener, core.currentTerm(), nowNs);

@@ -1,7 +1,9 @@
 package io.balsa.raft.shared;
 
 import java.time.Duration;
+import java.util.Optional;
 import java.util.function.BiPredicate;
+import java.util.function.Function;
 import java.util.function.ToLongFunction;
 
 /**
@@ -12,6 +14,7 @@ import java.util.function.ToLongFunction;
 public final class MemberAccess {
     private static volatile BiPredicate<Object, Duration> stopPreparation;
     private static volatile ToLongFunction<Object> replayCount;
+    private static volatile Function<Object, Optional<String>> difference;
 
     private MemberAccess() {
     }
@@ -22,6 +25,10 @@ public final class MemberAccess {
 
     public static void provideReplayCount(ToLongFunction<Object> call) {
         replayCount = call;
+    }
+
+    public static void provideStateDifference(Function<Object, Optional<String>> call) {
+        difference = call;
     }
 
     /**
@@ -35,5 +42,10 @@ public final class MemberAccess {
     /** Returns how many commands an agent has applied from the log that it started with. Its loop calls this. */
     public static long replayedCommands(Object raftAgent) {
         return replayCount.applyAsLong(raftAgent);
+    }
+
+    /** Returns what a node's metrics would have as {@code stateDifference}, for an agent. Its loop calls this. */
+    public static Optional<String> stateDifference(Object raftAgent) {
+        return difference.apply(raftAgent);
     }
 }

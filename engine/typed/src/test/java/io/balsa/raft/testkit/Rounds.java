@@ -1,7 +1,5 @@
 package io.balsa.raft.testkit;
 
-import java.lang.invoke.MethodHandles;
-import java.lang.invoke.VarHandle;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.HashMap;
@@ -15,8 +13,7 @@ import java.util.function.Supplier;
 import java.util.random.RandomGenerator;
 import java.util.stream.Collectors;
 
-import io.balsa.raft.RaftAgent;
-import io.balsa.raft.internal.Wiring;
+import io.balsa.raft.shared.MemberAccess;
 import io.balsa.raft.shared.StateContents;
 import io.balsa.raft.spi.StateMachine;
 import io.balsa.raft.testkit.checks.Violation;
@@ -31,8 +28,6 @@ final class Rounds implements SimWorkload<Long> {
     private static final int HARMLESS_CALL_NS = 4_000_000;
     /** A member whose {@code snapshot()} takes this long leaves the rounds until its next start. */
     private static final long LONG_CALL_NS = 100_000_000;
-    /** A finding is among a node's metrics, which an agent does not offer. */
-    private static final VarHandle PARTS = findParts();
 
     private final SimCluster<Long> cluster;
     private final SimWorld<Long> world;
@@ -136,17 +131,7 @@ final class Rounds implements SimWorkload<Long> {
     }
 
     private static Optional<String> findingAt(SimNode<Long> node) {
-        return node.process().flatMap(process -> ((Wiring<?>) PARTS.get(process.agent())).comparisons
-            .describeDifference());
-    }
-
-    private static VarHandle findParts() {
-        try {
-            return MethodHandles.privateLookupIn(RaftAgent.class, MethodHandles.lookup())
-                .findVarHandle(RaftAgent.class, "parts", Wiring.class);
-        } catch (ReflectiveOperationException e) {
-            throw new LinkageError("RaftAgent has no field parts", e);
-        }
+        return node.process().flatMap(process -> MemberAccess.stateDifference(process.agent()));
     }
 
     @Override
