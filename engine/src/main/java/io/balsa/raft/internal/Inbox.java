@@ -225,12 +225,18 @@ public final class Inbox implements Transport.FrameHandler {
     /**
      * Returns whether the current frame must be dropped because {@code fence} bars its sender from leading. As an
      * exception, an AppendEntries passes if it may show a sole voter that its group was founded twice.
+     *
+     * <p>A rival founder can take over the row of this member's leader, and would answer with another group's read
+     * index or members. A removed leader's last answers are right, so they pass. A ForwardRefusal needs no fence, since
+     * it only ends a call as unknown.
      */
     private boolean leadsWithoutRight(StorageFence fence) {
         return switch (header.templateId()) {
             case AppendEntriesDecoder.TEMPLATE_ID -> fence.checkLeaderBan(row) && !fence.mayProveAnotherFounding(row);
             case RequestVoteDecoder.TEMPLATE_ID, AppendPartDecoder.TEMPLATE_ID, InstallSnapshotDecoder.TEMPLATE_ID,
                 TimeoutNowDecoder.TEMPLATE_ID, ReadmissionDecoder.TEMPLATE_ID -> fence.checkLeaderBan(row);
+            case ReadAnswerDecoder.TEMPLATE_ID, ChangeAnswerDecoder.TEMPLATE_ID, DigestQuestionDecoder.TEMPLATE_ID ->
+                fence.isRivalFounder(row);
             default -> false;
         };
     }
@@ -246,6 +252,8 @@ public final class Inbox implements Transport.FrameHandler {
             case AppendEntriesDecoder.TEMPLATE_ID, AppendPartDecoder.TEMPLATE_ID, InstallSnapshotDecoder.TEMPLATE_ID ->
                 founding.admitEntries(row);
             case TimeoutNowDecoder.TEMPLATE_ID, ReadmissionDecoder.TEMPLATE_ID -> founding.admitLeader(row, true);
+            case ReadAnswerDecoder.TEMPLATE_ID, ChangeAnswerDecoder.TEMPLATE_ID, DigestQuestionDecoder.TEMPLATE_ID ->
+                founding.admitLeader(row, false);
             default -> true;
         };
     }

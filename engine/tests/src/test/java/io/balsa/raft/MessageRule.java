@@ -24,14 +24,14 @@ public enum MessageRule {
     INSTALL_SNAPSHOT("InstallSnapshot", Sender.LEADER_OR_CANDIDATE, Ranges.CHECKED, Queued.BULK),
     SNAPSHOT_RESULT("SnapshotResult", Sender.ANY_PEER, Ranges.CHECKED, Queued.CONTROL),
     READ_QUESTION("ReadQuestion", Sender.ANY_PEER, Ranges.LEFT_TO_PART, Queued.CONTROL),
-    READ_ANSWER("ReadAnswer", Sender.ANY_PEER, Ranges.LEFT_TO_PART, Queued.CONTROL),
+    READ_ANSWER("ReadAnswer", Sender.LEADER_OR_CANDIDATE, Ranges.LEFT_TO_PART, Queued.CONTROL),
     CLOCK("Clock", Sender.ANY_PEER, Ranges.LEFT_TO_PART, Queued.CONTROL),
     FORWARD("Forward", Sender.ANY_PEER, Ranges.LEFT_TO_PART, Queued.BULK),
     FORWARD_RUN("ForwardRun", Sender.ANY_PEER, Ranges.LEFT_TO_PART, Queued.BULK),
     FORWARD_REFUSAL("ForwardRefusal", Sender.ANY_PEER, Ranges.LEFT_TO_PART, Queued.CONTROL),
     CHANGE_REQUEST("ChangeRequest", Sender.ANY_PEER, Ranges.LEFT_TO_PART, Queued.CONTROL),
-    CHANGE_ANSWER("ChangeAnswer", Sender.ANY_PEER, Ranges.LEFT_TO_PART, Queued.CONTROL),
-    DIGEST_QUESTION("DigestQuestion", Sender.ANY_PEER, Ranges.LEFT_TO_PART, Queued.CONTROL),
+    CHANGE_ANSWER("ChangeAnswer", Sender.LEADER_OR_CANDIDATE, Ranges.LEFT_TO_PART, Queued.CONTROL),
+    DIGEST_QUESTION("DigestQuestion", Sender.LEADER_OR_CANDIDATE, Ranges.LEFT_TO_PART, Queued.CONTROL),
     DIGEST_ANSWER("DigestAnswer", Sender.ANY_PEER, Ranges.LEFT_TO_PART, Queued.CONTROL),
     LEADER_COUNT("LeaderCount", Sender.HOST, Ranges.LEFT_TO_PART, Queued.CONTROL),
     GROUP_NOTICE("GroupNotice", Sender.HOST, Ranges.LEFT_TO_PART, Queued.CONTROL);
@@ -42,7 +42,7 @@ public enum MessageRule {
         UNKNOWN_PEER,
         /** Both fences let the message pass, even from a peer that is barred from leading. */
         ANY_PEER,
-        /** Both fences drop the message unless its sender may lead. */
+        /** Both fences drop the message if its sender may belong to another founding. */
         LEADER_OR_CANDIDATE,
         /** {@code Switchboard} takes the message, and a member drops it. */
         HOST
