@@ -291,7 +291,7 @@
     <field name="warnedIndex" id="9" type="int64" description="the entry of its last warning"/>
     <group name="nodes" id="10" dimensionType="groupSizeEncoding">
       <field name="nodeId" id="11" type="uint16"/>
-      <field name="side" id="13" type="uint16" description="the lowest id among the members that agreed with it"/>
+      <field name="side" id="13" type="int32" description="the lowest id among the members that agreed with it, or -1 if it missed the round"/>
     </group>
     <data name="place" id="12" type="varAsciiEncoding"/>
   </sbe:message>

@@ -7,6 +7,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.function.IntPredicate;
@@ -74,14 +75,16 @@ final class Findings {
         final Map<Integer, Integer> awaited = new TreeMap<>(former == null ? Map.of() : former.sides());
         awaited.keySet().removeIf(node -> !sides.containsKey(node) && !isAwaited.test(node));
         final boolean lacksMembers = !sides.keySet().containsAll(awaited.keySet());
+        final String start = componentsOf(digests.values()) + ": nodes ";
         if (former != null && lacksMembers && groups.size() == 1) {
             verdict = new Verdict(index, verdict.equalIndex(),
                 new Finding(former.index(), former.warnedIndex(), awaited, former.place()));
-        } else if (former != null && lacksMembers && fits(sides, awaited)) {
+        } else if (former != null && lacksMembers && fits(sides, awaited) && former.place().startsWith(start)) {
             onDifference(index, former.index(), awaited, former.place(), nowNs); // or a majority would become a tie
         } else if (groups.size() > 1) {
-            awaited.keySet().forEach(node -> sides.putIfAbsent(node, node));
-            onDifference(index, index, sides, placeOf(digests.values(), groups), nowNs);
+            awaited.keySet().forEach(node -> sides.putIfAbsent(node, Finding.UNKNOWN_SIDE));
+            onDifference(index, index, sides,
+                start + groups.stream().map(List::toString).collect(Collectors.joining(" against ")), nowNs);
         } else {
             final boolean areAllEqual = isComplete && digests.size() == answers.size();
             verdict = new Verdict(index, areAllEqual ? index : verdict.equalIndex(), null);
@@ -94,8 +97,9 @@ final class Findings {
 
     /** Returns whether any two members of a round agree just where they did before. */
     private static boolean fits(Map<Integer, Integer> sides, Map<Integer, Integer> before) {
-        return before.keySet().containsAll(sides.keySet()) && sides.keySet().stream().allMatch(one -> sides.keySet()
-            .stream().allMatch(other -> areOnOneSide(sides, one, other) == areOnOneSide(before, one, other)));
+        final Set<Integer> nodes = sides.keySet();
+        return nodes.stream().allMatch(one -> before.getOrDefault(one, Finding.UNKNOWN_SIDE) != Finding.UNKNOWN_SIDE
+            && nodes.stream().allMatch(other -> areOnOneSide(sides, one, other) == areOnOneSide(before, one, other)));
     }
 
     private static boolean areOnOneSide(Map<Integer, Integer> sides, int one, int other) {
@@ -143,7 +147,8 @@ final class Findings {
         return groups.values();
     }
 
-    private static String placeOf(Collection<Answer> digests, Collection<List<Integer>> groups) {
+    /** Returns the words that name the components which differ, or an empty text if the state has none. */
+    private static String componentsOf(Collection<Answer> digests) {
         final SortedMap<String, Long> first = digests.iterator().next().components();
         final List<String> names = digests.stream().flatMap(answer -> answer.components().keySet().stream())
             .filter(name -> !name.isEmpty() && digests.stream()
@@ -152,8 +157,7 @@ final class Findings {
         final int unnamed = names.size() - MAX_NAMED_COMPONENTS;
         final String components = names.stream().limit(MAX_NAMED_COMPONENTS).collect(Collectors.joining(", "))
             + (unnamed > 0 ? " and " + unnamed + " more" : "");
-        return (names.isEmpty() ? "" : ", in " + components) + ": nodes "
-            + groups.stream().map(List::toString).collect(Collectors.joining(" against "));
+        return names.isEmpty() ? "" : ", in " + components;
     }
 
     /** Says where the states differ, or returns empty if no difference is known. */

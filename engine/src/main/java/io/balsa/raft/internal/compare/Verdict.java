@@ -20,9 +20,10 @@ record Verdict(long index, long equalIndex, @Nullable Finding finding) {
      * @param index the entry after which it was last seen
      * @param warnedIndex the entry of the last warning about it, or 0
      * @param sides the members that must be found equal to rule it out, each with the lowest id among those that agreed
-     *     with it
+     *     with it, or with {@link #UNKNOWN_SIDE} if it missed that round
      * @param place names the components and the groups of members that agree
      */
     record Finding(long index, long warnedIndex, Map<Integer, Integer> sides, String place) {
+        static final int UNKNOWN_SIDE = -1;
     }
 }

@@ -67,7 +67,7 @@ class DigestMessagesTest {
 
     private static Question asking(List<Integer> nodes, String place) {
         final Map<Integer, Integer> sides = new TreeMap<>();
-        nodes.forEach(node -> sides.put(node, nodes.getFirst()));
+        nodes.forEach(node -> sides.put(node, node == 0 ? Finding.UNKNOWN_SIDE : nodes.getLast()));
         return new Question(1, 2, 9, 4, new Verdict(8, 5, new Finding(7, 6, sides, place)));
     }
 

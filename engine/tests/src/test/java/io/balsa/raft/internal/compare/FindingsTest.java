@@ -104,6 +104,24 @@ class FindingsTest {
     }
 
     @Test
+    void anotherComponentIsReportedAtOnceWhileAMemberIsMissing() {
+        assertTrue(warns(A, B, A));
+        assertTrue(warns(A, C));
+        assertFinding("2, in stock: nodes [0] against [1]; no entry is known after which all were equal");
+    }
+
+    @Test
+    void membersThatMissedTheFindingsRoundAreNamedOnceTheyDiffer() {
+        final Answer third = state(Map.of("carts", 3L, "stock", 10L));
+        final Answer fourth = state(Map.of("carts", 4L, "stock", 10L));
+        assertTrue(warns(A, A, A, A, B));
+        assertTrue(warns(A, B));
+        assertTrue(warns(A, B, third, fourth));
+        assertFinding("3, in carts: nodes [0] against [1] against [2] against [3]; no entry is known after which all"
+            + " were equal");
+    }
+
+    @Test
     void theSameFindingIsRepeatedAfterAnHour() {
         assertTrue(warns(A, A, B));
         nowNs = HOUR_NS - 1;
