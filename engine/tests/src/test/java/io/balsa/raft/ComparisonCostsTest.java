@@ -131,7 +131,6 @@ class ComparisonCostsTest {
         assertLinesMatch(List.of(".* nodes \\[" + (3 - id) + "] against \\[3];.*"), group.takeLines());
         assertEquals(taken, group.machine(id).taken);
         assertEquals(group.nodes.agent(3).status().appliedIndex(), group.nodes.agent(id).status().appliedIndex());
-        assertEquals(0, group.nodes.agent(id).status().slowApplies().count());
         final Future<Long> snapshot = group.nodes.agent(id).takeSnapshot();
         group.rest(1);
         assertEquals(Future.State.SUCCESS, snapshot.state());
@@ -142,6 +141,7 @@ class ComparisonCostsTest {
     void oneCallOfOver50MsEndsAMembersRounds(int id) {
         takesMs(id, 51);
         assertLeaves(id, "snapshot\\(\\) held up commands for 51 ms: .*StateMap, or implement stateHash");
+        assertEquals(new RaftStatus.SlowApplies(1, 51), group.nodes.agent(id).status().slowApplies());
     }
 
     @Test
@@ -157,6 +157,7 @@ class ComparisonCostsTest {
             group.round();
         }
         assertEquals(5, group.machine(2).walked);
+        assertEquals(new RaftStatus.SlowApplies(1, 50), group.nodes.agent(2).status().slowApplies());
         assertEquals(List.of(), group.takeLines());
         assertLeaves(2, "snapshot\\(\\) held up commands for 6 ms, and was slow the last time too: .*");
     }

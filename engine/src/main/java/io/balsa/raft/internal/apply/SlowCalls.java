@@ -10,7 +10,8 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Counts the calls of the state machine that keep the loop waiting, and chooses those to warn of. Restores are exempt,
- * since nothing can be applied until they end. A slow call for a digest has a warning of its own, and no successor.
+ * since nothing can be applied until they end. A slow call for a digest counts, but gets no warning here once it has
+ * returned, since {@code OwnDigest} warns if it ends the member's rounds.
  */
 @NullMarked
 public final class SlowCalls {
@@ -56,8 +57,7 @@ public final class SlowCalls {
      */
     void onReturn(boolean seen) {
         final long tookNs = call.endedNs - call.startedNs;
-        if (tookNs > slowNs && (seen || tookNs / UNSEEN <= slowNs) && call.kind != ApplyCall.Kind.RESTORE
-            && call.kind != ApplyCall.Kind.DIGEST) {
+        if (tookNs > slowNs && (seen || tookNs / UNSEEN <= slowNs) && call.kind != ApplyCall.Kind.RESTORE) {
             countSlow(tookNs, seen);
         }
     }
@@ -69,7 +69,7 @@ public final class SlowCalls {
         count++;
         slowestNs = Math.max(slowestNs, tookNs);
         final Slow last = warningToLog;
-        if (seen && (last == null || tookNs > 2 * last.tookNs())) {
+        if (seen && call.kind != ApplyCall.Kind.DIGEST && (last == null || tookNs > 2 * last.tookNs())) {
             warningToLog = new Slow(call.kind, call.index, tookNs, true);
         }
     }
@@ -101,8 +101,7 @@ public final class SlowCalls {
      * toward the duration at once, and toward the number once it is slow.
      */
     public RaftStatus.SlowApplies status() {
-        final boolean counts = loopOwner.isAway() && call.kind != ApplyCall.Kind.RESTORE
-            && call.kind != ApplyCall.Kind.DIGEST;
+        final boolean counts = loopOwner.isAway() && call.kind != ApplyCall.Kind.RESTORE;
         final long soFarNs = counts ? clock.getAsLong() - call.startedNs : 0;
         return new RaftStatus.SlowApplies(count + (soFarNs > slowNs ? 1 : 0), Math.max(slowestNs, soFarNs) / 1_000_000);
     }
