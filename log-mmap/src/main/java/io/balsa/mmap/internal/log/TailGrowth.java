@@ -22,6 +22,10 @@ final class TailGrowth {
     private static final int FACTOR = 4;
     /** The extra room in a borrowed tail for a time entry before the command that it was borrowed for. */
     private static final int SLACK_BYTES = 256;
+    /** The most that the entries of one AppendEntries take beyond their commands, with headers and alignment. */
+    private static final int MAX_BATCH_OVERHEAD = 0xFFFF * Tail.itemLength(Records.ENTRY_OVERHEAD + 1);
+    /** This part of a tail of the maximum size stays free for the records' headers, for no-ops and for truncations. */
+    private static final int HEADER_SHARE = 16;
 
     private final Tail tail;
     private final EntryPlaces places;
@@ -50,9 +54,8 @@ final class TailGrowth {
         this.tail = tail;
         this.places = places;
         this.maxBytes = config.tailBytes();
-        // A record does not wrap, so up to one may be lost at the ring's end; the rest is for the records' headers, for
-        // no-ops and for truncations.
-        this.fullReserve = Tail.itemLength(maxRecordLength(config)) + maxBytes / 16;
+        // A record does not wrap, so up to one may be lost at the ring's end.
+        this.fullReserve = Tail.itemLength(maxRecordLength(config)) + maxBytes / HEADER_SHARE;
         this.memory = memory;
     }
 
@@ -161,13 +164,18 @@ final class TailGrowth {
 
     /**
      * Grows the tail at once, on this thread and regardless of the budget, for a record that has no room. Returns false
-     * if the tail has its maximum size. The new buffer is still charged to {@code share}.
+     * if it is large enough for all that {@code makeFit} can have admitted. The new buffer is still charged to
+     * {@code share}.
+     *
+     * <p>A follower asks only for the bytes of a batch's commands, and the headers of many short entries can exceed the
+     * reserve. The tail then doubles beyond its maximum size, while {@code makeFit} admits no more than before.
      */
     boolean step(long appended) {
-        if (tail.capacity() == maxBytes) {
+        final int capacity = tail.capacity();
+        if (capacity >= maxBytes && capacity - maxBytes + maxBytes / HEADER_SHARE >= MAX_BATCH_OVERHEAD) {
             return false;
         }
-        final ByteBuffer larger = ByteBuffer.allocateDirect(nextBytes());
+        final ByteBuffer larger = ByteBuffer.allocateDirect(capacity < maxBytes ? nextBytes() : 2 * capacity);
         share.add(larger.capacity());
         places.widenTo(EntryPlaces.positionsFor(larger.capacity()));
         tail.growAt(appended, larger);

@@ -28,6 +28,8 @@ import org.agrona.concurrent.UnsafeBuffer;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** The tail grows while the log thread writes from it. */
 class TailGrowthTest {
@@ -77,12 +79,12 @@ class TailGrowthTest {
             try {
                 log.beginBatch();
                 assertThrows(IllegalStateException.class, () -> {
-                    for (int i = 0; i < 100_000; i++) {
+                    for (int i = 0; i < 400_000; i++) {
                         appendUnasked(log, 100 + i % 7);
                     }
                 });
                 count = log.lastIndex();
-                assertTrue(count > 30_000, count + " entries");
+                assertTrue(count > 100_000, count + " entries");
                 requireWhole(log, 1);
                 log.endBatch();
             } finally {
@@ -93,6 +95,49 @@ class TailGrowthTest {
         try (MmapStorage storage = MmapStorage.open(dir, config)) {
             assertEquals(count, storage.log().lastIndex());
             requireWhole(storage.log(), 1);
+        }
+    }
+
+    /** A follower asks once for a whole AppendEntries, and names only the bytes of its commands. */
+    @ParameterizedTest
+    @ValueSource(ints = {256 << 10, 1 << 20, 4 << 20})
+    @Tag("system")
+    void aBatchOfShortEntriesFitsOnceItsCommandsWereAdmitted(int tailBytes) {
+        final Path dir = Form.MAPPED_BATCHES.formatted(temp.resolve("node"));
+        final MmapConfig config = new MmapConfig(16 << 20, tailBytes);
+        final StalledDisk disk = new StalledDisk();
+        final long count;
+        try (MmapStorage storage = Seams.open(dir, config, disk)) {
+            final RaftLog log = storage.log();
+            append(log, 64);
+            Directories.awaitPersisted(log, 1);
+            disk.stall();
+            try {
+                while (log.lastIndex() * 1_024 < tailBytes * 5L / 8) {
+                    appendUnasked(log, 944);
+                }
+                assertEquals(RaftLog.Room.YES, log.roomFor(0));
+                log.beginBatch();
+                for (int i = 0; i < 65_534; i++) {
+                    log.append(1, RaftLog.NO_OP, new UnsafeBuffer(new byte[0]), 0, 0);
+                }
+                log.endBatch();
+                count = log.lastIndex();
+                assertEquals(RaftLog.Room.BUSY, log.roomFor(0), "tailBytes still bounds what is admitted");
+            } finally {
+                disk.goOn();
+            }
+            Directories.awaitPersisted(log, count);
+            append(log, 64);
+            Directories.awaitPersisted(log, count + 1);
+        }
+        try (MmapStorage storage = MmapStorage.open(dir, config)) {
+            final RaftLog log = storage.log();
+            assertEquals(count + 1, log.read(1, log.lastIndex(), (index, term, kind, buffer, offset, length) -> {
+                assertEquals(index > count - 65_534 && index <= count, kind == RaftLog.NO_OP);
+                return true;
+            }));
+            requireWhole(log, count + 1);
         }
     }
 
