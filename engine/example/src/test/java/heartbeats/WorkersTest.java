@@ -62,9 +62,10 @@ class WorkersTest {
         assertTrue(now() - before > OUTAGE_MS, "the time has leapt");
         assertEquals(BOTH, listed());
         beat("ada");
-        lab.sleep(Workers.PERIOD - Workers.TICK / 2);
+        lab.sleep(Workers.PERIOD - ELECTION_MS - Workers.TICK);
+        assertEquals(BOTH, listed(), "the new period lasts");
         beat("ada");
-        lab.sleep(2 * Workers.TICK);
+        lab.sleep(ELECTION_MS + 2 * Workers.TICK);
         assertEquals(Set.of("ada"), listed());
     }
 

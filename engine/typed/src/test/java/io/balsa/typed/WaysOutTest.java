@@ -163,7 +163,7 @@ class WaysOutTest {
     @Test
     void aWrongMajorityOnDiskIsRepairedByAReplayIntoEmptyDatabases() {
         final IntFunction<BalsaNode> withWholeLog = id -> group.member(id, raft -> raft.keepLogBytes(1 << 30));
-        outvoteTheRightMember(withWholeLog);
+        outvoteTheRightMember(Kept.DISK, withWholeLog);
         group.close();
 
         THREE.forEach(id -> group.start(id, withWholeLog.apply(id), RIGHT));
@@ -176,9 +176,22 @@ class WaysOutTest {
         group.assertAgrees(2 * AMOUNT);
     }
 
+    @ParameterizedTest
+    @EnumSource(names = {"SNAPSHOT", "DISK"})
+    void aRescueOfAWrongMemberWithoutItsSnapshotsKeepsAllCommands(Kept kept) throws IOException {
+        outvoteTheRightMember(kept, id -> group.member(id, raft -> raft.keepLogBytes(1 << 30)));
+        group.charge(AMOUNT); // the right member lacks this one
+        group.node(0).takeSnapshot().join();
+        group.close();
+
+        group.deleteSnapshots(0);
+        restore(rescue(group.copy(0), Commit.EMPTY, RIGHT), RIGHT);
+        group.assertAgrees(3 * AMOUNT);
+    }
+
     @Test
     void aWrongMajorityOnDiskLeavesOnlyARescueAfterACompaction() throws IOException {
-        outvoteTheRightMember(id -> group.member(id));
+        outvoteTheRightMember(Kept.DISK, id -> group.member(id));
         group.compact();
         group.close();
 
@@ -190,6 +203,7 @@ class WaysOutTest {
             group.deleteSnapshots(id);
             assertSays(assertThrows(RaftException.class, () -> group.start(id, RIGHT)).getMessage(), "rebuild(true)");
         }
+        assertThrows(RaftException.class, () -> rescue(0, RIGHT), "the log no longer reaches back to entry 1");
 
         restore(rescue(rightDirectory, rightDatabase, RIGHT), RIGHT);
         group.assertAgrees(2 * AMOUNT);
@@ -370,11 +384,12 @@ class WaysOutTest {
     }
 
     /** Charges once before and once after members 0 and 1 get a faulty release, upon which they stop member 2. */
-    private void outvoteTheRightMember(IntFunction<BalsaNode> member) {
-        create(Kept.DISK, THREE);
+    private void outvoteTheRightMember(Kept kept, IntFunction<BalsaNode> member) {
+        create(kept, THREE);
         THREE.forEach(id -> group.start(id, member.apply(id).bootstrap(true), RIGHT));
         group.awaitFounding();
         group.charge(AMOUNT);
+        group.store();
         for (final int id : PAIR) {
             group.start(id, member.apply(id), WRONG);
             group.assertAgrees(AMOUNT); // it has replayed no charge
