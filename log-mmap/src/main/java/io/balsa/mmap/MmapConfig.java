@@ -13,7 +13,8 @@ import org.jspecify.annotations.NullMarked;
  * @param segmentBytes the size of each preallocated file: 256 KiB to 1 GiB, a power of two. An entry is at most an
  *                     eighth of it
  * @param tailBytes    memory for entries not yet durable and for the newest durable ones: 256 KiB to 1 GiB, a power of
- *                     two. An entry is at most an eighth of it. The log takes 1 MiB at first, and more under load
+ *                     two. An entry is at most an eighth of it. The log takes 1 MiB at first, and more under load. A
+ *                     follower may exceed a small value for a message with thousands of short entries
  * @param snapshotPace how fast snapshots are written beside the log
  * @param writer       how entries reach the files
  * @param documentPerEntry whether each entry stays a Chronicle document of its own, for programs that tail that layout.

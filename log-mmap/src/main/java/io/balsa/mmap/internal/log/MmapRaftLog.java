@@ -370,7 +370,7 @@ public final class MmapRaftLog implements RaftLog, MemoryBudget.Borrower {
             published = appended;
             progress.setAppended(appended);
             runner.wake();
-            if (appended - Math.max(durable, urgent) > tail.capacity() / FILLING_SHARE) {
+            if (appended - Math.max(durable, urgent) > growth.usableBytes() / FILLING_SHARE) {
                 urgent = appended;
             }
         }

@@ -12,8 +12,8 @@ import io.balsa.raft.spi.MemoryBudget;
 import org.agrona.BitUtil;
 
 /**
- * Enlarges the {@link Tail} step by step up to {@link MmapConfig#tailBytes}. On a host it
- * {@linkplain MemoryBudget borrows} the memory, and gives it back. Belongs to the loop thread. The parameters
+ * Enlarges the {@link Tail} step by step up to {@link MmapConfig#tailBytes}, and beyond it only in {@link #step}. On a
+ * host it {@linkplain MemoryBudget borrows} the memory, and gives it back. Belongs to the loop thread. The parameters
  * {@code appended} and {@code durable} are the tail positions up to which items exist and are forced.
  */
 final class TailGrowth {
@@ -97,6 +97,11 @@ final class TailGrowth {
             }
         }
         return tail.capacity() < maxBytes || appended + needed + fullReserve - durable <= maxBytes;
+    }
+
+    /** Returns the part of the tail that {@link #makeFit} counts on. */
+    int usableBytes() {
+        return Math.min(tail.capacity(), maxBytes);
     }
 
     /** Returns whether the tail is long enough for {@code needed} bytes now. */

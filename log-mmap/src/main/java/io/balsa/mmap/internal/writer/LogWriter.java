@@ -434,7 +434,7 @@ public final class LogWriter implements Runnable {
             return;
         }
         final int next = journal.segment() + 1;
-        // The reserve is for what must always fit. Everything else was refused by roomFor.
+        // The reserve is for what must always fit, and for the headers of a follower's batch.
         if (!preparer.claim(next) && end <= SegmentSpace.hardEnd(segmentBytes)) {
             return;
         }
