@@ -8,6 +8,8 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import java.io.IOException;
 import java.net.URI;
 import java.nio.file.Path;
+import java.time.Duration;
+import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -17,6 +19,7 @@ import java.util.stream.IntStream;
 
 import io.balsa.harness.Poll;
 import io.balsa.raft.Outcome;
+import io.balsa.raft.RaftEvent;
 import io.balsa.raft.spi.StateMachine;
 import io.balsa.raft.testkit.Browser;
 import io.balsa.raft.testkit.FreePorts;
@@ -106,6 +109,18 @@ class PageTest {
         browser.screenshot(Path.of("target/screenshots/no-leader.png"));
         nodes.removeFirst().close();
         await("#verdict", "No member answers");
+    }
+
+    @Test
+    void anElectionShowsItsLengthHoweverShort() {
+        final Watched node = Watched.alone(dir, MACHINE, true);
+        nodes.add(node);
+        final History history = node.ready().monitor().history();
+        history.onEvent(new RaftEvent.LeaderChanged(1, 0, 7, Duration.ofNanos(400_000)), Instant.now());
+        history.onEvent(new RaftEvent.LeaderChanged(2, 1, 8, Duration.ofMillis(250)), Instant.now());
+
+        browser.open(URI.create(node.http().url()));
+        await("#elections", "term 8, elected 250.ms after the loss[^]*term 7, elected less than 1 ms after the loss");
     }
 
     @Test

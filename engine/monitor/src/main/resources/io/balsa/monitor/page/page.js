@@ -173,6 +173,7 @@ function showElections(best) {
   const span = (tone, startMs, endMs, title) => element(`span.${tone}`,
     {title, style: {left: percent(share(startMs - fromMs)), width: percent(share(endMs - startMs))}},
     share(endMs - startMs) > 0.2 && title);
+  const gap = wholeMs => wholeMs > 0 ? nanos(1e6 * wholeMs) : 'less than 1 ms';
   const ids = new Set([...best.members.map(member => member.id), ...terms.map(term => term.leader)]);
   fill($('#timeline'), [...ids].flatMap(id => [
     element('small', {}, `Node ${id}`),
@@ -182,8 +183,7 @@ function showElections(best) {
   ]), element('small.ends', {}, element('span', {}, clock(fromMs)), element('span', {}, 'now')));
   fill($('#elections'), orElse(terms.map((term, i) => logLine(term.atMs,
     element('p', {}, `Node ${term.leader} leads term ${term.term}`,
-      i > 0 && term.leaderlessMs > 0 && element('span.muted', {},
-        `, elected ${nanos(1e6 * term.leaderlessMs)} after the loss was noticed`))))
+      i > 0 && element('span.muted', {}, `, elected ${gap(term.leaderlessMs)} after the loss was noticed`))))
     .reverse(), 'No leader has been elected yet.'));
 }
 
