@@ -55,6 +55,7 @@ class WokenLoopTest {
         try (RelayedPair pair = new RelayedPair(directory, isSealed)) {
             Poll.await("a woken loop only reads", () -> {
                 converse(pair);
+                awaitReport(pair);
                 send(pair, 0, Transport.APPEND);
                 pair.nowNs += PAUSE_NS;
                 pair.relay.replies = 0;
@@ -110,6 +111,7 @@ class WokenLoopTest {
         try (RelayedPair pair = new RelayedPair(directory, false)) {
             Poll.await("a short turn reads the old datagram", () -> {
                 converseAfterAGap(pair);
+                awaitReport(pair);
                 final Relay.Delivery sound = pair.relay.delivery;
                 pair.relay.delivery = (socket, datagrams, to) -> sound.send(socket,
                     datagrams.stream().map(WokenLoopTest::oneTermEarlier).toList(), to);
@@ -168,6 +170,12 @@ class WokenLoopTest {
         member.doWork();
         pair.relay.turn();
         return member.poll((buffer, offset, length) -> {}, Integer.MAX_VALUE);
+    }
+
+    /** An unreported answer of member 1 would be due for repair after a pause, which rightly takes a full turn. */
+    private static void awaitReport(RelayedPair pair) {
+        Group.turnUntil("the last answer is reported",
+            () -> pair.nodes.getLast().undeliveredBytes(0, Transport.CONTROL) == 0, pair::turn);
     }
 
     private static void converseAfterAGap(RelayedPair pair) {
