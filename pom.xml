@@ -4,7 +4,7 @@
   <modelVersion>4.0.0</modelVersion>
   <groupId>io.balsa</groupId>
   <artifactId>balsa</artifactId>
-  <version>1.7.0</version>
+  <version>2.0.0</version>
   <packaging>pom</packaging>
   <name>Balsa</name>
   <description>A low-latency Raft engine that a Java service embeds.</description>

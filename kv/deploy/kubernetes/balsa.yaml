@@ -87,7 +87,7 @@ spec:
             matchLabels: {app.kubernetes.io/name: balsa}
       containers:
         - name: balsa
-          image: balsa:1.7.0 # built from the Dockerfile beside this file
+          image: balsa:2.0.0 # built from the Dockerfile beside this file
           command: [/opt/balsa/bin/balsa, node]
           env:
             - name: BALSA_NODE_CONFIG
