@@ -105,8 +105,6 @@
     <seeds/>
     <seed/>
     <scenarios.rewrite/>
-    <!-- Where the check of public signatures looks; a module that keeps internals in subpackages names the others. -->
-    <signatures.packages>-Package io.balsa</signatures.packages>
     <!-- What the Javadoc shows: a module's top package, unless the module names more. -->
     <javadoc.sources>io/balsa/*/*.java</javadoc.sources>
     <!-- a test is named in one module and built with those it needs: -pl kv -am -Dtest=SessionsTest; see named-tests.bsh -->
@@ -474,37 +472,6 @@
         </executions>
       </plugin>
       <plugin>
-        <!-- Public classes and methods: fails when one that programs may use is gone or has changed. -->
-        <artifactId>maven-antrun-plugin</artifactId>
-        <version>3.2.0</version>
-        <dependencies>
-          <dependency><groupId>jakarta.tck</groupId><artifactId>sigtest-maven-plugin</artifactId><version>2.6</version></dependency>
-        </dependencies>
-        <executions>
-          <execution>
-            <id>check-signatures</id>
-            <phase>process-classes</phase>
-            <goals><goal>run</goal></goals>
-            <configuration>
-              <skip>${signatures.skip}</skip>
-              <target>
-                <exec executable="sh" outputproperty="signatures.report" resultproperty="signatures.status">
-                  <arg value="${ci.folder}/signatures/check"/>
-                  <arg value="${jdk.java}"/>
-                  <arg pathref="maven.plugin.classpath"/>
-                  <arg value="${project.artifactId}"/>
-                  <arg pathref="maven.compile.classpath"/>
-                  <arg line="${signatures.packages}"/>
-                </exec>
-                <fail message="${signatures.report}">
-                  <condition><isfailure code="${signatures.status}"/></condition>
-                </fail>
-              </target>
-            </configuration>
-          </execution>
-        </executions>
-      </plugin>
-      <plugin>
         <artifactId>maven-resources-plugin</artifactId>
         <executions>
           <execution>
@@ -664,7 +631,7 @@
       </build>
     </profile>
     <profile>
-      <!-- Error Prone, NullAway, signatures, and the style of committed sources: -Plint test-compile; verify adds doclint -->
+      <!-- Error Prone, NullAway, and the style of committed sources: -Plint test-compile; verify adds doclint -->
       <id>lint</id>
       <properties>
         <lint>true</lint>

@@ -13,7 +13,6 @@
   <properties>
     <module.name>io.balsa.raft</module.name>
     <sbe.schema>src/main/sbe/raft.xml</sbe.schema>
-    <signatures.packages>-PackageWithoutSubpackages io.balsa.raft -Package io.balsa.raft.core -Package io.balsa.raft.spi</signatures.packages>
     <javadoc.sources>io/balsa/raft/*.java,io/balsa/raft/spi/*.java,io/balsa/raft/core/Role.java</javadoc.sources>
   </properties>
 

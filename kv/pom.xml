@@ -16,7 +16,6 @@
     <test.forks>2</test.forks>
     <!-- The longest tests are in the packages store and server. They begin first, so that no fork ends alone. -->
     <surefire.runOrder>reversealphabetical</surefire.runOrder>
-    <signatures.packages>-PackageWithoutSubpackages io.balsa.kv</signatures.packages>
     <!-- Only the optimising compiler uses the processor's SHA instructions; without it a password takes seconds. The
          directives keep it away from all other code, where it would take a third of the tests' CPU time. -->
     <test.digests.compiler>-XX:+UnlockDiagnosticVMOptions -XX:CompilerDirectivesFile=src/test/compilers.json -XX:-DisplayVMOutput</test.digests.compiler>

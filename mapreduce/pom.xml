@@ -12,7 +12,6 @@
   <description>MapReduce with a replicated coordinator, and the program mr.</description>
   <properties>
     <module.name>io.balsa.mapreduce</module.name>
-    <signatures.packages>-PackageWithoutSubpackages io.balsa.mapreduce -Package io.balsa.mapreduce.samples -Package io.balsa.mapreduce.spark -Package io.balsa.mapreduce.wire -Package io.balsa.mapreduce.task</signatures.packages>
     <main.class>io.balsa.mapreduce.cli.Main</main.class>
     <sbe.schema>src/main/sbe/mapreduce.xml</sbe.schema>
     <!-- some test classes compute and some wait for time-outs: beside each other, but not on the same virtual threads -->

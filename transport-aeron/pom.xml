@@ -12,7 +12,6 @@
   <description>The messages between Raft members over UDP, with Aeron.</description>
   <properties>
     <module.name>io.balsa.aeron</module.name>
-    <signatures.packages>-PackageWithoutSubpackages io.balsa.aeron</signatures.packages>
     <!-- the optimising compiler is what makes a round trip free of garbage -->
     <test.compiler/>
   </properties>

@@ -13,8 +13,6 @@
   <description>What the servers and command lines of balsa and mr share to administer a group. No API: any part may change.</description>
   <properties>
     <module.name>io.balsa.admin</module.name>
-    <!-- no API -->
-    <signatures.skip>true</signatures.skip>
   </properties>
 
   <dependencies>

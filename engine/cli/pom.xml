@@ -13,8 +13,6 @@
   <description>What the programs balsa and mr share: options, commands and reports. No API: any part may change.</description>
   <properties>
     <module.name>io.balsa.cli</module.name>
-    <!-- no API -->
-    <signatures.skip>true</signatures.skip>
   </properties>
 
   <dependencies>

@@ -18,7 +18,6 @@
     <!-- RedeployTest shows that a closed application is unloaded even with all of Chronicle's assertions on. -->
     <test.assertions>-ea</test.assertions>
     <sbe.schema>src/main/sbe/client.xml</sbe.schema>
-    <signatures.packages>-PackageWithoutSubpackages io.balsa.client</signatures.packages>
   </properties>
 
   <dependencies>

@@ -32,6 +32,7 @@
       <plugin>
         <!-- Adapts the pages to the archive, which has its own layout and no sources. -->
         <artifactId>maven-antrun-plugin</artifactId>
+        <version>3.2.0</version>
         <executions>
           <execution>
             <id>manual</id>

@@ -14,8 +14,6 @@
   <properties>
     <!-- the name of the module that it replaces, so that "requires" fits both -->
     <module.name>io.balsa.aeron</module.name>
-    <!-- The classes are those of transport-aeron, whose build checks them. -->
-    <signatures.skip>true</signatures.skip>
     <!-- the Aeron of the application in ShadedJarIT -->
     <own.aeron.version>1.47.0</own.aeron.version>
     <own.aeron.folder>${project.build.directory}/aeron-${own.aeron.version}</own.aeron.folder>

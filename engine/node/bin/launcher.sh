@@ -170,7 +170,7 @@ build() {
         ;;
     esac
     maven -q -B -f "$root/pom.xml" -pl "$module" -am package -Dmaven.test.skip=true \
-      -Dsignatures.skip=true "$@" >"$log" 2>&1 || {
+      "$@" >"$log" 2>&1 || {
       grep '^\[ERROR\]' "$log" | head -n 5 >&2 || :
       fail "the build failed; the whole log is $log"
     }

@@ -87,7 +87,7 @@ class MixedVersionsIT {
     private int sequence;
 
     private static String lastRelease() throws IOException {
-        return Files.readString(Path.of("../.ci/signatures/newest")).strip();
+        return Files.readString(Path.of("../.ci/last-release")).strip();
     }
 
     private void buildTheFormerVersion(String commit) throws IOException, InterruptedException {

@@ -67,7 +67,7 @@ class LastReleaseIT {
     }
 
     private void buildTheLastRelease() throws IOException, InterruptedException {
-        final String commit = Files.readString(Path.of("../../.ci/signatures/newest")).strip();
+        final String commit = Files.readString(Path.of("../../.ci/last-release")).strip();
         final Path built = Path.of(System.getProperty("balsa.versions", "target"), commit).toAbsolutePath();
         final Exit build = Launch.of("../../.ci/formats/build-version", commit, built).variable("JAVA_HOME", Jvm.HOME)
             .variable("JDK_JAVA_OPTIONS", System.getProperty("outer.trust", "")).run();
