@@ -4,10 +4,10 @@ import java.util.ArrayList;
 import java.util.List;
 
 import io.balsa.mapreduce.Job;
-import io.balsa.mapreduce.JobSpec;
 import io.balsa.mapreduce.data.StoredPlan;
 import io.balsa.mapreduce.data.Tasks;
 import io.balsa.mapreduce.data.input.InputPlan;
+import io.balsa.mapreduce.internal.JobSpec;
 import io.balsa.mapreduce.task.MapInput;
 import io.balsa.mapreduce.task.MapTask;
 import io.balsa.mapreduce.task.Split;

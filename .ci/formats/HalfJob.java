@@ -6,7 +6,7 @@ import java.util.List;
 import java.util.Map;
 
 import io.balsa.mapreduce.Job;
-import io.balsa.mapreduce.JobSpec;
+import io.balsa.mapreduce.internal.JobSpec;
 import io.balsa.mapreduce.samples.WordCount;
 import io.balsa.mapreduce.task.MapResult;
 import io.balsa.mapreduce.task.Split;

@@ -2,8 +2,8 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 
-import io.balsa.mapreduce.JobSpec;
 import io.balsa.mapreduce.data.Tasks;
+import io.balsa.mapreduce.internal.JobSpec;
 import io.balsa.mapreduce.task.MapResult;
 import io.balsa.mapreduce.task.MapTask;
 import io.balsa.mapreduce.task.Split;

@@ -14,9 +14,9 @@ import java.util.stream.Stream;
 
 import io.balsa.mapreduce.Counters;
 import io.balsa.mapreduce.InputFormat;
-import io.balsa.mapreduce.JobSpec;
 import io.balsa.mapreduce.coordinator.Coordinator;
 import io.balsa.mapreduce.coordinator.CoordinatorNode;
+import io.balsa.mapreduce.internal.JobSpec;
 import io.balsa.mapreduce.task.OutputFile;
 import io.balsa.mapreduce.task.Run;
 import io.balsa.mapreduce.task.Split;

@@ -24,7 +24,7 @@ import io.balsa.kv.store.KvSnapshot;
 import io.balsa.kv.store.KvStateMachine;
 import io.balsa.kv.store.MalformedStateException;
 import io.balsa.kv.store.Sessions;
-import io.balsa.mmap.SnapshotCopy;
+import io.balsa.mmap.shared.tools.SnapshotCopy;
 import io.balsa.node.BackupFile;
 import io.balsa.node.Rescue;
 import io.balsa.node.Restore;

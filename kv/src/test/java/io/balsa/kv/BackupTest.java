@@ -34,7 +34,7 @@ import io.balsa.kv.server.RespSocket;
 import io.balsa.kv.store.Commands;
 import io.balsa.mmap.MmapConfig;
 import io.balsa.mmap.MmapStorage;
-import io.balsa.mmap.SnapshotCopy;
+import io.balsa.mmap.shared.tools.SnapshotCopy;
 import io.balsa.node.Rescue;
 import io.balsa.raft.spi.LogCorruptException;
 import io.balsa.raft.spi.RaftException;

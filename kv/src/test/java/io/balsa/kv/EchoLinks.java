@@ -13,7 +13,7 @@ import java.util.Optional;
 import io.balsa.aeron.ClientKey;
 import io.balsa.aeron.ClientKeys;
 import io.balsa.aeron.Endpoint;
-import io.balsa.aeron.RequestLink;
+import io.balsa.aeron.shared.RequestLink;
 
 /**
  * Opens a client port and a cluster's link that both echo, and prints their addresses. It then reads those of another

@@ -42,7 +42,7 @@ import io.balsa.harness.Poll;
 import io.balsa.kv.server.RespSocket;
 import io.balsa.mmap.LogDump;
 import io.balsa.mmap.MmapStorage;
-import io.balsa.node.ExitStatus;
+import io.balsa.node.shared.ExitStatus;
 import io.balsa.raft.ChangeOutcome;
 import io.balsa.raft.Outcome;
 import io.balsa.raft.RaftNode;

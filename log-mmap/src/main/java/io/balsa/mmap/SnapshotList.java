@@ -15,6 +15,7 @@ import io.balsa.mmap.internal.disk.RealDisk;
 import io.balsa.mmap.internal.snapshot.SnapshotDirectory;
 import io.balsa.mmap.internal.snapshot.SnapshotFormat.Summary;
 import io.balsa.mmap.internal.snapshot.SnapshotReader;
+import io.balsa.mmap.shared.tools.MembershipText;
 import io.balsa.raft.shared.FileFailures;
 import io.balsa.raft.spi.LogCorruptException;
 import io.balsa.raft.spi.Membership;

@@ -2,7 +2,7 @@ package io.balsa.mmap;
 
 import static com.tngtech.archunit.base.DescribedPredicate.not;
 import static com.tngtech.archunit.core.domain.JavaClass.Predicates.belongToAnyOf;
-import static com.tngtech.archunit.core.domain.JavaClass.Predicates.resideInAPackage;
+import static com.tngtech.archunit.core.domain.JavaClass.Predicates.resideInAnyPackage;
 import static com.tngtech.archunit.lang.syntax.ArchRuleDefinition.classes;
 import static com.tngtech.archunit.lang.syntax.ArchRuleDefinition.noClasses;
 
@@ -22,6 +22,7 @@ import org.junit.jupiter.api.Test;
 @Tag("slow")
 class ArchitectureTest {
     private static final String API = "io.balsa.mmap";
+    private static final String TOOLS = API + ".shared.tools";
     /** From the bottom up: what other modules share, {@code Pace}, the generated codecs, and the internal layers. */
     private static final List<String> LAYERS = Stream.of("shared", "snapshot", "record", "internal", "internal.disk",
         "internal.snapshot", "internal.segment", "internal.tail", "internal.directory", "internal.recovery",
@@ -31,8 +32,8 @@ class ArchitectureTest {
 
     @Test
     void everyPackageHasItsPlace() {
-        classes().that().resideOutsideOfPackage(API).should().resideInAnyPackage(LAYERS.toArray(String[]::new))
-            .check(MODULE);
+        classes().that().resideOutsideOfPackages(API, TOOLS).should()
+            .resideInAnyPackage(LAYERS.toArray(String[]::new)).check(MODULE);
     }
 
     @Test
@@ -46,8 +47,8 @@ class ArchitectureTest {
     @Test
     void theLayersKnowOnlyTheSettingsOfTheApi() {
         final DescribedPredicate<JavaClass> settings = belongToAnyOf(MmapConfig.class, SnapshotPace.class);
-        noClasses().that().resideOutsideOfPackage(API).should()
-            .dependOnClassesThat(resideInAPackage(API).and(not(settings))).check(MODULE);
+        noClasses().that().resideOutsideOfPackages(API, TOOLS).should()
+            .dependOnClassesThat(resideInAnyPackage(API, TOOLS).and(not(settings))).check(MODULE);
         noClasses().that(settings).should().dependOnClassesThat().resideInAPackage(API + ".internal..").check(MODULE);
     }
 

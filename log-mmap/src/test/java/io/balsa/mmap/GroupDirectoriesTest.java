@@ -21,6 +21,7 @@ import io.balsa.mmap.internal.directory.DirectoryLock;
 import io.balsa.mmap.internal.directory.StoreMarker;
 import io.balsa.mmap.internal.disk.Disk;
 import io.balsa.mmap.shared.DataFolder;
+import io.balsa.mmap.shared.tools.GroupDirectories;
 import io.balsa.raft.spi.GroupId;
 import io.balsa.raft.spi.RaftException;
 import io.balsa.raft.spi.Storage;

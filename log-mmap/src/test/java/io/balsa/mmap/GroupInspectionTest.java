@@ -14,6 +14,7 @@ import java.util.Set;
 import io.balsa.mmap.internal.disk.Disk;
 import io.balsa.mmap.shared.DataFolder;
 import io.balsa.mmap.shared.GroupFolder;
+import io.balsa.mmap.shared.tools.GroupDirectories;
 import io.balsa.raft.spi.GroupId;
 import io.balsa.raft.spi.Storage;
 import org.junit.jupiter.api.BeforeEach;

@@ -22,6 +22,8 @@ import java.util.zip.CRC32C;
 import io.balsa.mmap.Directories.Place;
 import io.balsa.mmap.internal.segment.Records;
 import io.balsa.mmap.record.RecordHeaderDecoder;
+import io.balsa.mmap.shared.tools.MembershipText;
+import io.balsa.mmap.shared.tools.SnapshotCopy;
 import io.balsa.raft.spi.Levels;
 import io.balsa.raft.spi.LogCorruptException;
 import io.balsa.raft.spi.Membership;

@@ -20,6 +20,7 @@ import io.balsa.harness.Launch;
 import io.balsa.mmap.internal.directory.VoteFile;
 import io.balsa.mmap.internal.disk.Disk;
 import io.balsa.mmap.internal.disk.RealDisk;
+import io.balsa.mmap.shared.tools.DirectoryCopy;
 import io.balsa.raft.spi.LogCorruptException;
 import io.balsa.raft.spi.RaftException;
 import io.balsa.raft.spi.Storage.Standing;

@@ -13,6 +13,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 
 import io.balsa.mmap.internal.disk.Disk;
+import io.balsa.mmap.shared.tools.SnapshotCopy;
 import io.balsa.raft.spi.SnapshotStore.Snapshot;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;

@@ -13,8 +13,12 @@ import java.util.OptionalLong;
 import java.util.TreeMap;
 import java.util.concurrent.TimeUnit;
 
-import io.balsa.mapreduce.JobSpec.JobClasses;
 import io.balsa.mapreduce.code.HeldJars;
+import io.balsa.mapreduce.internal.HadoopSettings;
+import io.balsa.mapreduce.internal.JobCode;
+import io.balsa.mapreduce.internal.JobSpec;
+import io.balsa.mapreduce.internal.JobSpec.JobClasses;
+import io.balsa.mapreduce.internal.Locations;
 import io.balsa.raft.spi.Causes;
 
 /**

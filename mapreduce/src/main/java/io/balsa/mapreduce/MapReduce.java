@@ -10,6 +10,7 @@ import io.balsa.mapreduce.data.MemoryRun;
 import io.balsa.mapreduce.data.SequentialRun;
 import io.balsa.mapreduce.data.Tasks;
 import io.balsa.mapreduce.data.Warnings;
+import io.balsa.mapreduce.internal.JobSpec;
 import io.balsa.mapreduce.wire.Ended;
 import io.balsa.mapreduce.wire.JobStatus;
 import io.balsa.mapreduce.worker.Capacity;

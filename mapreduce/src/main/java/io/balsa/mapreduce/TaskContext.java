@@ -3,6 +3,8 @@ package io.balsa.mapreduce;
 import java.nio.file.Path;
 import java.util.concurrent.Callable;
 
+import io.balsa.mapreduce.internal.JobSpec;
+
 /** What a running task offers to the code of a job. For the thread that runs the task. */
 public interface TaskContext {
     /** Returns the setting that the job was given under this name, or {@code otherwise}. */

@@ -15,7 +15,7 @@ import io.balsa.harness.Jvm;
 import io.balsa.harness.Poll;
 import io.balsa.mapreduce.cli.Main;
 import io.balsa.mapreduce.coordinator.Coordinator;
-import io.balsa.node.ExitStatus;
+import io.balsa.node.shared.ExitStatus;
 import io.balsa.raft.testkit.FreePorts;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;

@@ -21,6 +21,7 @@ import java.util.stream.Stream;
 import io.balsa.harness.Launch;
 import io.balsa.mapreduce.data.input.InputFiles;
 import io.balsa.mapreduce.data.input.Splits;
+import io.balsa.mapreduce.internal.JobSpec;
 import io.balsa.mapreduce.samples.LabWordCount;
 import io.balsa.mapreduce.samples.WordCount;
 import io.balsa.mapreduce.task.Split;

@@ -1,6 +1,9 @@
 package io.balsa.mapreduce;
 
+import static com.tngtech.archunit.core.domain.JavaClass.Predicates.belongToAnyOf;
 import static com.tngtech.archunit.library.dependencies.SlicesRuleDefinition.slices;
+
+import java.util.function.Predicate;
 
 import com.tngtech.archunit.core.domain.JavaClass;
 import com.tngtech.archunit.core.domain.JavaClasses;
@@ -18,16 +21,17 @@ class PackagesTest {
     private static final JavaClasses MODULE = new ClassFileImporter()
         .withImportOption(ImportOption.Predefined.DO_NOT_INCLUDE_TESTS)
         .importPackages("io.balsa.mapreduce");
+    private static final Predicate<JavaClass> FACADES = belongToAnyOf(MapReduce.class, Job.class, JobDefinition.class);
 
     /**
-     * Callers know two types by packages to which they do not belong: {@link MapReduce} needs all that its package is
-     * needed by, so it counts as a package of its own, and {@link SkippedRecord}, a part of {@link JobResult}, counts
-     * as one of the callers' package.
+     * Callers know some types by packages to which they do not belong. {@link MapReduce}, {@link Job} and
+     * {@link JobDefinition} need packages that need theirs, so each counts as a package of its own.
+     * {@link SkippedRecord}, a part of {@link JobResult}, counts as one of the callers' package.
      */
     private static final SliceAssignment PACKAGES = new SliceAssignment() {
         @Override
         public SliceIdentifier getIdentifierOf(JavaClass type) {
-            return SliceIdentifier.of(type.isEquivalentTo(MapReduce.class) ? type.getName()
+            return SliceIdentifier.of(FACADES.test(type) ? type.getName()
                 : type.isEquivalentTo(SkippedRecord.class) ? MapReduce.class.getPackageName() : type.getPackageName());
         }
 

@@ -13,10 +13,11 @@ import java.util.Set;
 import java.util.function.Consumer;
 import java.util.regex.Pattern;
 
-import io.balsa.aeron.ClientGrant.Right;
 import io.balsa.aeron.internal.ClientSecret;
 import io.balsa.aeron.internal.KeyFile;
 import io.balsa.aeron.internal.link.KeyWatch;
+import io.balsa.aeron.shared.ClientGrant;
+import io.balsa.aeron.shared.ClientGrant.Right;
 import org.jspecify.annotations.NullMarked;
 import org.jspecify.annotations.Nullable;
 
@@ -24,8 +25,9 @@ import org.jspecify.annotations.Nullable;
  * Lists the keys that a client port accepts, at most 64, and what each allows. Immutable; no message and no
  * {@link #toString()} shows a secret.
  *
- * <p>A line has a name, a {@link ClientKey}, its {@link Right rights}, and optionally the prefix of the groups in which
- * they hold. {@code #} begins a comment. A list without keys admits no client.
+ * <p>A line has a name, a {@link ClientKey}, its rights, and optionally the prefix of the groups in which
+ * they hold. The rights are {@code query}, {@code submit}, {@code admin}, {@code backup} and {@code feed}. {@code #}
+ * begins a comment. A list without keys admits no client.
  *
  * <pre>
  * trader    KEY   query,submit   orders-
@@ -72,8 +74,12 @@ public final class ClientKeys {
         return grants;
     }
 
-    /** Returns a watch that starts with these keys and reloads their file, if any. Warnings go to {@code operator}. */
-    KeyWatch watch(Consumer<String> operator) {
+    /**
+     * Returns a watch that starts with these keys and reloads their file, if any. Warnings go to {@code operator}.
+     *
+     * @hidden
+     */
+    public KeyWatch watch(Consumer<String> operator) {
         return new KeyWatch(grants, file, path -> read(path).grants, operator);
     }
 

@@ -1,7 +1,8 @@
 /**
  * Carries Raft frames over Aeron UDP, with an embedded media driver and without a thread of its own.
  *
- * <p>This package has the API. The other classes named here are below {@code io.balsa.aeron.internal}.
+ * <p>This package has the API. The other classes named here are below {@code io.balsa.aeron.internal}, or in
+ * {@code io.balsa.aeron.shared}.
  *
  * <pre>
  *  node A, loop thread                                                      node B, loop thread
@@ -87,7 +88,7 @@
  * each socket and the driver seals whole datagrams, Aeron's own included, so the driver reads only what a holder of the
  * key has sent. A dropped datagram is a lost one to Aeron. {@code internal.seal} has the gates and their handshake.
  *
- * <p><b>Clients.</b> A {@link io.balsa.aeron.RequestLink} carries requests outside Raft, on its own driver and thread.
+ * <p><b>Clients.</b> A {@code RequestLink} carries requests outside Raft, on its own driver and thread.
  * As a client port it has one subscription for each {@link io.balsa.aeron.ClientKey}, whose stream id is derived from
  * the key. The gate drops a datagram whose stream is another key's, so the subscription tells who asks.
  *
@@ -95,7 +96,7 @@
  * happens at a leader. A socket for each peer would avoid that, at a system call for each in every turn.
  *
  * <h2>A newer Aeron</h2>
- * {@link io.balsa.aeron.LibraryVersions} admits one minor release, since Balsa builds on parts of
+ * {@code LibraryVersions} admits one minor release, since Balsa builds on parts of
  * {@code io.aeron.driver} that change between them:
  * <table class="striped">
  * <caption>Parts of Aeron's driver that Balsa builds on</caption>

@@ -19,6 +19,9 @@ import io.balsa.aeron.internal.seal.Gate;
 import io.balsa.aeron.internal.seal.Gates;
 import io.balsa.aeron.internal.seal.PortName;
 import io.balsa.aeron.internal.seal.SealedRuns;
+import io.balsa.aeron.shared.ClientGrant;
+import io.balsa.aeron.shared.ClientHandler;
+import io.balsa.aeron.shared.RequestHandler;
 import io.balsa.raft.spi.GuardedLogger;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -28,6 +31,7 @@ import org.junit.jupiter.api.Test;
 class ArchitectureTest {
     private static final String API = "io.balsa.aeron";
     private static final String INTERNAL = API + ".internal";
+    private static final String SHARED = API + ".shared";
     private static final String SEAL = INTERNAL + ".seal";
     /** From the bottom up. */
     private static final List<String> LAYERS = Stream.of("", ".seal", ".address", ".buffer", ".flow", ".driver",
@@ -37,8 +41,8 @@ class ArchitectureTest {
 
     @Test
     void everyPackageHasItsPlace() {
-        classes().that().resideOutsideOfPackage(API).should().resideInAnyPackage(LAYERS.toArray(String[]::new))
-            .check(MODULE);
+        classes().that().resideOutsideOfPackages(API, SHARED).should()
+            .resideInAnyPackage(LAYERS.toArray(String[]::new)).check(MODULE);
     }
 
     @Test
@@ -59,8 +63,8 @@ class ArchitectureTest {
     void theLayersKnowOnlyValuesAndHandlersOfTheApi() {
         final DescribedPredicate<JavaClass> values = belongToAnyOf(AeronConfig.class, Endpoint.class, Profile.class,
             ClusterKey.class, SealStatus.class, ClientGrant.class, ClientHandler.class, RequestHandler.class);
-        noClasses().that().resideOutsideOfPackage(API).should()
-            .dependOnClassesThat(resideInAPackage(API).and(not(values))).check(MODULE);
+        noClasses().that().resideOutsideOfPackages(API, SHARED).should()
+            .dependOnClassesThat(resideInAnyPackage(API, SHARED).and(not(values))).check(MODULE);
         noClasses().that(values).should().dependOnClassesThat().resideInAPackage(INTERNAL + ".*").check(MODULE);
     }
 

@@ -17,6 +17,7 @@ import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.LinkedBlockingQueue;
 
+import io.balsa.aeron.shared.RequestLink;
 import io.balsa.harness.Child;
 import io.balsa.harness.Exit;
 import io.balsa.harness.Jvm;

@@ -27,6 +27,8 @@ import io.aeron.driver.DefaultUnicastFlowControlSupplier;
 import io.aeron.driver.MediaDriver;
 import io.balsa.aeron.internal.flow.Bottleneck.Shape;
 import io.balsa.aeron.internal.peer.SilentPort;
+import io.balsa.aeron.shared.RequestHandler;
+import io.balsa.aeron.shared.RequestLink;
 import io.balsa.harness.OwnThread;
 import io.balsa.harness.Poll;
 import io.balsa.raft.spi.Transport;

@@ -21,10 +21,11 @@ import java.util.Set;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 
-import io.balsa.aeron.ClientGrant.Right;
 import io.balsa.aeron.internal.ClientSecret;
 import io.balsa.aeron.internal.KeyFile;
 import io.balsa.aeron.internal.link.KeyWatch;
+import io.balsa.aeron.shared.ClientGrant;
+import io.balsa.aeron.shared.ClientGrant.Right;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.function.Executable;
 import org.junit.jupiter.api.io.TempDir;

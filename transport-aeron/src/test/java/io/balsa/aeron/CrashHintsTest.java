@@ -9,6 +9,7 @@ import java.nio.file.Path;
 import java.util.concurrent.CompletableFuture;
 
 import io.aeron.protocol.RttMeasurementFlyweight;
+import io.balsa.aeron.shared.RequestLink;
 import io.balsa.harness.Poll;
 import io.balsa.raft.spi.Transport;
 import org.junit.jupiter.api.Tag;

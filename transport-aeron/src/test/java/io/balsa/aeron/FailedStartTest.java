@@ -18,6 +18,7 @@ import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Consumer;
 
 import io.balsa.aeron.internal.driver.EmbeddedAeron.Tuning;
+import io.balsa.aeron.shared.RequestLink;
 import io.balsa.harness.Jvm;
 import io.balsa.harness.Launch;
 import io.balsa.raft.spi.TransportException;

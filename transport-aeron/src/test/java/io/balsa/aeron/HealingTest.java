@@ -30,6 +30,7 @@ import io.aeron.driver.media.PortManager;
 import io.aeron.driver.media.UdpChannel;
 import io.balsa.aeron.internal.Endpoints;
 import io.balsa.aeron.internal.buffer.BufferPlan;
+import io.balsa.aeron.shared.RequestLink;
 import io.balsa.harness.Poll;
 import io.balsa.raft.spi.Transport;
 import org.junit.jupiter.api.AfterEach;

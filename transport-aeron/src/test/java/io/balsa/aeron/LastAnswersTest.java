@@ -11,6 +11,10 @@ import java.util.concurrent.CopyOnWriteArrayList;
 
 import io.balsa.aeron.internal.link.LinkLimits;
 import io.balsa.aeron.internal.link.LinkRole;
+import io.balsa.aeron.shared.ClientGrant;
+import io.balsa.aeron.shared.ClientHandler;
+import io.balsa.aeron.shared.RequestHandler;
+import io.balsa.aeron.shared.RequestLink;
 import io.balsa.harness.Poll;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;

@@ -28,6 +28,8 @@ import io.balsa.aeron.internal.address.AddressLookup;
 import io.balsa.aeron.internal.buffer.BufferPlan;
 import io.balsa.aeron.internal.buffer.ProfileSizes;
 import io.balsa.aeron.internal.driver.EmbeddedAeron;
+import io.balsa.aeron.shared.RequestHandler;
+import io.balsa.aeron.shared.RequestLink;
 import io.balsa.harness.Jvm;
 import io.balsa.harness.Launch;
 import io.balsa.harness.Poll;

@@ -8,6 +8,8 @@ import io.balsa.aeron.internal.TransportThreads;
 import io.balsa.aeron.internal.driver.EmbeddedAeron;
 import io.balsa.aeron.internal.link.LinkLimits;
 import io.balsa.aeron.internal.link.LinkRole;
+import io.balsa.aeron.shared.RequestHandler;
+import io.balsa.aeron.shared.RequestLink;
 
 /** Opens the two ends of each kind of link that may cross hosts. */
 enum LinkKind {

@@ -11,6 +11,7 @@ import java.nio.file.Path;
 import java.util.Optional;
 import java.util.stream.Stream;
 
+import io.balsa.aeron.shared.RequestLink;
 import io.balsa.harness.Child;
 import io.balsa.harness.Jvm;
 

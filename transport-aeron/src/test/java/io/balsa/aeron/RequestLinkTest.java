@@ -30,6 +30,8 @@ import java.util.concurrent.TimeoutException;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.stream.Stream;
 
+import io.balsa.aeron.shared.RequestHandler;
+import io.balsa.aeron.shared.RequestLink;
 import io.balsa.harness.Poll;
 import io.balsa.raft.spi.TransportException;
 import io.balsa.raft.testkit.FreePorts;

@@ -25,6 +25,8 @@ import io.aeron.Aeron;
 import io.aeron.driver.MediaDriver;
 import io.balsa.aeron.internal.Timeouts;
 import io.balsa.aeron.internal.flow.Bottleneck;
+import io.balsa.aeron.shared.RequestHandler;
+import io.balsa.aeron.shared.RequestLink;
 import io.balsa.harness.OwnThread;
 import io.balsa.harness.Poll;
 import org.junit.jupiter.api.AfterEach;

@@ -22,6 +22,7 @@ import io.balsa.aeron.internal.buffer.SocketBuffers;
 import io.balsa.aeron.internal.seal.Envelopes;
 import io.balsa.aeron.internal.seal.Gates;
 import io.balsa.aeron.internal.seal.PortName;
+import io.balsa.aeron.shared.RequestLink;
 import io.balsa.harness.Poll;
 import io.balsa.raft.spi.Transport;
 import org.agrona.concurrent.UnsafeBuffer;

@@ -4,6 +4,7 @@ import java.util.HexFormat;
 import java.util.List;
 
 import io.balsa.aeron.internal.link.LinkFrame;
+import io.balsa.aeron.shared.RequestLink;
 import org.agrona.concurrent.UnsafeBuffer;
 
 /**

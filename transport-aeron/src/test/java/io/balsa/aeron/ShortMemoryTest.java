@@ -20,6 +20,7 @@ import io.balsa.aeron.internal.buffer.ScarceSpace;
 import io.balsa.aeron.internal.buffer.Space;
 import io.balsa.aeron.internal.link.LinkLimits;
 import io.balsa.aeron.internal.link.LinkRole;
+import io.balsa.aeron.shared.RequestLink;
 import io.balsa.harness.Launch;
 import io.balsa.harness.Poll;
 import io.balsa.raft.spi.TransportException;

@@ -14,6 +14,7 @@ import java.util.stream.Stream;
 import io.balsa.aeron.internal.Endpoints;
 import io.balsa.aeron.internal.link.LinkAssembly;
 import io.balsa.aeron.internal.link.LinkFrame;
+import io.balsa.aeron.shared.RequestLink;
 import io.balsa.raft.testkit.MemoryDir;
 import io.balsa.raft.testkit.fuzz.Allocation;
 import io.balsa.raft.testkit.fuzz.Fuzzer;

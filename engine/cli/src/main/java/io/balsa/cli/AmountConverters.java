@@ -3,7 +3,7 @@ package io.balsa.cli;
 import java.time.Duration;
 import java.util.function.Function;
 
-import io.balsa.node.Amounts;
+import io.balsa.node.shared.Amounts;
 import picocli.CommandLine.ITypeConverter;
 import picocli.CommandLine.TypeConversionException;
 

@@ -13,8 +13,8 @@ import java.util.Arrays;
 import java.util.Set;
 import java.util.function.Function;
 
-import io.balsa.mmap.SnapshotCopy;
-import io.balsa.node.ExitStatus;
+import io.balsa.mmap.shared.tools.SnapshotCopy;
+import io.balsa.node.shared.ExitStatus;
 import io.balsa.raft.shared.FileFailures;
 import io.balsa.raft.spi.Causes;
 import io.balsa.raft.spi.LogCorruptException;

@@ -6,7 +6,7 @@ import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.util.Locale;
 
-import io.balsa.node.ExitStatus;
+import io.balsa.node.shared.ExitStatus;
 import io.balsa.raft.shared.ThreadGuard;
 
 /**

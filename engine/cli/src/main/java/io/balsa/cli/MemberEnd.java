@@ -8,7 +8,7 @@ import java.util.function.Consumer;
 import java.util.function.Supplier;
 import java.util.logging.Logger;
 
-import io.balsa.node.ExitStatus;
+import io.balsa.node.shared.ExitStatus;
 
 /**
  * Closes a member when its process ends, and lets a failure decide the exit status. The status of a signal stands for a

@@ -2,7 +2,7 @@ package io.balsa.cli;
 
 import java.util.Locale;
 
-import io.balsa.node.ShutdownLogging;
+import io.balsa.node.shared.ShutdownLogging;
 
 /** Sets the JVM's properties for a program. */
 public final class ProcessDefaults {

@@ -10,7 +10,7 @@ import java.util.stream.Stream;
 import io.balsa.admin.Json;
 import io.balsa.admin.NodeStatus;
 import io.balsa.admin.StatusAnswer;
-import io.balsa.node.ExitStatus;
+import io.balsa.node.shared.ExitStatus;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 

@@ -1,6 +1,6 @@
 package io.balsa.cli;
 
-import io.balsa.node.ExitStatus;
+import io.balsa.node.shared.ExitStatus;
 
 /** The command line asks for something that cannot be: {@link ExitStatus#USAGE}. */
 public final class UsageException extends RuntimeException {

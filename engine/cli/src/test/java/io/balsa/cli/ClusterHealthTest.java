@@ -12,7 +12,7 @@ import java.util.stream.Stream;
 import io.balsa.admin.DirectoryNotices;
 import io.balsa.admin.NodeStatus;
 import io.balsa.admin.StatusAnswer;
-import io.balsa.node.ExitStatus;
+import io.balsa.node.shared.ExitStatus;
 import org.junit.jupiter.api.Assertions;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.parallel.ResourceLock;

@@ -19,7 +19,7 @@ import java.util.concurrent.TimeUnit;
 import io.balsa.aeron.AeronConfig;
 import io.balsa.aeron.ClientKey;
 import io.balsa.aeron.Endpoint;
-import io.balsa.aeron.RequestLink;
+import io.balsa.aeron.shared.RequestLink;
 import io.balsa.client.internal.caller.AgentCall;
 import io.balsa.client.internal.caller.ClientLink;
 import io.balsa.client.internal.caller.ClientRunner;

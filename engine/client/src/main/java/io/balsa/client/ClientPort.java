@@ -19,7 +19,7 @@ import java.util.function.Function;
 import io.balsa.aeron.AeronConfig;
 import io.balsa.aeron.ClientKeys;
 import io.balsa.aeron.Endpoint;
-import io.balsa.aeron.RequestLink;
+import io.balsa.aeron.shared.RequestLink;
 import io.balsa.client.internal.admin.AdminHandler;
 import io.balsa.client.internal.admin.AdministeredMember;
 import io.balsa.client.internal.port.CommandHandler;

@@ -7,6 +7,7 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
 
+import io.balsa.monitor.shared.StoreUsage;
 import io.balsa.raft.RaftEvent;
 import io.balsa.raft.RaftStatus;
 import io.balsa.raft.core.Role;

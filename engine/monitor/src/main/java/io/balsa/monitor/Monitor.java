@@ -23,6 +23,9 @@ import java.util.concurrent.locks.ReentrantLock;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
 
+import io.balsa.monitor.shared.JobProgress;
+import io.balsa.monitor.shared.StoreUsage;
+import io.balsa.monitor.shared.WorkerLoad;
 import io.balsa.raft.PortMetrics;
 import io.balsa.raft.RaftListener;
 import io.balsa.raft.RaftMetrics;

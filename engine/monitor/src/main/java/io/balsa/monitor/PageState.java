@@ -4,6 +4,9 @@ import java.util.List;
 import java.util.Optional;
 
 import com.google.gson.Gson;
+import io.balsa.monitor.shared.JobProgress;
+import io.balsa.monitor.shared.StoreUsage;
+import io.balsa.monitor.shared.WorkerLoad;
 import io.balsa.raft.RaftMetrics;
 import io.balsa.raft.RaftStatus;
 import io.balsa.raft.core.Role;

@@ -6,6 +6,7 @@ import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
 
+import io.balsa.monitor.shared.StoreUsage;
 import io.balsa.raft.RaftEvent;
 import io.balsa.raft.RaftStatus;
 import io.balsa.raft.core.Role;

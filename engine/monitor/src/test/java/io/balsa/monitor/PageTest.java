@@ -18,6 +18,9 @@ import java.util.concurrent.atomic.AtomicReference;
 import java.util.stream.IntStream;
 
 import io.balsa.harness.Poll;
+import io.balsa.monitor.shared.JobProgress;
+import io.balsa.monitor.shared.StoreUsage;
+import io.balsa.monitor.shared.WorkerLoad;
 import io.balsa.raft.Outcome;
 import io.balsa.raft.RaftEvent;
 import io.balsa.raft.spi.StateMachine;

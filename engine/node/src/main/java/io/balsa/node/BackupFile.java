@@ -17,9 +17,9 @@ import java.util.concurrent.TimeoutException;
 import java.util.function.Supplier;
 
 import io.balsa.mmap.MmapStorage;
-import io.balsa.mmap.SnapshotCopy;
 import io.balsa.mmap.SnapshotList;
 import io.balsa.mmap.shared.OwnerOnly;
+import io.balsa.mmap.shared.tools.SnapshotCopy;
 import io.balsa.raft.OpenSnapshot;
 import io.balsa.raft.RaftNode;
 import io.balsa.raft.RaftStatus;

@@ -19,7 +19,7 @@ import io.balsa.aeron.AeronConfig;
 import io.balsa.aeron.AeronTransport;
 import io.balsa.aeron.ClusterKey;
 import io.balsa.aeron.Endpoint;
-import io.balsa.aeron.LibraryVersions;
+import io.balsa.aeron.shared.LibraryVersions;
 import io.balsa.mmap.MmapConfig;
 import io.balsa.mmap.MmapStorage;
 import io.balsa.raft.EntryId;

@@ -8,8 +8,8 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Supplier;
 
-import io.balsa.mmap.GroupDirectories;
 import io.balsa.mmap.shared.GroupFolder;
+import io.balsa.mmap.shared.tools.GroupDirectories;
 import io.balsa.raft.RaftHost;
 import io.balsa.raft.spi.GroupId;
 import io.balsa.raft.spi.Threads;

@@ -13,12 +13,12 @@ import java.util.concurrent.Future;
 import java.util.concurrent.FutureTask;
 import java.util.concurrent.atomic.AtomicBoolean;
 
-import io.balsa.mmap.DirectoryCopy;
 import io.balsa.mmap.MmapConfig;
 import io.balsa.mmap.MmapStorage;
 import io.balsa.mmap.SnapshotPace;
 import io.balsa.mmap.shared.DataFolder;
 import io.balsa.mmap.shared.OwnerOnly;
+import io.balsa.mmap.shared.tools.DirectoryCopy;
 import io.balsa.raft.EntryId;
 import io.balsa.raft.RaftAgent;
 import io.balsa.raft.RaftConfig;

@@ -15,8 +15,8 @@ import java.util.stream.Collectors;
 
 import io.balsa.mmap.MmapConfig;
 import io.balsa.mmap.MmapStorage;
-import io.balsa.mmap.SnapshotCopy;
 import io.balsa.mmap.SnapshotPace;
+import io.balsa.mmap.shared.tools.SnapshotCopy;
 import io.balsa.raft.shared.FileFailures;
 import io.balsa.raft.shared.SystemPaths;
 import io.balsa.raft.spi.Durability;

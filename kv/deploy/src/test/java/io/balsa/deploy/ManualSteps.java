@@ -8,7 +8,7 @@ import java.util.List;
 import java.util.stream.Stream;
 
 import io.balsa.harness.Launch;
-import io.balsa.node.ExitStatus;
+import io.balsa.node.shared.ExitStatus;
 
 /**
  * Runs the command blocks of a section of the archive's {@code deployment.md} in bash. {@code kubectl exec} reaches the

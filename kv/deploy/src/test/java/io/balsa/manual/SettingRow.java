@@ -18,7 +18,7 @@ import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
-import io.balsa.node.Amounts;
+import io.balsa.node.shared.Amounts;
 
 /**
  * Reads one row of a table of settings.

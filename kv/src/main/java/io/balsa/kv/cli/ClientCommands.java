@@ -9,7 +9,7 @@ import java.util.Optional;
 
 import io.balsa.cli.UsageException;
 import io.balsa.kv.KvClient;
-import io.balsa.node.ExitStatus;
+import io.balsa.node.shared.ExitStatus;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;

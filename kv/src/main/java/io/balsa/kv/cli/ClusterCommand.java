@@ -16,7 +16,7 @@ import java.util.concurrent.TimeUnit;
 
 import io.balsa.cli.ClusterKeyOptions;
 import io.balsa.cli.DataDirectory;
-import io.balsa.node.ExitStatus;
+import io.balsa.node.shared.ExitStatus;
 import io.balsa.raft.shared.SystemPaths;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;

@@ -11,7 +11,7 @@ import io.balsa.cli.UsageException;
 import io.balsa.kv.Credentials;
 import io.balsa.kv.RedisImport;
 import io.balsa.kv.store.User;
-import io.balsa.node.ExitStatus;
+import io.balsa.node.shared.ExitStatus;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;

@@ -10,7 +10,7 @@ import io.balsa.cli.ParentCommand;
 import io.balsa.mmap.LogDump;
 import io.balsa.mmap.LogStats;
 import io.balsa.mmap.LogVerify;
-import io.balsa.node.ExitStatus;
+import io.balsa.node.shared.ExitStatus;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;

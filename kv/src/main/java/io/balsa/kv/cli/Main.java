@@ -20,7 +20,7 @@ import io.balsa.cli.VerbatimCommandLine;
 import io.balsa.cli.remote.GroupCommand;
 import io.balsa.client.AdminException;
 import io.balsa.kv.KvException;
-import io.balsa.node.ExitStatus;
+import io.balsa.node.shared.ExitStatus;
 import io.balsa.raft.spi.LogCorruptException;
 import io.balsa.raft.spi.RaftException;
 import picocli.CommandLine;

@@ -8,7 +8,7 @@ import java.io.OutputStream;
 import java.io.PrintStream;
 import java.nio.charset.StandardCharsets;
 
-import io.balsa.node.ExitStatus;
+import io.balsa.node.shared.ExitStatus;
 
 /** Writes to standard output, and remembers the last write error, which {@link PrintStream} would swallow. */
 final class Stdout extends OutputStream {

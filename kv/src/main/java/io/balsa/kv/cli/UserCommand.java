@@ -7,7 +7,7 @@ import java.util.concurrent.Callable;
 
 import io.balsa.cli.ParentCommand;
 import io.balsa.cli.UsageException;
-import io.balsa.node.ExitStatus;
+import io.balsa.node.shared.ExitStatus;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;

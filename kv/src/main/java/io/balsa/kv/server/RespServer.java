@@ -61,7 +61,7 @@ import io.balsa.kv.store.KvStateMachine;
 import io.balsa.kv.store.Users;
 import io.balsa.monitor.Access;
 import io.balsa.monitor.MetricSink;
-import io.balsa.monitor.StoreUsage;
+import io.balsa.monitor.shared.StoreUsage;
 import io.balsa.raft.shared.FileFailures;
 import io.balsa.raft.shared.ThreadGuard;
 import io.balsa.raft.spi.Causes;

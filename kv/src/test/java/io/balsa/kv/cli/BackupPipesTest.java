@@ -18,7 +18,7 @@ import java.util.zip.GZIPInputStream;
 
 import io.balsa.cli.BackupPipes;
 import io.balsa.harness.Launch;
-import io.balsa.node.ExitStatus;
+import io.balsa.node.shared.ExitStatus;
 import io.balsa.raft.spi.RaftException;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;

@@ -11,7 +11,7 @@ import java.util.TreeMap;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
-import io.balsa.node.ExitStatus;
+import io.balsa.node.shared.ExitStatus;
 import org.junit.jupiter.api.Test;
 
 /** The table of exit statuses in docs/command-line.md, the help and the code say the same. */

@@ -23,7 +23,7 @@ import io.balsa.aeron.ClientKeys;
 import io.balsa.client.ClientPort;
 import io.balsa.harness.Poll;
 import io.balsa.node.BalsaNode;
-import io.balsa.node.ExitStatus;
+import io.balsa.node.shared.ExitStatus;
 import io.balsa.raft.RaftNode;
 import io.balsa.raft.testkit.FreePorts;
 import io.balsa.raft.testkit.Registers;

@@ -12,7 +12,7 @@ import io.balsa.cli.LastResort;
 import io.balsa.harness.FullHeap;
 import io.balsa.harness.Jvm;
 import io.balsa.harness.Launch;
-import io.balsa.node.ExitStatus;
+import io.balsa.node.shared.ExitStatus;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 

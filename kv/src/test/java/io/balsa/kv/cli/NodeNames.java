@@ -5,7 +5,7 @@ import java.util.ArrayList;
 import java.util.List;
 
 import io.balsa.aeron.ClusterKey;
-import io.balsa.node.ExitStatus;
+import io.balsa.node.shared.ExitStatus;
 
 /**
  * Lists the settings, variables and exit statuses of a node. {@code .ci/formats} compiles this class against commit

@@ -17,7 +17,7 @@ import java.util.zip.GZIPInputStream;
 
 import io.balsa.harness.Jvm;
 import io.balsa.harness.PathOptions;
-import io.balsa.node.ExitStatus;
+import io.balsa.node.shared.ExitStatus;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;

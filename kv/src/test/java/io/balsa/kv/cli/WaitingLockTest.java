@@ -19,7 +19,7 @@ import io.balsa.harness.Child;
 import io.balsa.harness.Jvm;
 import io.balsa.harness.Poll;
 import io.balsa.mmap.MmapStorage;
-import io.balsa.node.ExitStatus;
+import io.balsa.node.shared.ExitStatus;
 import io.balsa.raft.testkit.FreePorts;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;

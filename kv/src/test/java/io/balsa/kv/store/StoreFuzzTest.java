@@ -24,7 +24,7 @@ import io.balsa.kv.data.Limits;
 import io.balsa.kv.wire.AsUserEncoder;
 import io.balsa.kv.wire.MessageHeaderEncoder;
 import io.balsa.kv.wire.OpCode;
-import io.balsa.mmap.SnapshotCopy;
+import io.balsa.mmap.shared.tools.SnapshotCopy;
 import io.balsa.raft.spi.LogCorruptException;
 import io.balsa.raft.spi.SnapshotStore.Snapshot;
 import io.balsa.raft.spi.StateMachine;

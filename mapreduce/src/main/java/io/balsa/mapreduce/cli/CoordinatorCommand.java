@@ -18,7 +18,7 @@ import io.balsa.admin.Newcomer;
 import io.balsa.admin.OptionNames;
 import io.balsa.aeron.ClusterKey;
 import io.balsa.aeron.Endpoint;
-import io.balsa.aeron.RequestLink;
+import io.balsa.aeron.shared.RequestLink;
 import io.balsa.cli.Admission;
 import io.balsa.cli.ClusterKeyOptions;
 import io.balsa.cli.ClusterWait;

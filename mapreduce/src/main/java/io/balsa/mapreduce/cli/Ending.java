@@ -5,7 +5,7 @@ import java.util.Locale;
 import io.balsa.mapreduce.Counters;
 import io.balsa.mapreduce.wire.JobId;
 import io.balsa.mapreduce.wire.JobStatus;
-import io.balsa.node.ExitStatus;
+import io.balsa.node.shared.ExitStatus;
 
 /** What is said when a job has ended, and the exit status that goes with it. */
 final class Ending {

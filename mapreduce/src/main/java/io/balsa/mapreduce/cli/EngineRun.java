@@ -6,15 +6,15 @@ import java.util.ServiceLoader;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Collectors;
 
-import io.balsa.mapreduce.Engine;
 import io.balsa.mapreduce.JobFailedException;
 import io.balsa.mapreduce.JobResult;
-import io.balsa.mapreduce.JobSpec;
-import io.balsa.mapreduce.Locations;
 import io.balsa.mapreduce.data.EarlierResults;
 import io.balsa.mapreduce.data.OutputFolder;
+import io.balsa.mapreduce.internal.Engine;
+import io.balsa.mapreduce.internal.JobSpec;
+import io.balsa.mapreduce.internal.Locations;
 import io.balsa.mapreduce.task.TaskFailed;
-import io.balsa.node.ExitStatus;
+import io.balsa.node.shared.ExitStatus;
 import io.balsa.raft.spi.RaftException;
 
 /** A job on another engine than this program's own. */

@@ -7,8 +7,8 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 
-import io.balsa.mapreduce.Engine;
-import io.balsa.mapreduce.Locations;
+import io.balsa.mapreduce.internal.Engine;
+import io.balsa.mapreduce.internal.Locations;
 import io.balsa.raft.spi.Causes;
 import io.balsa.raft.spi.RaftException;
 

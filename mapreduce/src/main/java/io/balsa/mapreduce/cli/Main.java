@@ -17,7 +17,7 @@ import io.balsa.cli.VerbatimCommandLine;
 import io.balsa.mapreduce.InvalidJobException;
 import io.balsa.mapreduce.wire.CoordinatorUnavailable;
 import io.balsa.mapreduce.worker.Carriers;
-import io.balsa.node.ExitStatus;
+import io.balsa.node.shared.ExitStatus;
 import io.balsa.raft.shared.ThreadGuard;
 import io.balsa.raft.spi.RaftException;
 import picocli.CommandLine;

@@ -12,9 +12,9 @@ import java.util.function.Consumer;
 
 import com.sun.management.OperatingSystemMXBean;
 import io.balsa.aeron.ClusterKey;
-import io.balsa.aeron.RequestLink;
-import io.balsa.mapreduce.JobSpec;
+import io.balsa.aeron.shared.RequestLink;
 import io.balsa.mapreduce.coordinator.Coordinator;
+import io.balsa.mapreduce.internal.JobSpec;
 import io.balsa.mapreduce.wire.Ended;
 import io.balsa.mapreduce.wire.JobClient;
 import io.balsa.mapreduce.wire.JobId;

@@ -4,14 +4,14 @@ import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.concurrent.Callable;
 
-import io.balsa.mapreduce.Engine;
-import io.balsa.mapreduce.JobSpec;
 import io.balsa.mapreduce.TaskThreads;
 import io.balsa.mapreduce.code.HeldJars;
 import io.balsa.mapreduce.data.Tasks;
+import io.balsa.mapreduce.internal.Engine;
+import io.balsa.mapreduce.internal.JobSpec;
 import io.balsa.mapreduce.worker.Capacity;
 import io.balsa.mapreduce.worker.LocalRun;
-import io.balsa.node.ExitStatus;
+import io.balsa.node.shared.ExitStatus;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;

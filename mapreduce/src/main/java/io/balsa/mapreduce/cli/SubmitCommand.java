@@ -3,13 +3,13 @@ package io.balsa.mapreduce.cli;
 import java.time.Duration;
 import java.util.concurrent.Callable;
 
-import io.balsa.mapreduce.JobSpec;
 import io.balsa.mapreduce.code.HeldJars;
+import io.balsa.mapreduce.internal.JobSpec;
 import io.balsa.mapreduce.wire.JobClient;
 import io.balsa.mapreduce.wire.JobId;
 import io.balsa.mapreduce.wire.RemoteCoordination;
 import io.balsa.mapreduce.worker.Capacity;
-import io.balsa.node.ExitStatus;
+import io.balsa.node.shared.ExitStatus;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;

@@ -10,7 +10,7 @@ import io.balsa.mapreduce.wire.RemoteCoordination;
 import io.balsa.mapreduce.worker.Capacity;
 import io.balsa.mapreduce.worker.CpuPermits;
 import io.balsa.mapreduce.worker.Worker;
-import io.balsa.node.ExitStatus;
+import io.balsa.node.shared.ExitStatus;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Model.CommandSpec;

@@ -21,8 +21,8 @@ import java.util.function.Function;
 
 import io.balsa.aeron.AeronConfig;
 import io.balsa.aeron.ClusterKey;
-import io.balsa.aeron.RequestHandler;
-import io.balsa.aeron.RequestLink;
+import io.balsa.aeron.shared.RequestHandler;
+import io.balsa.aeron.shared.RequestLink;
 import io.balsa.mapreduce.data.JobFolder;
 import io.balsa.mapreduce.task.CounterLimit;
 import io.balsa.mapreduce.wire.Answer;

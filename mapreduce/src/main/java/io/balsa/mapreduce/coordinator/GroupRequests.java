@@ -13,7 +13,7 @@ import io.balsa.admin.Json;
 import io.balsa.admin.LeaderHandler;
 import io.balsa.admin.LeaderHandler.Verdict;
 import io.balsa.admin.NodeStatus;
-import io.balsa.aeron.RequestHandler;
+import io.balsa.aeron.shared.RequestHandler;
 import io.balsa.mapreduce.wire.Answer;
 import io.balsa.mapreduce.wire.AnswerCodec;
 import io.balsa.mapreduce.wire.GroupMessages;

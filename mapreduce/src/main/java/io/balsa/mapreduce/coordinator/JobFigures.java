@@ -10,9 +10,9 @@ import io.balsa.mapreduce.wire.Ended;
 import io.balsa.mapreduce.wire.JobId;
 import io.balsa.mapreduce.wire.JobStatus;
 import io.balsa.mapreduce.wire.WorkerStatus;
-import io.balsa.monitor.JobProgress;
 import io.balsa.monitor.MetricSink;
-import io.balsa.monitor.WorkerLoad;
+import io.balsa.monitor.shared.JobProgress;
+import io.balsa.monitor.shared.WorkerLoad;
 
 /** Describes a coordinator's jobs and workers for its page and its metrics. Any thread. */
 record JobFigures(Supplier<List<JobStatus>> jobs, Supplier<Optional<List<WorkerStatus>>> workers) {

@@ -3,8 +3,8 @@ package io.balsa.mapreduce.coordinator;
 import java.util.function.BiConsumer;
 import java.util.function.Consumer;
 
-import io.balsa.aeron.RequestHandler;
-import io.balsa.aeron.RequestLink;
+import io.balsa.aeron.shared.RequestHandler;
+import io.balsa.aeron.shared.RequestLink;
 import io.balsa.mapreduce.wire.Answer;
 import io.balsa.mapreduce.wire.AnswerCodec;
 import io.balsa.mapreduce.wire.Request;

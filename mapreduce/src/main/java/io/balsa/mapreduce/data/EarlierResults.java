@@ -5,9 +5,9 @@ import java.util.List;
 import java.util.regex.Pattern;
 
 import io.balsa.mapreduce.InvalidJobException;
-import io.balsa.mapreduce.JobSpec;
 import io.balsa.mapreduce.data.input.InputPlan;
 import io.balsa.mapreduce.data.scope.Reason;
+import io.balsa.mapreduce.internal.JobSpec;
 import io.balsa.mapreduce.task.JobFiles;
 
 /** Finds results in an output folder that a new job would leave in place, and that readers would take for its own. */

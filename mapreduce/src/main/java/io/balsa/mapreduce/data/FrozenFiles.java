@@ -7,10 +7,10 @@ import java.util.Map;
 import java.util.TreeMap;
 
 import io.balsa.mapreduce.InvalidJobException;
-import io.balsa.mapreduce.JobSpec;
 import io.balsa.mapreduce.code.Copies;
 import io.balsa.mapreduce.code.HeldJars;
 import io.balsa.mapreduce.code.ReadOnlyCopies;
+import io.balsa.mapreduce.internal.JobSpec;
 import io.balsa.mapreduce.streaming.SideFiles;
 import io.balsa.mapreduce.task.JobFiles;
 import io.balsa.raft.spi.Causes;

@@ -8,9 +8,9 @@ import java.nio.file.LinkOption;
 import java.nio.file.Path;
 import java.util.stream.Stream;
 
-import io.balsa.mapreduce.JobSpec;
 import io.balsa.mapreduce.data.input.InputFiles;
 import io.balsa.mapreduce.data.input.InputPlan;
+import io.balsa.mapreduce.internal.JobSpec;
 import io.balsa.mapreduce.task.JobFiles;
 import io.balsa.raft.spi.Causes;
 import io.balsa.raft.spi.GuardedLogger;

@@ -9,8 +9,8 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.locks.ReentrantLock;
 
 import io.balsa.mapreduce.InvalidJobException;
-import io.balsa.mapreduce.JobCode;
-import io.balsa.mapreduce.JobSpec;
+import io.balsa.mapreduce.internal.JobCode;
+import io.balsa.mapreduce.internal.JobSpec;
 import io.balsa.raft.shared.ThreadGuard;
 import org.agrona.LangUtil;
 

@@ -12,8 +12,8 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.stream.Stream;
 
-import io.balsa.mapreduce.JobSpec;
 import io.balsa.mapreduce.data.scope.Reason;
+import io.balsa.mapreduce.internal.JobSpec;
 import io.balsa.mapreduce.task.JobFiles;
 import io.balsa.raft.spi.Trees;
 

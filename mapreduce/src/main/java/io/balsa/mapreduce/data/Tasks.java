@@ -1,13 +1,13 @@
 package io.balsa.mapreduce.data;
 
 import io.balsa.mapreduce.InvalidJobException;
-import io.balsa.mapreduce.JobCode;
-import io.balsa.mapreduce.JobSpec;
 import io.balsa.mapreduce.code.ContextLoader;
 import io.balsa.mapreduce.code.HeldJars;
 import io.balsa.mapreduce.data.input.InputFiles;
 import io.balsa.mapreduce.data.map.MapRun;
 import io.balsa.mapreduce.data.reduce.ReduceRun;
+import io.balsa.mapreduce.internal.JobCode;
+import io.balsa.mapreduce.internal.JobSpec;
 import io.balsa.mapreduce.streaming.Commands;
 import io.balsa.mapreduce.task.MapResult;
 import io.balsa.mapreduce.task.MapTask;

@@ -2,8 +2,8 @@ package io.balsa.mapreduce.samples;
 
 import java.util.function.Consumer;
 
-import io.balsa.mapreduce.JobSpec;
 import io.balsa.mapreduce.TaskContext;
+import io.balsa.mapreduce.internal.JobSpec;
 
 /**
  * Finds words: the longest runs of letters, each letter with its combining marks, such as accents and the vowel signs

@@ -24,10 +24,10 @@ import java.util.zip.ZipInputStream;
 import java.util.zip.ZipOutputStream;
 
 import io.balsa.mapreduce.InvalidJobException;
-import io.balsa.mapreduce.JobSpec;
-import io.balsa.mapreduce.Locations;
 import io.balsa.mapreduce.code.Copies;
 import io.balsa.mapreduce.code.ReadOnlyCopies;
+import io.balsa.mapreduce.internal.JobSpec;
+import io.balsa.mapreduce.internal.Locations;
 import io.balsa.mapreduce.streaming.SideFiles;
 import io.balsa.raft.spi.Causes;
 import io.balsa.raft.spi.Trees;

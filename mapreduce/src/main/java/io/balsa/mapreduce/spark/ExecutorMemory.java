@@ -4,7 +4,7 @@ import java.util.Optional;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
-import io.balsa.mapreduce.JobSpec;
+import io.balsa.mapreduce.internal.JobSpec;
 import io.balsa.mapreduce.worker.Capacity;
 import org.apache.spark.SparkConf;
 

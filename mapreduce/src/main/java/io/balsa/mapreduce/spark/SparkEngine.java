@@ -5,11 +5,11 @@ import java.nio.file.Path;
 import java.util.Map;
 import java.util.Optional;
 
-import io.balsa.mapreduce.Engine;
 import io.balsa.mapreduce.InvalidJobException;
 import io.balsa.mapreduce.JobFailedException;
 import io.balsa.mapreduce.JobResult;
-import io.balsa.mapreduce.JobSpec;
+import io.balsa.mapreduce.internal.Engine;
+import io.balsa.mapreduce.internal.JobSpec;
 import io.balsa.raft.spi.Causes;
 import org.apache.spark.SparkConf;
 import org.apache.spark.api.java.JavaSparkContext;

@@ -6,8 +6,8 @@ import io.balsa.mapreduce.InvalidJobException;
 import io.balsa.mapreduce.Job;
 import io.balsa.mapreduce.JobFailedException;
 import io.balsa.mapreduce.JobResult;
-import io.balsa.mapreduce.JobSpec;
 import io.balsa.mapreduce.data.Warnings;
+import io.balsa.mapreduce.internal.JobSpec;
 import org.apache.spark.api.java.JavaSparkContext;
 
 /**

@@ -7,9 +7,9 @@ import java.util.Iterator;
 import java.util.List;
 import java.util.Map;
 
-import io.balsa.mapreduce.JobSpec;
 import io.balsa.mapreduce.data.Tasks;
 import io.balsa.mapreduce.data.segment.RunWriter;
+import io.balsa.mapreduce.internal.JobSpec;
 import io.balsa.mapreduce.task.JobFiles;
 import io.balsa.mapreduce.task.ReduceResult;
 import io.balsa.mapreduce.task.ReduceTask;

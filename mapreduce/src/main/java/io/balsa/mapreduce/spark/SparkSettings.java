@@ -12,7 +12,7 @@ import java.util.Properties;
 import java.util.stream.Stream;
 
 import io.balsa.mapreduce.InvalidJobException;
-import io.balsa.mapreduce.JobSpec;
+import io.balsa.mapreduce.internal.JobSpec;
 import io.balsa.mapreduce.worker.Capacity;
 import io.balsa.raft.spi.Causes;
 import org.apache.spark.SparkConf;

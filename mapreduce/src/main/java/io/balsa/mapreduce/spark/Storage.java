@@ -8,10 +8,10 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.Optional;
 
-import io.balsa.mapreduce.Locations;
 import io.balsa.mapreduce.data.OutputFolder;
 import io.balsa.mapreduce.data.input.InputFiles;
 import io.balsa.mapreduce.data.scope.Reason;
+import io.balsa.mapreduce.internal.Locations;
 import io.balsa.mapreduce.task.Split;
 
 /** Reaches the files of a job: a path on this machine, whatever Hadoop's default file system is, and a URI remotely. */

@@ -6,9 +6,9 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.Callable;
 
-import io.balsa.mapreduce.JobSpec;
 import io.balsa.mapreduce.data.OutputFolder;
 import io.balsa.mapreduce.data.scope.Reason;
+import io.balsa.mapreduce.internal.JobSpec;
 import io.balsa.mapreduce.task.JobFiles;
 import io.balsa.mapreduce.task.OutputFile;
 import io.balsa.mapreduce.task.TaskControl;

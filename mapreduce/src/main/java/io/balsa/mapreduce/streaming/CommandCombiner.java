@@ -4,9 +4,9 @@ import java.io.IOException;
 import java.util.Map;
 
 import io.balsa.mapreduce.ByteOutput;
-import io.balsa.mapreduce.JobSpec;
 import io.balsa.mapreduce.data.scope.Ending;
 import io.balsa.mapreduce.data.scope.Reason;
+import io.balsa.mapreduce.internal.JobSpec;
 import io.balsa.mapreduce.task.TaskFailed;
 
 /**

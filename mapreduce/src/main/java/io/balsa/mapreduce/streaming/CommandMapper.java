@@ -7,9 +7,9 @@ import io.balsa.mapreduce.ByteMapper;
 import io.balsa.mapreduce.ByteOutput;
 import io.balsa.mapreduce.InputFormat;
 import io.balsa.mapreduce.InputRecord;
-import io.balsa.mapreduce.JobSpec;
-import io.balsa.mapreduce.Locations;
 import io.balsa.mapreduce.TaskContext;
+import io.balsa.mapreduce.internal.JobSpec;
+import io.balsa.mapreduce.internal.Locations;
 import io.balsa.mapreduce.task.Split;
 
 /**

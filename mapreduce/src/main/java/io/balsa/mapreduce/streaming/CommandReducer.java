@@ -5,9 +5,9 @@ import java.util.Map;
 
 import io.balsa.mapreduce.ByteGroup;
 import io.balsa.mapreduce.ByteReducer;
-import io.balsa.mapreduce.JobSpec;
 import io.balsa.mapreduce.ReduceOutput;
 import io.balsa.mapreduce.TaskContext;
+import io.balsa.mapreduce.internal.JobSpec;
 
 /**
  * Writes each pair to the reducer's command, and copies the command's stdout to the output. The command starts with the

@@ -3,8 +3,8 @@ package io.balsa.mapreduce.streaming;
 import java.util.Optional;
 import java.util.function.IntFunction;
 
-import io.balsa.mapreduce.JobSpec;
 import io.balsa.mapreduce.hadoop.Setting;
+import io.balsa.mapreduce.internal.JobSpec;
 import io.balsa.mapreduce.task.CounterLimit;
 
 /**

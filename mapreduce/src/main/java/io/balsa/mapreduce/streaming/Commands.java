@@ -12,11 +12,11 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.stream.Stream;
 
-import io.balsa.mapreduce.JobCode;
-import io.balsa.mapreduce.JobSpec;
 import io.balsa.mapreduce.TaskContext;
 import io.balsa.mapreduce.data.scope.Partitions;
 import io.balsa.mapreduce.data.scope.Reason;
+import io.balsa.mapreduce.internal.JobCode;
+import io.balsa.mapreduce.internal.JobSpec;
 import io.balsa.mapreduce.task.JobFiles;
 import io.balsa.mapreduce.task.MapTask;
 import io.balsa.mapreduce.task.ReduceTask;

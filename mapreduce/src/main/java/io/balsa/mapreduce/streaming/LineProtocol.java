@@ -5,10 +5,10 @@ import java.util.Arrays;
 import io.balsa.mapreduce.ByteBuilder;
 import io.balsa.mapreduce.ByteGroup;
 import io.balsa.mapreduce.ByteOutput;
-import io.balsa.mapreduce.JobSpec;
 import io.balsa.mapreduce.hadoop.KeyRules;
 import io.balsa.mapreduce.hadoop.KeyRules.Cut;
 import io.balsa.mapreduce.hadoop.Separator;
+import io.balsa.mapreduce.internal.JobSpec;
 
 /**
  * Turns the lines of a job's commands into pairs, and pairs into lines. For the task's thread.

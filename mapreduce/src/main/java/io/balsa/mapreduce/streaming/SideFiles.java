@@ -13,8 +13,8 @@ import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
-import io.balsa.mapreduce.JobSpec;
 import io.balsa.mapreduce.code.ReadOnlyCopies;
+import io.balsa.mapreduce.internal.JobSpec;
 import io.balsa.raft.shared.FileFailures;
 
 /** The side files as commands meet them: programs that win over the system's, and copies that all tasks share. */

@@ -9,8 +9,8 @@ import java.util.Map;
 import java.util.Optional;
 
 import io.balsa.aeron.ClusterKey;
-import io.balsa.mapreduce.JobSpec;
-import io.balsa.mapreduce.Locations;
+import io.balsa.mapreduce.internal.JobSpec;
+import io.balsa.mapreduce.internal.Locations;
 import io.balsa.mapreduce.task.Split;
 
 /** Makes the environment of an attempt's commands, with Hadoop's names. For the task's thread. */

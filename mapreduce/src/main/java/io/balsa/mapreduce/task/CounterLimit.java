@@ -6,8 +6,8 @@ import java.util.Optional;
 import io.balsa.mapreduce.Counters;
 import io.balsa.mapreduce.InvalidJobException;
 import io.balsa.mapreduce.JobFailedException;
-import io.balsa.mapreduce.JobSpec;
 import io.balsa.mapreduce.hadoop.Setting;
+import io.balsa.mapreduce.internal.JobSpec;
 
 /**
  * Limits the counters of a job, alike on all engines.

@@ -2,7 +2,7 @@ package io.balsa.mapreduce.task;
 
 import java.nio.file.Path;
 
-import io.balsa.mapreduce.JobSpec;
+import io.balsa.mapreduce.internal.JobSpec;
 
 /**
  * One attempt of a map task.

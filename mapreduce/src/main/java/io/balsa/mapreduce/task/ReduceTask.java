@@ -3,7 +3,7 @@ package io.balsa.mapreduce.task;
 import java.nio.file.Path;
 import java.util.List;
 
-import io.balsa.mapreduce.JobSpec;
+import io.balsa.mapreduce.internal.JobSpec;
 
 /**
  * One attempt of a reduce task.

@@ -7,7 +7,7 @@ import java.util.Arrays;
 import java.util.List;
 import java.util.OptionalLong;
 
-import io.balsa.aeron.RequestHandler;
+import io.balsa.aeron.shared.RequestHandler;
 
 /**
  * Addresses a request to one cluster. A link hides its connections, and delivers a waiting request to whichever process

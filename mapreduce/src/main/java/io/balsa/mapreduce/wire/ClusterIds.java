@@ -12,7 +12,7 @@ import java.util.function.Consumer;
 
 import io.balsa.admin.NodeStatus;
 import io.balsa.aeron.Endpoint;
-import io.balsa.aeron.RequestLink;
+import io.balsa.aeron.shared.RequestLink;
 
 /**
  * Asks coordinators for their cluster ids, and keeps each answer briefly. Any thread may use it.

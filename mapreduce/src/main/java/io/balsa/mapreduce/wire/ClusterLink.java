@@ -8,7 +8,7 @@ import java.util.function.Consumer;
 import java.util.function.Predicate;
 
 import io.balsa.aeron.Endpoint;
-import io.balsa.aeron.RequestLink;
+import io.balsa.aeron.shared.RequestLink;
 
 /**
  * Keeps the requests to learned addresses within the cluster that has named them. A given address may lead to any

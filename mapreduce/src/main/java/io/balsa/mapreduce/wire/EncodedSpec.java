@@ -5,8 +5,8 @@ import java.util.Arrays;
 import java.util.Optional;
 
 import io.balsa.mapreduce.InvalidJobException;
-import io.balsa.mapreduce.JobSpec;
 import io.balsa.mapreduce.data.StoredPlan;
+import io.balsa.mapreduce.internal.JobSpec;
 import io.balsa.mapreduce.task.InputSize;
 
 /**

@@ -11,7 +11,6 @@ import java.util.concurrent.locks.LockSupport;
 import java.util.function.Consumer;
 
 import io.balsa.mapreduce.InvalidJobException;
-import io.balsa.mapreduce.JobSpec;
 import io.balsa.mapreduce.data.EarlierResults;
 import io.balsa.mapreduce.data.JobFolder;
 import io.balsa.mapreduce.data.OutputFolder;
@@ -19,6 +18,7 @@ import io.balsa.mapreduce.data.SubmittedFolder;
 import io.balsa.mapreduce.data.Warnings;
 import io.balsa.mapreduce.data.input.InputFiles;
 import io.balsa.mapreduce.data.input.InputPlan;
+import io.balsa.mapreduce.internal.JobSpec;
 
 /** What a client does with jobs. Each call waits for its answer; any thread. */
 public final class JobClient {

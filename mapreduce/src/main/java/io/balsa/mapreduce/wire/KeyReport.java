@@ -7,9 +7,9 @@ import java.util.concurrent.CompletableFuture;
 import java.util.function.Supplier;
 
 import io.balsa.aeron.Endpoint;
-import io.balsa.aeron.RequestHandler;
-import io.balsa.aeron.RequestLink;
 import io.balsa.aeron.SealStatus;
+import io.balsa.aeron.shared.RequestHandler;
+import io.balsa.aeron.shared.RequestLink;
 import org.jspecify.annotations.NullMarked;
 
 /**

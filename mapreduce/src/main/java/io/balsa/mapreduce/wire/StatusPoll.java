@@ -22,7 +22,7 @@ import java.util.concurrent.TimeUnit;
 import io.balsa.admin.NodeStatus;
 import io.balsa.admin.StatusAnswer;
 import io.balsa.aeron.Endpoint;
-import io.balsa.aeron.RequestLink;
+import io.balsa.aeron.shared.RequestLink;
 
 /** Asks coordinators for their status, all at once, and also the members that their answers name. For one use. */
 final class StatusPoll {

@@ -10,7 +10,6 @@ import java.util.concurrent.locks.LockSupport;
 import java.util.function.Function;
 
 import io.balsa.mapreduce.InvalidJobException;
-import io.balsa.mapreduce.JobSpec;
 import io.balsa.mapreduce.code.HeldJars;
 import io.balsa.mapreduce.data.FrozenFiles;
 import io.balsa.mapreduce.data.StoredPlan;
@@ -18,6 +17,7 @@ import io.balsa.mapreduce.data.SubmittedFolder;
 import io.balsa.mapreduce.data.Warnings;
 import io.balsa.mapreduce.data.input.InputPlan;
 import io.balsa.mapreduce.data.scope.Reason;
+import io.balsa.mapreduce.internal.JobSpec;
 import io.balsa.mapreduce.task.Split;
 import io.balsa.raft.spi.Levels;
 import io.balsa.raft.spi.RaftLog;

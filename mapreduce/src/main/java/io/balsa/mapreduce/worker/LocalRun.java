@@ -7,10 +7,10 @@ import java.util.concurrent.locks.LockSupport;
 import java.util.function.Consumer;
 
 import io.balsa.mapreduce.InvalidJobException;
-import io.balsa.mapreduce.JobSpec;
 import io.balsa.mapreduce.TaskThreads;
 import io.balsa.mapreduce.coordinator.Coordinator;
 import io.balsa.mapreduce.data.Warnings;
+import io.balsa.mapreduce.internal.JobSpec;
 import io.balsa.mapreduce.task.AwakeClock;
 import io.balsa.mapreduce.task.OutputFile;
 import io.balsa.mapreduce.task.SkippedRecord;

@@ -6,7 +6,7 @@ import java.util.concurrent.Callable;
 import java.util.concurrent.TimeUnit;
 import java.util.function.LongSupplier;
 
-import io.balsa.mapreduce.JobSpec;
+import io.balsa.mapreduce.internal.JobSpec;
 import io.balsa.mapreduce.task.MemoryBudget;
 import io.balsa.mapreduce.task.MemoryBudget.Reservation;
 import io.balsa.mapreduce.task.TaskControl;

@@ -7,9 +7,9 @@ import java.util.Optional;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.TimeoutException;
 
-import io.balsa.mapreduce.JobSpec;
 import io.balsa.mapreduce.data.StoredPlan;
 import io.balsa.mapreduce.data.scope.Reason;
+import io.balsa.mapreduce.internal.JobSpec;
 import io.balsa.mapreduce.task.JobFiles;
 import io.balsa.mapreduce.task.LostMapOutput;
 import io.balsa.mapreduce.task.MapInput;

@@ -13,8 +13,8 @@ import java.util.stream.Stream;
 
 import io.balsa.mapreduce.Job;
 import io.balsa.mapreduce.JobDefinition;
-import io.balsa.mapreduce.JobSpec;
 import io.balsa.mapreduce.code.HeldJars;
+import io.balsa.mapreduce.internal.JobSpec;
 import io.balsa.mapreduce.samples.WordCount;
 import io.balsa.raft.spi.Levels;
 import org.junit.jupiter.api.BeforeEach;

@@ -14,9 +14,9 @@ import java.util.stream.Stream;
 
 import example.Probe;
 import io.balsa.harness.Jvm;
-import io.balsa.mapreduce.JobSpec;
 import io.balsa.mapreduce.code.HeldJars;
 import io.balsa.mapreduce.code.ProbeJar;
+import io.balsa.mapreduce.internal.JobSpec;
 import io.balsa.mapreduce.worker.Capacity;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;

@@ -12,7 +12,7 @@ import java.util.List;
 import java.util.concurrent.CompletableFuture;
 
 import io.balsa.mapreduce.InvalidJobException;
-import io.balsa.mapreduce.JobSpec;
+import io.balsa.mapreduce.internal.JobSpec;
 import io.balsa.mapreduce.wire.Answer;
 import io.balsa.mapreduce.wire.Coordination;
 import io.balsa.mapreduce.wire.CoordinatorUnavailable;

@@ -12,8 +12,8 @@ import java.util.stream.IntStream;
 
 import io.balsa.mapreduce.Counters;
 import io.balsa.mapreduce.InputFormat;
-import io.balsa.mapreduce.JobSpec;
 import io.balsa.mapreduce.data.StoredPlan;
+import io.balsa.mapreduce.internal.JobSpec;
 import io.balsa.mapreduce.task.InputSize;
 import io.balsa.mapreduce.task.OutputFile;
 import io.balsa.mapreduce.task.Run;

@@ -25,7 +25,7 @@ import java.util.stream.IntStream;
 
 import io.balsa.harness.Poll;
 import io.balsa.mapreduce.Counters;
-import io.balsa.mapreduce.JobSpec;
+import io.balsa.mapreduce.internal.JobSpec;
 import io.balsa.mapreduce.task.LostMapOutput;
 import io.balsa.mapreduce.task.MapResult;
 import io.balsa.mapreduce.task.MapTask;

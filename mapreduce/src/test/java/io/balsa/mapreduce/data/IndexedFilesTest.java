@@ -17,12 +17,12 @@ import java.util.concurrent.ConcurrentSkipListSet;
 import java.util.concurrent.atomic.AtomicBoolean;
 
 import io.balsa.mapreduce.Job;
-import io.balsa.mapreduce.JobSpec;
 import io.balsa.mapreduce.TaskThreads;
 import io.balsa.mapreduce.Texts;
 import io.balsa.mapreduce.data.input.InputPlan;
 import io.balsa.mapreduce.data.segment.DamagedRunException;
 import io.balsa.mapreduce.data.segment.SegmentIndex;
+import io.balsa.mapreduce.internal.JobSpec;
 import io.balsa.mapreduce.samples.WordCount;
 import io.balsa.mapreduce.task.FileStamp;
 import io.balsa.mapreduce.task.JobFiles;

@@ -7,8 +7,8 @@ import java.util.TreeMap;
 
 import io.balsa.mapreduce.Counters;
 import io.balsa.mapreduce.InputFormat;
-import io.balsa.mapreduce.JobSpec;
 import io.balsa.mapreduce.data.StoredPlan;
+import io.balsa.mapreduce.internal.JobSpec;
 import io.balsa.mapreduce.task.InputSize;
 
 /**

@@ -20,8 +20,8 @@ import java.util.function.Consumer;
 import java.util.stream.Stream;
 
 import io.balsa.aeron.Endpoint;
-import io.balsa.aeron.RequestHandler;
-import io.balsa.aeron.RequestLink;
+import io.balsa.aeron.shared.RequestHandler;
+import io.balsa.aeron.shared.RequestLink;
 import io.balsa.client.shared.HostAddresses;
 import io.balsa.harness.Poll;
 import org.junit.jupiter.api.Tag;

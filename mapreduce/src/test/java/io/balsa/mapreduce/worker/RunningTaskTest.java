@@ -12,7 +12,7 @@ import java.util.concurrent.FutureTask;
 import io.balsa.harness.OwnThread;
 import io.balsa.harness.Poll;
 import io.balsa.mapreduce.InputFormat;
-import io.balsa.mapreduce.JobSpec;
+import io.balsa.mapreduce.internal.JobSpec;
 import io.balsa.mapreduce.task.MemoryBudget;
 import io.balsa.mapreduce.wire.AttemptId;
 import io.balsa.mapreduce.wire.JobFlags;

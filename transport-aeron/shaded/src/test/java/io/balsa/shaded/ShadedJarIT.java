@@ -23,7 +23,7 @@ import io.aeron.Aeron;
 import io.aeron.driver.MediaDriver;
 import io.balsa.aeron.ClientKey;
 import io.balsa.aeron.ClusterKey;
-import io.balsa.aeron.RequestLink;
+import io.balsa.aeron.shared.RequestLink;
 import io.balsa.harness.Child;
 import io.balsa.harness.Jvm;
 import io.balsa.harness.Launch;

@@ -17,6 +17,11 @@ public final class ClientSecret {
         this.bytes = bytes;
     }
 
+    /** Returns the secret whose {@link #text} this is. */
+    public static ClientSecret ofText(String text) {
+        return new ClientSecret(Base64.getDecoder().decode(text));
+    }
+
     /** Returns the bytes in Base64. */
     public String text() {
         return Base64.getEncoder().encodeToString(bytes);

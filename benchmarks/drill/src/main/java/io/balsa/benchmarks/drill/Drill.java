@@ -20,7 +20,7 @@ import io.balsa.benchmarks.hosts.Hosts;
 import io.balsa.harness.EmulatedDisks;
 import io.balsa.harness.Jvm;
 import io.balsa.harness.Launch;
-import io.balsa.node.ExitStatus;
+import io.balsa.node.shared.ExitStatus;
 import io.balsa.raft.shared.SystemPaths;
 import io.balsa.raft.spi.Trees;
 import picocli.CommandLine;

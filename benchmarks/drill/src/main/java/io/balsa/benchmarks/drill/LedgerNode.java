@@ -18,7 +18,7 @@ import io.balsa.client.ClientPort;
 import io.balsa.mmap.MmapConfig;
 import io.balsa.node.BalsaHost;
 import io.balsa.node.BalsaNode;
-import io.balsa.node.ExitStatus;
+import io.balsa.node.shared.ExitStatus;
 import io.balsa.raft.SubmitOutcome;
 import io.balsa.raft.spi.RaftException;
 import io.balsa.typed.TypedNode;

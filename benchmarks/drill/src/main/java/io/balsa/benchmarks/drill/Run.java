@@ -18,7 +18,7 @@ import java.util.logging.SimpleFormatter;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
-import io.balsa.node.ExitStatus;
+import io.balsa.node.shared.ExitStatus;
 import io.balsa.raft.spi.Levels;
 
 /** Runs one drill, in the process and the folder that {@link Drill} has prepared. */

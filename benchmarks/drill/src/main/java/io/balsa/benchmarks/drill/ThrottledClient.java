@@ -7,7 +7,7 @@ import java.util.function.BooleanSupplier;
 
 import io.balsa.aeron.ClientKey;
 import io.balsa.client.BalsaClient;
-import io.balsa.node.ExitStatus;
+import io.balsa.node.shared.ExitStatus;
 import io.balsa.raft.Feed;
 import io.balsa.raft.Reading;
 import io.balsa.raft.spi.RaftException;

@@ -23,7 +23,7 @@ import io.balsa.benchmarks.rig.scenarios.overload.ManyStreams;
 import io.balsa.benchmarks.rig.scenarios.overload.Overload;
 import io.balsa.benchmarks.rig.scenarios.overload.OverloadPlan;
 import io.balsa.benchmarks.rig.scenarios.overload.SlowGroup;
-import io.balsa.node.ExitStatus;
+import io.balsa.node.shared.ExitStatus;
 import picocli.CommandLine;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;

@@ -4,7 +4,7 @@ import java.util.concurrent.Callable;
 
 import io.balsa.cli.ClusterChoice;
 import io.balsa.cli.Clusters;
-import io.balsa.node.ExitStatus;
+import io.balsa.node.shared.ExitStatus;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 

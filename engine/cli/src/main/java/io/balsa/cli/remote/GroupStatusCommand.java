@@ -7,7 +7,7 @@ import java.util.concurrent.Callable;
 import io.balsa.admin.NodeStatus;
 import io.balsa.admin.StatusAnswer;
 import io.balsa.cli.StatusReport;
-import io.balsa.node.ExitStatus;
+import io.balsa.node.shared.ExitStatus;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 

@@ -15,9 +15,9 @@ import java.util.function.Function;
 import java.util.function.Supplier;
 import java.util.random.RandomGenerator;
 
-import io.balsa.aeron.ClientGrant;
 import io.balsa.aeron.Endpoint;
-import io.balsa.aeron.RequestHandler;
+import io.balsa.aeron.shared.ClientGrant;
+import io.balsa.aeron.shared.RequestHandler;
 import io.balsa.client.internal.admin.AdminHandler;
 import io.balsa.client.internal.caller.Wire;
 import io.balsa.client.internal.message.PortOperation;

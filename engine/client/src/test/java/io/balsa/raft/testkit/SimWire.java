@@ -11,7 +11,7 @@ import java.util.function.Consumer;
 import java.util.function.LongConsumer;
 
 import io.balsa.aeron.Endpoint;
-import io.balsa.aeron.RequestHandler;
+import io.balsa.aeron.shared.RequestHandler;
 import io.balsa.client.internal.caller.Wire;
 
 /**

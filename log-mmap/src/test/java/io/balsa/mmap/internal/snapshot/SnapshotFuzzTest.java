@@ -13,9 +13,9 @@ import java.util.List;
 import java.util.TreeSet;
 import java.util.function.UnaryOperator;
 
-import io.balsa.mmap.SnapshotCopy;
 import io.balsa.mmap.internal.snapshot.SnapshotFormat.Digest;
 import io.balsa.mmap.internal.snapshot.SnapshotFormat.Footer;
+import io.balsa.mmap.shared.tools.SnapshotCopy;
 import io.balsa.raft.spi.LogCorruptException;
 import io.balsa.raft.spi.Membership;
 import io.balsa.raft.spi.RaftException;

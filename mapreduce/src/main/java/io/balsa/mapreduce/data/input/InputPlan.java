@@ -5,7 +5,7 @@ import java.util.ArrayList;
 import java.util.List;
 
 import io.balsa.mapreduce.InvalidJobException;
-import io.balsa.mapreduce.JobSpec;
+import io.balsa.mapreduce.internal.JobSpec;
 import io.balsa.mapreduce.task.MapInput;
 import io.balsa.mapreduce.task.Split;
 

@@ -3,7 +3,7 @@ package io.balsa.mapreduce.data.input;
 import java.io.IOException;
 import java.io.InputStream;
 
-import io.balsa.mapreduce.JobSpec;
+import io.balsa.mapreduce.internal.JobSpec;
 import io.balsa.mapreduce.task.MemoryBudget.Reservation;
 
 /** Says in which line of a file a position is, for people who look there with an editor. */

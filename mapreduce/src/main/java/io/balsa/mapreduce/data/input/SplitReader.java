@@ -9,7 +9,7 @@ import java.util.Optional;
 
 import io.balsa.mapreduce.InputFormat;
 import io.balsa.mapreduce.InputRecord;
-import io.balsa.mapreduce.JobSpec;
+import io.balsa.mapreduce.internal.JobSpec;
 import io.balsa.mapreduce.task.Split;
 import io.balsa.mapreduce.task.TaskControl;
 import io.balsa.mapreduce.task.TaskException;

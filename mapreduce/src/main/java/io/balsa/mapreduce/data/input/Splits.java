@@ -14,9 +14,9 @@ import java.util.function.Consumer;
 
 import io.balsa.mapreduce.InputFormat;
 import io.balsa.mapreduce.InvalidJobException;
-import io.balsa.mapreduce.JobSpec;
 import io.balsa.mapreduce.data.input.InputFiles.Status;
 import io.balsa.mapreduce.data.scope.Reason;
+import io.balsa.mapreduce.internal.JobSpec;
 import io.balsa.mapreduce.task.FileStamp;
 import io.balsa.mapreduce.task.JobFiles;
 import io.balsa.mapreduce.task.Split;

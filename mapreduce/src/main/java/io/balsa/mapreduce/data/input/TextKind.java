@@ -3,7 +3,7 @@ package io.balsa.mapreduce.data.input;
 import java.nio.charset.Charset;
 import java.nio.charset.StandardCharsets;
 
-import io.balsa.mapreduce.JobSpec;
+import io.balsa.mapreduce.internal.JobSpec;
 
 /**
  * Describes the encoding and the line ends of an input file.

@@ -6,12 +6,12 @@ import java.util.List;
 
 import io.balsa.mapreduce.BytesCodec;
 import io.balsa.mapreduce.Codec;
-import io.balsa.mapreduce.JobCode;
 import io.balsa.mapreduce.LongCodec;
 import io.balsa.mapreduce.ReduceOutput;
 import io.balsa.mapreduce.StringCodec;
 import io.balsa.mapreduce.data.reduce.ReduceOutputs;
 import io.balsa.mapreduce.data.scope.TaskScope;
+import io.balsa.mapreduce.internal.JobCode;
 import io.balsa.mapreduce.task.MapTask;
 import io.balsa.mapreduce.task.ReduceTask;
 import io.balsa.mapreduce.task.Run;

@@ -8,8 +8,6 @@ import java.util.Optional;
 import java.util.function.Consumer;
 import java.util.stream.Stream;
 
-import io.balsa.mapreduce.JobCode;
-import io.balsa.mapreduce.JobSpec;
 import io.balsa.mapreduce.Partitioner;
 import io.balsa.mapreduce.data.input.InputFiles;
 import io.balsa.mapreduce.data.input.SplitReader;
@@ -17,6 +15,8 @@ import io.balsa.mapreduce.data.scope.Ending;
 import io.balsa.mapreduce.data.scope.Partitions;
 import io.balsa.mapreduce.data.scope.Reason;
 import io.balsa.mapreduce.data.scope.TaskScope;
+import io.balsa.mapreduce.internal.JobCode;
+import io.balsa.mapreduce.internal.JobSpec;
 import io.balsa.mapreduce.task.JobFiles;
 import io.balsa.mapreduce.task.MapResult;
 import io.balsa.mapreduce.task.MapTask;

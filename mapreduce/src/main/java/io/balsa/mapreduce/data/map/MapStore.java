@@ -6,12 +6,12 @@ import java.util.List;
 import java.util.Optional;
 
 import io.balsa.mapreduce.Combiner;
-import io.balsa.mapreduce.JobCode;
 import io.balsa.mapreduce.LongCombiner;
 import io.balsa.mapreduce.data.scope.Partitions;
 import io.balsa.mapreduce.data.segment.PairSink;
 import io.balsa.mapreduce.data.segment.RunFiles;
 import io.balsa.mapreduce.data.segment.SegmentWriter;
+import io.balsa.mapreduce.internal.JobCode;
 import io.balsa.mapreduce.task.MapTask;
 import io.balsa.mapreduce.task.Run;
 

@@ -8,8 +8,6 @@ import java.nio.file.StandardOpenOption;
 import java.util.ArrayList;
 import java.util.List;
 
-import io.balsa.mapreduce.JobCode;
-import io.balsa.mapreduce.JobSpec;
 import io.balsa.mapreduce.data.scope.Ending;
 import io.balsa.mapreduce.data.scope.Reason;
 import io.balsa.mapreduce.data.scope.TaskScope;
@@ -20,6 +18,8 @@ import io.balsa.mapreduce.data.segment.Segment;
 import io.balsa.mapreduce.data.segment.SegmentIndex;
 import io.balsa.mapreduce.data.segment.SegmentMerge;
 import io.balsa.mapreduce.data.segment.SegmentWriter;
+import io.balsa.mapreduce.internal.JobCode;
+import io.balsa.mapreduce.internal.JobSpec;
 import io.balsa.mapreduce.task.JobFiles;
 import io.balsa.mapreduce.task.LostMapOutput;
 import io.balsa.mapreduce.task.OutputFile;

@@ -1,12 +1,12 @@
 package io.balsa.mapreduce.data.reduce;
 
 import io.balsa.mapreduce.ByteReducer;
-import io.balsa.mapreduce.JobCode;
-import io.balsa.mapreduce.JobSpec;
 import io.balsa.mapreduce.ReduceOutput;
 import io.balsa.mapreduce.Reducer;
 import io.balsa.mapreduce.data.scope.Ending;
 import io.balsa.mapreduce.data.scope.TaskScope;
+import io.balsa.mapreduce.internal.JobCode;
+import io.balsa.mapreduce.internal.JobSpec;
 
 /** Gives groups to the job's reducer. */
 public final class Reducing {

@@ -9,8 +9,8 @@ import java.util.Optional;
 import java.util.concurrent.Callable;
 
 import io.balsa.mapreduce.Counters;
-import io.balsa.mapreduce.JobSpec;
 import io.balsa.mapreduce.TaskContext;
+import io.balsa.mapreduce.internal.JobSpec;
 import io.balsa.mapreduce.task.CounterLimit;
 import io.balsa.mapreduce.task.TaskAborted;
 import io.balsa.mapreduce.task.TaskControl;

@@ -1,6 +1,6 @@
 package io.balsa.mapreduce.data.segment;
 
-import io.balsa.mapreduce.JobSpec;
+import io.balsa.mapreduce.internal.JobSpec;
 
 /** How many sorted files a task merges at a time: each has a block in memory, and an open file. */
 public final class FanIn {

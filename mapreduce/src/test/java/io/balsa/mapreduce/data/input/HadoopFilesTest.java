@@ -20,7 +20,7 @@ import java.util.stream.IntStream;
 
 import io.balsa.mapreduce.InputFormat;
 import io.balsa.mapreduce.InvalidJobException;
-import io.balsa.mapreduce.JobSpec;
+import io.balsa.mapreduce.internal.JobSpec;
 import io.balsa.mapreduce.samples.WordCount;
 import io.balsa.raft.spi.Levels;
 import org.junit.jupiter.api.Test;

@@ -14,7 +14,7 @@ import java.util.stream.Stream;
 
 import io.balsa.mapreduce.InputFormat;
 import io.balsa.mapreduce.InvalidJobException;
-import io.balsa.mapreduce.JobSpec;
+import io.balsa.mapreduce.internal.JobSpec;
 import io.balsa.mapreduce.samples.WordCount;
 import io.balsa.raft.testkit.MemoryDir;
 import io.balsa.raft.testkit.fuzz.Fuzzer;

@@ -22,7 +22,7 @@ import com.github.luben.zstd.ZstdOutputStream;
 import io.balsa.mapreduce.InputFormat;
 import io.balsa.mapreduce.InvalidJobException;
 import io.balsa.mapreduce.Job;
-import io.balsa.mapreduce.JobSpec;
+import io.balsa.mapreduce.internal.JobSpec;
 import io.balsa.mapreduce.samples.WordCount;
 import org.apache.commons.compress.compressors.bzip2.BZip2CompressorOutputStream;
 import org.junit.jupiter.api.Tag;

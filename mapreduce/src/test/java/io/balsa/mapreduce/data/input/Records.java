@@ -5,7 +5,7 @@ import java.util.ArrayList;
 import java.util.List;
 
 import io.balsa.mapreduce.InputRecord;
-import io.balsa.mapreduce.JobSpec;
+import io.balsa.mapreduce.internal.JobSpec;
 import io.balsa.mapreduce.task.Split;
 import io.balsa.mapreduce.task.TaskControl;
 

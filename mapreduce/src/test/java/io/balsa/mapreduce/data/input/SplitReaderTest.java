@@ -15,7 +15,7 @@ import java.util.SplittableRandom;
 
 import io.balsa.mapreduce.InputFormat;
 import io.balsa.mapreduce.Job;
-import io.balsa.mapreduce.JobSpec;
+import io.balsa.mapreduce.internal.JobSpec;
 import io.balsa.mapreduce.samples.WordCount;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;

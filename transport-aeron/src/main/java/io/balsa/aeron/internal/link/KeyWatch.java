@@ -7,9 +7,9 @@ import java.util.Optional;
 import java.util.function.Consumer;
 import java.util.function.Function;
 
-import io.balsa.aeron.ClientGrant;
 import io.balsa.aeron.internal.ClientSecret;
 import io.balsa.aeron.internal.TransportThreads;
+import io.balsa.aeron.shared.ClientGrant;
 import io.balsa.raft.shared.ThreadGuard;
 import io.balsa.raft.spi.Causes;
 

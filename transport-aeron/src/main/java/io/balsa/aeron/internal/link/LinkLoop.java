@@ -20,9 +20,7 @@ import java.util.stream.Collectors;
 
 import io.aeron.exceptions.AeronException;
 import io.balsa.aeron.AeronConfig;
-import io.balsa.aeron.ClientGrant;
 import io.balsa.aeron.Endpoint;
-import io.balsa.aeron.RequestHandler;
 import io.balsa.aeron.SealStatus;
 import io.balsa.aeron.internal.ClientSecret;
 import io.balsa.aeron.internal.TransportThreads;
@@ -33,6 +31,8 @@ import io.balsa.aeron.internal.driver.EmbeddedAeron;
 import io.balsa.aeron.internal.driver.Origin;
 import io.balsa.aeron.internal.stream.FrameCounters;
 import io.balsa.aeron.internal.stream.Outbound;
+import io.balsa.aeron.shared.ClientGrant;
+import io.balsa.aeron.shared.RequestHandler;
 import io.balsa.raft.shared.Cleanup;
 import io.balsa.raft.shared.HeapReserve;
 import io.balsa.raft.shared.PortHealth;
@@ -52,7 +52,7 @@ import org.jspecify.annotations.Nullable;
 @NullMarked
 public final class LinkLoop {
     /** Applications configure their logging by the name of the public class. */
-    private static final String LOGGER_NAME = "io.balsa.aeron.RequestLink";
+    private static final String LOGGER_NAME = "io.balsa.aeron.shared.RequestLink";
     /** The pause between attempts to send a message that a peer has not accepted. */
     private static final long RETRY_NS = TimeUnit.MILLISECONDS.toNanos(1);
     /** The longest time for which the link's thread sleeps without running the media driver. */

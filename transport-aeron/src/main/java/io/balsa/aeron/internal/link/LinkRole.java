@@ -2,14 +2,14 @@ package io.balsa.aeron.internal.link;
 
 import java.util.Optional;
 
-import io.balsa.aeron.ClientHandler;
 import io.balsa.aeron.ClusterKey;
-import io.balsa.aeron.RequestHandler;
 import io.balsa.aeron.internal.ClientSecret;
 import io.balsa.aeron.internal.Streams;
 import io.balsa.aeron.internal.TransportThreads;
 import io.balsa.aeron.internal.seal.Gates;
 import io.balsa.aeron.internal.seal.PortName;
+import io.balsa.aeron.shared.ClientHandler;
+import io.balsa.aeron.shared.RequestHandler;
 
 /**
  * Holds what differs between a link of a cluster, a client port and a client.

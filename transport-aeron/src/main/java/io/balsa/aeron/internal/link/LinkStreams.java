@@ -9,10 +9,10 @@ import java.util.Optional;
 import java.util.concurrent.TimeUnit;
 
 import io.aeron.exceptions.RegistrationException;
-import io.balsa.aeron.ClientGrant;
 import io.balsa.aeron.Endpoint;
 import io.balsa.aeron.internal.ClientSecret;
 import io.balsa.aeron.internal.driver.EmbeddedAeron;
+import io.balsa.aeron.shared.ClientGrant;
 import io.balsa.raft.spi.TransportException;
 
 /** Holds the streams on the socket of one link: its own, and one for each client key in force. Loop thread only. */

@@ -1,6 +1,6 @@
 package io.balsa.client.internal.admin;
 
-import io.balsa.aeron.ClientGrant.Right;
+import io.balsa.aeron.shared.ClientGrant.Right;
 import io.balsa.client.internal.message.PortOperation;
 
 /** Lists the operations of administration. A job takes a {@link JobRequest} and gives a {@link JobAnswer}. */

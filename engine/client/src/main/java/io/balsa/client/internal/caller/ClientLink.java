@@ -11,7 +11,7 @@ import java.util.function.Function;
 import java.util.stream.Stream;
 
 import io.balsa.aeron.Endpoint;
-import io.balsa.aeron.RequestLink;
+import io.balsa.aeron.shared.RequestLink;
 import io.balsa.client.ClientException;
 import io.balsa.client.ClientException.Kind;
 import io.balsa.client.shared.HostAddresses;

@@ -15,8 +15,8 @@ import java.util.function.Consumer;
 import java.util.function.Function;
 
 import io.balsa.aeron.Endpoint;
-import io.balsa.aeron.RequestLink;
 import io.balsa.aeron.SealStatus;
+import io.balsa.aeron.shared.RequestLink;
 import io.balsa.client.ClientException;
 import io.balsa.client.ClientException.Kind;
 import io.balsa.client.internal.Cancellation;

@@ -1,6 +1,6 @@
 package io.balsa.client.internal.message;
 
-import io.balsa.aeron.ClientGrant.Right;
+import io.balsa.aeron.shared.ClientGrant.Right;
 
 /**
  * Names one thing that a client can ask of a port, and the right that it needs. Numbers are part of the messages: 1 to

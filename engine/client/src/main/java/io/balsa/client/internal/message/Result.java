@@ -7,7 +7,7 @@ import java.util.Optional;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
-import io.balsa.aeron.RequestLink;
+import io.balsa.aeron.shared.RequestLink;
 import io.balsa.client.ClientException.Kind;
 import io.balsa.raft.SubmitOutcome;
 import io.balsa.raft.SubmitOutcome.Reason;

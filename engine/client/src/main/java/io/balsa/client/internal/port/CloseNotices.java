@@ -3,8 +3,8 @@ package io.balsa.client.internal.port;
 import java.util.LinkedHashMap;
 import java.util.SequencedMap;
 
-import io.balsa.aeron.ClientGrant;
-import io.balsa.aeron.RequestHandler;
+import io.balsa.aeron.shared.ClientGrant;
+import io.balsa.aeron.shared.RequestHandler;
 import io.balsa.client.internal.message.PortAnswer;
 import io.balsa.client.internal.message.Result;
 import io.balsa.client.internal.message.Ticket;

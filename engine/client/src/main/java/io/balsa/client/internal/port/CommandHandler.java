@@ -9,7 +9,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.function.BiPredicate;
 import java.util.function.Function;
 
-import io.balsa.aeron.ClientGrant;
+import io.balsa.aeron.shared.ClientGrant;
 import io.balsa.client.internal.Cancellation;
 import io.balsa.client.internal.Quota;
 import io.balsa.client.internal.message.MessageReader;

@@ -12,9 +12,9 @@ import java.util.concurrent.CompletionException;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Supplier;
 
-import io.balsa.aeron.ClientGrant;
-import io.balsa.aeron.ClientHandler;
-import io.balsa.aeron.RequestHandler;
+import io.balsa.aeron.shared.ClientGrant;
+import io.balsa.aeron.shared.ClientHandler;
+import io.balsa.aeron.shared.RequestHandler;
 import io.balsa.client.internal.Quota;
 import io.balsa.client.internal.message.KeepAlive;
 import io.balsa.client.internal.message.MalformedException;

@@ -5,7 +5,7 @@ import java.util.SequencedMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.LongSupplier;
 
-import io.balsa.aeron.ClientGrant;
+import io.balsa.aeron.shared.ClientGrant;
 import io.balsa.client.internal.message.PortRequest;
 import io.balsa.client.internal.message.Result;
 import org.jspecify.annotations.Nullable;

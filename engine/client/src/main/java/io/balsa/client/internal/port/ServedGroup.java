@@ -10,7 +10,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.function.LongSupplier;
 import java.util.function.Supplier;
 
-import io.balsa.aeron.ClientGrant;
+import io.balsa.aeron.shared.ClientGrant;
 import io.balsa.client.internal.message.KeepAlive;
 import io.balsa.client.internal.message.PortAnswer;
 import io.balsa.client.internal.message.PortList;

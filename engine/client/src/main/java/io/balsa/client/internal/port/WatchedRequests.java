@@ -11,7 +11,7 @@ import java.util.concurrent.Future;
 import java.util.function.IntPredicate;
 import java.util.function.LongSupplier;
 
-import io.balsa.aeron.ClientGrant;
+import io.balsa.aeron.shared.ClientGrant;
 import io.balsa.client.internal.message.KeepAlive;
 import io.balsa.client.internal.message.PortAnswer;
 import io.balsa.client.internal.message.PortRequest;

@@ -21,7 +21,7 @@ import java.util.function.Consumer;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
-import io.balsa.aeron.ClientGrant.Right;
+import io.balsa.aeron.shared.ClientGrant.Right;
 import io.balsa.client.internal.message.PortOperation;
 import io.balsa.raft.Change;
 import io.balsa.raft.ChangeOutcome;

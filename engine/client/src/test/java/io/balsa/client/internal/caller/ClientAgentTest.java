@@ -21,8 +21,8 @@ import java.util.function.Consumer;
 import java.util.stream.IntStream;
 import java.util.stream.LongStream;
 
-import io.balsa.aeron.ClientGrant;
 import io.balsa.aeron.Endpoint;
+import io.balsa.aeron.shared.ClientGrant;
 import io.balsa.client.internal.message.KeepAlive;
 import io.balsa.client.internal.message.PortOperation;
 import io.balsa.client.internal.message.PortRequest;

@@ -24,8 +24,8 @@ import java.util.concurrent.Future;
 import java.util.function.Consumer;
 import java.util.stream.Stream;
 
-import io.balsa.aeron.ClientGrant;
 import io.balsa.aeron.Endpoint;
+import io.balsa.aeron.shared.ClientGrant;
 import io.balsa.client.internal.message.MalformedException;
 import io.balsa.client.internal.message.PortAnswer;
 import io.balsa.client.internal.message.PortList;

@@ -8,7 +8,7 @@ import java.util.function.BooleanSupplier;
 import java.util.stream.IntStream;
 
 import io.balsa.aeron.Endpoint;
-import io.balsa.aeron.RequestHandler;
+import io.balsa.aeron.shared.RequestHandler;
 import io.balsa.client.internal.message.KeepAlive;
 import io.balsa.client.internal.message.PortRequest;
 import io.balsa.client.internal.port.ScriptedMember;

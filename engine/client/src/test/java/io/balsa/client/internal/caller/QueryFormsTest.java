@@ -14,7 +14,7 @@ import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.stream.Stream;
 
-import io.balsa.aeron.ClientGrant;
+import io.balsa.aeron.shared.ClientGrant;
 import io.balsa.client.ClientException.Kind;
 import io.balsa.client.internal.message.PortAnswer;
 import io.balsa.client.internal.message.PortOperation;

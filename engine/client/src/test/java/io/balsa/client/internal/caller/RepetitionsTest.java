@@ -20,8 +20,8 @@ import java.util.function.Consumer;
 import java.util.stream.IntStream;
 import java.util.stream.LongStream;
 
-import io.balsa.aeron.ClientGrant;
 import io.balsa.aeron.Endpoint;
+import io.balsa.aeron.shared.ClientGrant;
 import io.balsa.client.internal.message.KeepAlive;
 import io.balsa.client.internal.message.MalformedException;
 import io.balsa.client.internal.message.PortAnswer;

@@ -19,8 +19,8 @@ import java.util.concurrent.Future;
 import java.util.function.Consumer;
 import java.util.stream.Stream;
 
-import io.balsa.aeron.ClientGrant;
 import io.balsa.aeron.Endpoint;
+import io.balsa.aeron.shared.ClientGrant;
 import io.balsa.client.ClientException;
 import io.balsa.client.ClientException.Kind;
 import io.balsa.client.internal.message.PortOperation;

@@ -6,7 +6,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import java.util.OptionalInt;
 import java.util.Set;
 
-import io.balsa.aeron.ClientGrant;
+import io.balsa.aeron.shared.ClientGrant;
 import io.balsa.client.ClientException.Kind;
 import io.balsa.client.internal.message.Result;
 import org.junit.jupiter.api.Test;

@@ -15,8 +15,8 @@ import java.util.concurrent.CompletableFuture;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
-import io.balsa.aeron.ClientGrant;
-import io.balsa.aeron.RequestHandler;
+import io.balsa.aeron.shared.ClientGrant;
+import io.balsa.aeron.shared.RequestHandler;
 import io.balsa.client.internal.message.PortAnswer;
 import io.balsa.client.internal.message.PortOperation;
 import io.balsa.client.internal.message.PortRequest;

@@ -14,7 +14,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Function;
 
-import io.balsa.aeron.ClientGrant;
+import io.balsa.aeron.shared.ClientGrant;
 import io.balsa.client.internal.message.PortOperation;
 import io.balsa.client.internal.message.PortRequest;
 import io.balsa.client.internal.message.Result;

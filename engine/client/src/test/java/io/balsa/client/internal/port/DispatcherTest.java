@@ -19,8 +19,8 @@ import java.util.function.Function;
 import java.util.function.Supplier;
 import java.util.stream.IntStream;
 
-import io.balsa.aeron.ClientGrant;
-import io.balsa.aeron.ClientGrant.Right;
+import io.balsa.aeron.shared.ClientGrant;
+import io.balsa.aeron.shared.ClientGrant.Right;
 import io.balsa.client.internal.message.FeedMessages;
 import io.balsa.client.internal.message.MalformedException;
 import io.balsa.client.internal.message.PortAnswer;

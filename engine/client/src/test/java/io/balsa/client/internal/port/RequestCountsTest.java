@@ -1,6 +1,6 @@
 package io.balsa.client.internal.port;
 
-import static io.balsa.aeron.ClientGrant.WITHOUT_KEYS;
+import static io.balsa.aeron.shared.ClientGrant.WITHOUT_KEYS;
 import static io.balsa.client.internal.port.ScriptedMember.GROUP;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
@@ -10,7 +10,7 @@ import java.util.OptionalLong;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 
-import io.balsa.aeron.ClientGrant;
+import io.balsa.aeron.shared.ClientGrant;
 import io.balsa.client.internal.message.PortOperation;
 import io.balsa.client.internal.message.PortRequest;
 import io.balsa.client.internal.message.StreamMessages;

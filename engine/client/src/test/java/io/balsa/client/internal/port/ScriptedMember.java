@@ -17,8 +17,8 @@ import java.util.function.LongSupplier;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
 
-import io.balsa.aeron.ClientGrant;
-import io.balsa.aeron.RequestHandler;
+import io.balsa.aeron.shared.ClientGrant;
+import io.balsa.aeron.shared.RequestHandler;
 import io.balsa.client.internal.message.PortOperation;
 import io.balsa.client.internal.message.Result;
 import io.balsa.raft.CommandId;

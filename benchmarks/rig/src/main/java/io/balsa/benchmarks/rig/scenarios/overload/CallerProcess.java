@@ -18,7 +18,7 @@ import io.balsa.benchmarks.rig.plan.OptionParser;
 import io.balsa.harness.Child;
 import io.balsa.harness.Jvm;
 import io.balsa.harness.Launch;
-import io.balsa.node.ExitStatus;
+import io.balsa.node.shared.ExitStatus;
 
 /**
  * Runs {@link Overload} and its clients in a process of their own, which starts a {@link GroupProcess}. The rig's

@@ -12,7 +12,7 @@ import java.util.Optional;
 import io.balsa.aeron.ClientKey;
 import io.balsa.benchmarks.hosts.Responder;
 import io.balsa.benchmarks.rig.load.Subject;
-import io.balsa.node.ExitStatus;
+import io.balsa.node.shared.ExitStatus;
 import io.balsa.raft.spi.RaftException;
 
 /**

@@ -1,4 +1,4 @@
-package io.balsa.node;
+package io.balsa.node.shared;
 
 import java.time.Duration;
 import java.util.Locale;
@@ -6,11 +6,7 @@ import java.util.Map;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
-/**
- * Reads sizes and times as people write them: a whole number and its unit, in capital or small letters.
- *
- * @hidden
- */
+/** Reads sizes and times as people write them: a whole number and its unit, in capital or small letters. */
 public final class Amounts {
     private static final Pattern AMOUNT = Pattern.compile("(\\d{1,18})([a-z]*)");
     private static final Map<String, Long> BYTES = Map.of("", 1L, "k", 1L << 10, "kib", 1L << 10, "m", 1L << 20,

@@ -1,4 +1,4 @@
-package io.balsa.monitor;
+package io.balsa.monitor.shared;
 
 import org.jspecify.annotations.NullMarked;
 
@@ -8,7 +8,6 @@ import org.jspecify.annotations.NullMarked;
  * @param running  how many tasks it has now
  * @param failed   how many tasks have failed on it
  * @param silentMs since its last request
- * @hidden
  */
 @NullMarked
 public record WorkerLoad(String name, int running, int failed, long silentMs) {

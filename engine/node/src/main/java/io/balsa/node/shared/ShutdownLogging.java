@@ -1,16 +1,11 @@
-package io.balsa.node;
+package io.balsa.node.shared;
 
 import java.util.logging.LogManager;
-
-import org.jspecify.annotations.NullMarked;
 
 /**
  * Keeps the handlers of {@code java.util.logging} open after SIGTERM, while a node hands over and closes. The class is
  * public because the JDK creates it.
- *
- * @hidden
  */
-@NullMarked
 public final class ShutdownLogging extends LogManager {
     /** Does nothing, whoever calls it, so that all handlers stay open. */
     @Override

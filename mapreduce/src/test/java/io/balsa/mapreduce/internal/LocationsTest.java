@@ -1,4 +1,4 @@
-package io.balsa.mapreduce;
+package io.balsa.mapreduce.internal;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
@@ -12,6 +12,9 @@ import java.util.List;
 import java.util.Map;
 import java.util.function.UnaryOperator;
 
+import io.balsa.mapreduce.InvalidJobException;
+import io.balsa.mapreduce.Job;
+import io.balsa.mapreduce.MapReduce;
 import io.balsa.mapreduce.samples.WordCount;
 import io.balsa.raft.spi.Levels;
 import org.junit.jupiter.api.Test;

@@ -1,4 +1,4 @@
-package io.balsa.aeron;
+package io.balsa.aeron.shared;
 
 import org.jspecify.annotations.NullMarked;
 
@@ -19,19 +19,13 @@ public interface ClientHandler {
     default void onTime() {
     }
 
-    /**
-     * Lets the handler use the room that sent answers have freed. The link's thread calls it in each of its cycles.
-     *
-     * @hidden
-     */
+    /** Lets the handler use the room that sent answers have freed. The link's thread calls it in each of its cycles. */
     default void afterSending() {
     }
 
     /**
      * Lets the handler give its last answers when the port is closed. Called once, on the link's thread. Requests still
      * come while those answers are on their way.
-     *
-     * @hidden
      */
     default void onClose() {
     }

@@ -1,8 +1,10 @@
-package io.balsa.aeron;
+package io.balsa.aeron.shared;
 
 import java.util.Locale;
 import java.util.Set;
 
+import io.balsa.aeron.ClientKey;
+import io.balsa.aeron.ClientKeys;
 import org.jspecify.annotations.NullMarked;
 
 /**

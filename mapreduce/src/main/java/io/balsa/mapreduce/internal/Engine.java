@@ -1,15 +1,17 @@
-package io.balsa.mapreduce;
+package io.balsa.mapreduce.internal;
 
 import java.nio.file.Path;
 import java.util.Map;
 import java.util.Optional;
 
+import io.balsa.mapreduce.InvalidJobException;
+import io.balsa.mapreduce.JobFailedException;
+import io.balsa.mapreduce.JobResult;
+
 /**
  * Runs jobs on another system, with the same outputs byte for byte. Found by
  * {@link java.util.ServiceLoader}, so that nothing needs to know which there are; {@code mr run --engine} chooses one
  * by its name.
- *
- * @hidden
  */
 public interface Engine {
     /** What it is called on a command line. */

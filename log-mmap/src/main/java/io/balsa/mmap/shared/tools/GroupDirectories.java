@@ -1,4 +1,4 @@
-package io.balsa.mmap;
+package io.balsa.mmap.shared.tools;
 
 import java.io.IOException;
 import java.nio.file.Files;
@@ -8,6 +8,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.function.Consumer;
 
+import io.balsa.mmap.MmapStorage;
 import io.balsa.mmap.internal.directory.DirectoryLock;
 import io.balsa.mmap.internal.directory.GenerationFile;
 import io.balsa.mmap.internal.directory.Removal;
@@ -34,8 +35,6 @@ import io.balsa.raft.spi.StorageException;
  * <p>A deletion forces the tombstone {@code .deleted/NAME+removing}, removes the files, and replaces the tombstone by
  * {@code .deleted/NAME+removed}. The group is whole until the first step is durable, and gone from then on: every call
  * that writes first finishes a removal that was cut short.
- *
- * @hidden
  */
 @SuppressWarnings("InvalidBlockTag") // Javadoc allows the tag on a type
 public final class GroupDirectories {
@@ -52,7 +51,7 @@ public final class GroupDirectories {
         this(root, hostId, onDeleted, RealDisk.REAL);
     }
 
-    GroupDirectories(Path root, int hostId, Consumer<GroupId> onDeleted, Disk disk) {
+    public GroupDirectories(Path root, int hostId, Consumer<GroupId> onDeleted, Disk disk) {
         this.root = root;
         this.hostId = hostId;
         this.onDeleted = onDeleted;

@@ -1,10 +1,6 @@
-package io.balsa.node;
+package io.balsa.node.shared;
 
-/**
- * The exit statuses of Balsa's command lines, for scripts.
- *
- * @hidden
- */
+/** The exit statuses of Balsa's command lines, for scripts. */
 public final class ExitStatus {
     /** The command did what it was asked to do. */
     public static final int OK = 0;

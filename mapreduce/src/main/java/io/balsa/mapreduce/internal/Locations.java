@@ -1,4 +1,4 @@
-package io.balsa.mapreduce;
+package io.balsa.mapreduce.internal;
 
 import java.net.URLDecoder;
 import java.nio.charset.StandardCharsets;
@@ -8,13 +8,12 @@ import java.util.Optional;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
+import io.balsa.mapreduce.InvalidJobException;
 import io.balsa.raft.shared.SystemPaths;
 
 /**
  * Tells local paths from URIs. A location in a {@link JobSpec} is either an absolute local path, or a URI such as
  * {@code hdfs://host/dir} as the user wrote it. A {@code file:} URI becomes a local path.
- *
- * @hidden
  */
 public final class Locations {
     /** A scheme needs a slash after it, so {@code 12:00.log} and {@code a:b} remain names of files. */
@@ -47,7 +46,7 @@ public final class Locations {
     }
 
     /** Returns the same as {@link #of(String)}, and leaves a glob's text as it is. */
-    static String ofGlob(String pathOrUri) {
+    public static String ofGlob(String pathOrUri) {
         final Optional<String> scheme = scheme(pathOrUri);
         if (scheme.isEmpty()) {
             return pathOrUri.startsWith("/") ? pathOrUri : Path.of("").toAbsolutePath() + "/" + pathOrUri;
@@ -56,7 +55,7 @@ public final class Locations {
     }
 
     /** Refuses a URI that was taken for a path: it would name a local folder such as {@code hdfs:}. */
-    static String of(Path path) {
+    public static String of(Path path) {
         if (!isLocal(path.toString())) {
             throw new InvalidJobException(path + " is a URI in a Path; give it as a String");
         }
@@ -68,7 +67,7 @@ public final class Locations {
     }
 
     /** Returns the location of {@code name} in a folder. */
-    static String resolve(String folder, String name) {
+    public static String resolve(String folder, String name) {
         return folder.endsWith("/") ? folder + name : folder + "/" + name;
     }
 

@@ -1,4 +1,4 @@
-package io.balsa.aeron;
+package io.balsa.aeron.shared;
 
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
@@ -9,6 +9,14 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeoutException;
 import java.util.function.Consumer;
 
+import io.balsa.aeron.AeronConfig;
+import io.balsa.aeron.ClientKey;
+import io.balsa.aeron.ClientKeys;
+import io.balsa.aeron.ClusterKey;
+import io.balsa.aeron.Endpoint;
+import io.balsa.aeron.Profile;
+import io.balsa.aeron.SealStatus;
+import io.balsa.aeron.internal.ClientSecret;
 import io.balsa.aeron.internal.TransportThreads;
 import io.balsa.aeron.internal.address.AddressLookup;
 import io.balsa.aeron.internal.buffer.BufferPlan;
@@ -75,13 +83,14 @@ public final class RequestLink implements AutoCloseable {
         return open(host, port, base, key, InetAddress::getByName, handler);
     }
 
-    static RequestLink open(String host, int port, Path base, Optional<ClusterKey> key,
-                            AddressLookup.NameService names, RequestHandler handler) {
+    public static RequestLink open(String host, int port, Path base, Optional<ClusterKey> key,
+                                   AddressLookup.NameService names, RequestHandler handler) {
         return open(host, port, base, key, names, EmbeddedAeron.Tuning.NONE, handler);
     }
 
-    static RequestLink open(String host, int port, Path base, Optional<ClusterKey> key,
-                            AddressLookup.NameService names, EmbeddedAeron.Tuning tuning, RequestHandler handler) {
+    public static RequestLink open(String host, int port, Path base, Optional<ClusterKey> key,
+                                   AddressLookup.NameService names, EmbeddedAeron.Tuning tuning,
+                                   RequestHandler handler) {
         return open(host, port, base, LinkRole.inCluster(key, handler), names, tuning);
     }
 
@@ -127,8 +136,9 @@ public final class RequestLink implements AutoCloseable {
     }
 
     /** Opens a client's link, whose term buffers grow no larger than a client port accepts. */
-    static RequestLink openAsClient(String host, Path base, Optional<ClientKey> key, EmbeddedAeron.Tuning tuning) {
-        final LinkRole role = LinkRole.client(key.map(ClientKey::secret));
+    public static RequestLink openAsClient(String host, Path base, Optional<ClientKey> key,
+                                           EmbeddedAeron.Tuning tuning) {
+        final LinkRole role = LinkRole.client(key.map(ClientKey::text).map(ClientSecret::ofText));
         final RequestLink link = open(host, ANY_PORT, base, role, InetAddress::getByName, tuning);
         link.loop.limitTermLength(ConnectionCap.MAX_TERM_LENGTH);
         return link;
@@ -138,8 +148,8 @@ public final class RequestLink implements AutoCloseable {
      * Resolves {@code host}, claims a folder in {@code base}, and opens a link with {@code role} there. It refuses a
      * client port without keys unless {@code host} is a loopback address.
      */
-    static RequestLink open(String host, int port, Path base, LinkRole role, AddressLookup.NameService names,
-                            EmbeddedAeron.Tuning tuning) {
+    public static RequestLink open(String host, int port, Path base, LinkRole role, AddressLookup.NameService names,
+                                   EmbeddedAeron.Tuning tuning) {
         LibraryVersions.require();
         return NetworkStart.run(port == ANY_PORT ? host : host + ":" + port,
             () -> bind(host, port, base, role, names, tuning));
@@ -180,20 +190,12 @@ public final class RequestLink implements AutoCloseable {
         return loop.sealStatus();
     }
 
-    /**
-     * Returns how many links this one has lately sent to, or 0 once it has stopped. Any thread may call this.
-     *
-     * @hidden
-     */
+    /** Returns how many links this one has lately sent to, or 0 once it has stopped. Any thread may call this. */
     public int peerCount() {
         return loop.peerCount();
     }
 
-    /**
-     * Returns the bytes held by messages that wait to be sent. Any thread may call this.
-     *
-     * @hidden
-     */
+    /** Returns the bytes held by messages that wait to be sent. Any thread may call this. */
     public long queuedBytes() {
         return loop.queuedBytes();
     }
@@ -222,8 +224,6 @@ public final class RequestLink implements AutoCloseable {
      * Returns why the answers of {@code whom} cannot arrive and what to do, or empty if no cause is known. The known
      * causes are a missing route, and a link of an older version that hears this one but has not connected back. Any
      * thread may call this.
-     *
-     * @hidden
      */
     public Optional<String> obstacle(Endpoint whom) {
         return loop.obstacle(whom);
@@ -260,7 +260,6 @@ public final class RequestLink implements AutoCloseable {
      * this.
      *
      * @param answer the future that {@link #ask} returned
-     * @hidden
      */
     public boolean isInTransit(CompletableFuture<byte[]> answer) {
         return answer instanceof PendingAnswer pending && pending.isInTransit(System.nanoTime());

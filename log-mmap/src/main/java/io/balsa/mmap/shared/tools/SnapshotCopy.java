@@ -1,4 +1,4 @@
-package io.balsa.mmap;
+package io.balsa.mmap.shared.tools;
 
 import java.io.IOException;
 import java.io.InputStream;
@@ -14,6 +14,7 @@ import java.util.Optional;
 import java.util.SortedSet;
 import java.util.TreeSet;
 
+import io.balsa.mmap.SnapshotPace;
 import io.balsa.mmap.internal.disk.Disk;
 import io.balsa.mmap.internal.disk.RealDisk;
 import io.balsa.mmap.internal.snapshot.PacedFile;
@@ -142,7 +143,7 @@ public record SnapshotCopy(Path file, long clusterId, SortedSet<Integer> members
         return publish(target, RealDisk.REAL);
     }
 
-    SnapshotCopy publish(Path target, Disk disk) throws IOException {
+    public SnapshotCopy publish(Path target, Disk disk) throws IOException {
         link(target);
         try {
             disk.forceDirectory(target.toAbsolutePath().getParent());

@@ -1,4 +1,4 @@
-package io.balsa.aeron;
+package io.balsa.aeron.shared;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;

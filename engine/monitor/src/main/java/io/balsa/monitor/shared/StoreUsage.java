@@ -1,4 +1,4 @@
-package io.balsa.monitor;
+package io.balsa.monitor.shared;
 
 import org.jspecify.annotations.NullMarked;
 
@@ -9,7 +9,6 @@ import org.jspecify.annotations.NullMarked;
  * @param limit   what the state may take
  * @param full    whether writes that add data are refused
  * @param clients connections that are open at this node
- * @hidden
  */
 @NullMarked
 public record StoreUsage(long keys, long bytes, long limit, boolean full, int clients) {

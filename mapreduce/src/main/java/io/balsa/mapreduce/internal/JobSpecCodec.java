@@ -1,4 +1,4 @@
-package io.balsa.mapreduce;
+package io.balsa.mapreduce.internal;
 
 import java.io.ByteArrayInputStream;
 import java.io.ByteArrayOutputStream;
@@ -14,7 +14,9 @@ import java.util.NavigableMap;
 import java.util.Optional;
 import java.util.TreeMap;
 
-import io.balsa.mapreduce.JobSpec.JobClasses;
+import io.balsa.mapreduce.InputFormat;
+import io.balsa.mapreduce.InvalidJobException;
+import io.balsa.mapreduce.internal.JobSpec.JobClasses;
 import io.balsa.raft.spi.Levels;
 
 /** A job in bytes: a version, then its components in their order, an absent class as an empty name. */

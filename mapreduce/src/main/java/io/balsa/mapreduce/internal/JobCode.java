@@ -1,4 +1,4 @@
-package io.balsa.mapreduce;
+package io.balsa.mapreduce.internal;
 
 import java.io.IOException;
 import java.lang.reflect.InvocationTargetException;
@@ -6,6 +6,20 @@ import java.util.List;
 import java.util.Optional;
 import java.util.function.Supplier;
 
+import io.balsa.mapreduce.ByteMapper;
+import io.balsa.mapreduce.ByteReducer;
+import io.balsa.mapreduce.BytesCodec;
+import io.balsa.mapreduce.Codec;
+import io.balsa.mapreduce.Combiner;
+import io.balsa.mapreduce.HashPartitioner;
+import io.balsa.mapreduce.InvalidJobException;
+import io.balsa.mapreduce.Job;
+import io.balsa.mapreduce.LongCodec;
+import io.balsa.mapreduce.LongCombiner;
+import io.balsa.mapreduce.Mapper;
+import io.balsa.mapreduce.Partitioner;
+import io.balsa.mapreduce.Reducer;
+import io.balsa.mapreduce.StringCodec;
 import io.balsa.mapreduce.code.ContextLoader;
 import io.balsa.mapreduce.code.HeldJars;
 import io.balsa.mapreduce.code.JobLoader;
@@ -16,7 +30,6 @@ import io.balsa.raft.spi.Causes;
  * The classes of a job, found and looked over; makes an object of each for every task that needs one.
  *
  * @see Job#spec() which finds out at submission what is wrong with them
- * @hidden
  */
 public final class JobCode implements AutoCloseable {
     private final JobSpec spec;

@@ -1,4 +1,4 @@
-package io.balsa.mapreduce;
+package io.balsa.mapreduce.internal;
 
 import java.util.List;
 import java.util.Map;
@@ -8,12 +8,13 @@ import java.util.TreeMap;
 import java.util.concurrent.TimeUnit;
 import java.util.regex.Pattern;
 
+import io.balsa.mapreduce.InvalidJobException;
 import io.balsa.mapreduce.hadoop.KeyRules;
 import io.balsa.mapreduce.hadoop.Setting;
 import io.balsa.mapreduce.hadoop.Unsupported;
 
 /** Applies Hadoop's settings among a job's options, and Hadoop's names for mappers and reducers, or refuses them. */
-final class HadoopSettings {
+public final class HadoopSettings {
     /** Stands for Hadoop's timeout of 0, which is none. It still fits a long as nanoseconds. */
     private static final long NO_TIMEOUT_MS = TimeUnit.DAYS.toMillis(36_500);
     /** Exceeds every file, and leaves room to add an offset. */
@@ -24,7 +25,8 @@ final class HadoopSettings {
         Pattern.compile("([a-z]\\w*\\.){2,}[A-Z][\\w$]+|([a-z]\\w*\\.)+[A-Z][\\w$]*(Mapper|Combiner|Reducer)");
 
     /** Holds what the job's own methods have set. A setting must agree with it. */
-    record Given(Optional<Long> reduces, Optional<Long> attempts, Optional<Long> timeoutMs, Optional<Long> splitBytes) {
+    public record Given(Optional<Long> reduces, Optional<Long> attempts, Optional<Long> timeoutMs,
+                        Optional<Long> splitBytes) {
     }
 
     private final JobSpec spec;
@@ -36,7 +38,7 @@ final class HadoopSettings {
     }
 
     /** @throws InvalidJobException which names the setting */
-    static JobSpec apply(JobSpec spec, Given given) {
+    public static JobSpec apply(JobSpec spec, Given given) {
         try {
             return new HadoopSettings(spec).apply(given);
         } catch (final InvalidJobException e) {

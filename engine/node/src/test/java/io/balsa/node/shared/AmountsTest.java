@@ -1,4 +1,4 @@
-package io.balsa.node;
+package io.balsa.node.shared;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;

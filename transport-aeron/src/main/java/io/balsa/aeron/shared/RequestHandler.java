@@ -1,4 +1,4 @@
-package io.balsa.aeron;
+package io.balsa.aeron.shared;
 
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
@@ -36,7 +36,6 @@ public interface RequestHandler {
          *
          * @param departure the link completes it once the answer is sent or lost. If the handler completes it first,
          *                  the link drops what it still holds of the answer. A link that stops may leave it incomplete
-         * @hidden
          */
         default void send(byte[] answer, CompletableFuture<?> departure) {
             send(answer);
@@ -45,8 +44,6 @@ public interface RequestHandler {
 
         /**
          * Returns a value that is equal for all requests whose answers share a queue, or empty if there is no queue.
-         *
-         * @hidden
          */
         default Optional<?> connection() {
             return Optional.empty();
@@ -55,8 +52,6 @@ public interface RequestHandler {
         /**
          * Returns a reply to the same request with higher limits, for an answer that cannot be made again. A client
          * port then queues up to a quarter of the heap, within 64 to 256 MiB, and half of that for one client.
-         *
-         * @hidden
          */
         default Reply withReserve() {
             return this;

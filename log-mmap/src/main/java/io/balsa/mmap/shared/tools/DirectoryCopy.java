@@ -1,4 +1,4 @@
-package io.balsa.mmap;
+package io.balsa.mmap.shared.tools;
 
 import java.io.IOException;
 import java.nio.file.Files;

@@ -1,4 +1,4 @@
-package io.balsa.mapreduce;
+package io.balsa.mapreduce.internal;
 
 import java.util.Collections;
 import java.util.List;
@@ -7,11 +7,23 @@ import java.util.NavigableMap;
 import java.util.Optional;
 import java.util.TreeMap;
 
+import io.balsa.mapreduce.ByteMapper;
+import io.balsa.mapreduce.ByteReducer;
+import io.balsa.mapreduce.Codec;
+import io.balsa.mapreduce.Combiner;
+import io.balsa.mapreduce.InputFormat;
+import io.balsa.mapreduce.InvalidJobException;
+import io.balsa.mapreduce.Job;
+import io.balsa.mapreduce.LongCombiner;
+import io.balsa.mapreduce.Mapper;
+import io.balsa.mapreduce.Partitioner;
+import io.balsa.mapreduce.Reducer;
+import io.balsa.mapreduce.TaskContext;
 import io.balsa.raft.spi.Levels;
 
 /**
  * A job as it travels: names of classes and numbers, nothing that runs. It goes into the replicated log, hence is
- * small. Made by {@link Job#spec()}, which also finds out whether the classes exist and fit. Each
+ * small. Made by {@code Job.spec()}, which also finds out whether the classes exist and fit. Each
  * location is an absolute path or a URI, see {@link Locations}.
  *
  * @param name         for people
@@ -35,7 +47,6 @@ import io.balsa.raft.spi.Levels;
  * @param backups      whether the last running tasks of a phase are tried a second time elsewhere (section 3.6 of the
  * paper)
  * @param options      the job's own settings, see {@link TaskContext#option}
- * @hidden
  */
 public record JobSpec(String name, JobClasses classes, List<String> jars, InputFormat format, List<String> inputs,
                       int reduces, String outDir, String workDir, long taskMemory, long splitBytes, boolean lab,
@@ -53,7 +64,7 @@ public record JobSpec(String name, JobClasses classes, List<String> jars, InputF
     /** The {@link #encoding} of a job that reads the bytes of files as they are, packed or not. */
     public static final String NO_ENCODING = "none";
     /** The option that holds the encoding: versions that do not know it read UTF-8. */
-    static final String ENCODING = "mr.encoding";
+    public static final String ENCODING = "mr.encoding";
     /** The option by which the samples keep combining marks in words: versions that do not know it end a word there. */
     public static final String MARKS_IN_WORDS = "mr.marksInWords";
     private static final String FOLDER = "mr.folder";
@@ -61,16 +72,16 @@ public record JobSpec(String name, JobClasses classes, List<String> jars, InputF
     /** Marks {@link #followsHadoop}; its value is {@link #needOfHadoopRules}. */
     private static final String HADOOP_RULES = "mr.hadoopRules";
     /** Begins the option of each side file; the file's name in the working folder follows. */
-    static final String FILE = "mr.file.";
+    public static final String FILE = "mr.file.";
     /** Begins the option of each variable for the commands; the variable's name follows. */
-    static final String VARIABLE = "mr.env.";
+    public static final String VARIABLE = "mr.env.";
     /** Begins the option of each command. The name of the class that a command replaces is empty. */
     private static final String COMMAND = "mr.command.";
-    static final String MAPPER = COMMAND + "mapper";
+    public static final String MAPPER = COMMAND + "mapper";
     /** Marks {@link #combinesByReduce}. Versions that do not know it run the job without a combiner. */
-    static final String COMBINER = COMMAND + "combinerByReduce";
+    public static final String COMBINER = COMMAND + "combinerByReduce";
     private static final String FORMER_COMBINER = COMMAND + "combiner";
-    static final String REDUCER = COMMAND + "reducer";
+    public static final String REDUCER = COMMAND + "reducer";
 
     /** @throws InvalidJobException if a number is out of its bounds or something is missing */
     public JobSpec {

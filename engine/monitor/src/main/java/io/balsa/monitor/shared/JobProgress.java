@@ -1,4 +1,4 @@
-package io.balsa.monitor;
+package io.balsa.monitor.shared;
 
 import java.util.List;
 
@@ -10,7 +10,6 @@ import org.jspecify.annotations.NullMarked;
  * @param state   {@code running}, {@code done}, {@code failed} or {@code cancelled}
  * @param message why it failed or waits; else empty
  * @param etaMs   the estimated time left; negative if unknown
- * @hidden
  */
 @NullMarked
 public record JobProgress(String id, String name, String state, String message, long ageMs, long etaMs,

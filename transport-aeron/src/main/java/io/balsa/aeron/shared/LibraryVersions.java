@@ -1,4 +1,4 @@
-package io.balsa.aeron;
+package io.balsa.aeron.shared;
 
 import java.lang.module.ModuleDescriptor.Version;
 import java.util.Optional;
