@@ -13,7 +13,7 @@
   <description>The simulator, the checkers and the contract suites that Balsa and its users test with.</description>
   <properties>
     <module.name>io.balsa.raft.testkit</module.name>
-    <javadoc.sources>**/testkit/*.java,**/contract/*.java,**/linearizability/*.java,**/page/*.java,**/checks/Violation.java</javadoc.sources>
+    <javadoc.sources>**/testkit/*.java,**/contract/*.java,**/linearizability/*.java,**/testkit/page/*.java,**/testkit/checks/*.java</javadoc.sources>
   </properties>
 
   <dependencies>
@@ -24,61 +24,7 @@
     <dependency><groupId>org.junit.platform</groupId><artifactId>junit-platform-launcher</artifactId></dependency>
   </dependencies>
 
-  <build>
-    <plugins>
-      <plugin>
-        <!-- Until 0.1 the kit was a test-jar of the engine: projects that ask for it there go on working. -->
-        <artifactId>maven-install-plugin</artifactId>
-        <executions>
-          <execution>
-            <id>as-test-jar-of-the-engine</id>
-            <phase>install</phase>
-            <goals><goal>install-file</goal></goals>
-            <configuration>
-              <file>${project.build.directory}/${project.build.finalName}.jar</file>
-              <groupId>io.balsa</groupId>
-              <artifactId>engine</artifactId>
-              <version>${project.version}</version>
-              <packaging>jar</packaging>
-              <classifier>testkit</classifier>
-              <!-- the engine's own; otherwise the one inside the kit's jar would take its place -->
-              <pomFile>${project.basedir}/../pom.xml</pomFile>
-            </configuration>
-          </execution>
-        </executions>
-      </plugin>
-    </plugins>
-  </build>
-
   <profiles>
-    <profile>
-      <!-- the kit's former coordinates, as above, go to the release and stay out of the local repository -->
-      <id>release</id>
-      <build>
-        <plugins>
-          <plugin>
-            <artifactId>maven-install-plugin</artifactId>
-            <executions><execution><id>as-test-jar-of-the-engine</id><phase>none</phase></execution></executions>
-          </plugin>
-          <plugin>
-            <artifactId>maven-deploy-plugin</artifactId>
-            <executions>
-              <execution>
-                <id>as-test-jar-of-the-engine</id>
-                <phase>deploy</phase>
-                <goals><goal>deploy-file</goal></goals>
-                <configuration>
-                  <url>${balsa.repository}</url>
-                  <file>${project.build.directory}/${project.build.finalName}.jar</file>
-                  <classifier>testkit</classifier>
-                  <pomFile>${project.basedir}/../pom.xml</pomFile>
-                </configuration>
-              </execution>
-            </executions>
-          </plugin>
-        </plugins>
-      </build>
-    </profile>
     <profile>
       <!-- the libraries that bin/see-raft runs with -->
       <id>see-raft</id>

@@ -9,6 +9,7 @@ import java.util.concurrent.atomic.AtomicLong;
 
 import io.balsa.raft.testkit.Registers;
 import io.balsa.raft.testkit.Seeds;
+import io.balsa.raft.testkit.SimCluster;
 import io.balsa.raft.testkit.SimLab;
 import io.balsa.raft.testkit.Simulation;
 import org.junit.jupiter.api.DisplayName;
@@ -112,7 +113,7 @@ class ClusterTimeTest {
         9072602 | true  | a learner that had moved was told that it was out, by an uncommitted membership
         """)
     void aSeedThatFoundAFaultHolds(long seed, boolean hasLink, String fault) {
-        assertTrue((hasLink ? simulation.run(seed) : simulation.runWithoutLink(seed)).committed() > 0, fault);
+        assertTrue((hasLink ? simulation.run(seed) : SimCluster.runWithoutLink(simulation, seed)).committed() > 0, fault);
     }
 
     @ParameterizedTest(name = "seed {0}: {1}")

@@ -1,6 +1,7 @@
 package io.balsa.raft;
 
 import io.balsa.raft.spi.Durability;
+import io.balsa.raft.testkit.Registers;
 import io.balsa.raft.testkit.Seeds;
 import io.balsa.raft.testkit.Simulation;
 import org.junit.jupiter.api.Tag;
@@ -8,7 +9,7 @@ import org.junit.jupiter.api.Test;
 
 /** Leases and priorities under all the simulator's faults, while members come and go. */
 class LeaseSeedsTest {
-    private final Simulation<Long> simulation = Simulation.ofRegisters().withLeases().withReadings()
+    private final Simulation<Long> simulation = Registers.simulation().with(Simulation.Feature.LEASES).withReadings()
         .withGroupSizes(1, 3, 3, 3, 5).withNewcomers(1)
         .withReplay(seed -> "mvn -q -pl engine/tests -am verify -Dtest=LeaseSeedsTest -Dseed=" + seed);
 

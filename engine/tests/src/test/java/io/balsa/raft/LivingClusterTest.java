@@ -5,7 +5,9 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import java.util.List;
 
+import io.balsa.raft.testkit.Registers;
 import io.balsa.raft.testkit.Seeds;
+import io.balsa.raft.testkit.SimCluster;
 import io.balsa.raft.testkit.SimReport;
 import io.balsa.raft.testkit.Simulation;
 import org.junit.jupiter.api.DisplayName;
@@ -22,7 +24,7 @@ class LivingClusterTest {
     private static final long SEEDS = 100;
     private static final long SOAK_SEEDS = 1_000;
 
-    private final Simulation<Long> simulation = Simulation.ofRegisters().withGroupSizes(1, 3, 3, 3, 4, 5)
+    private final Simulation<Long> simulation = Registers.simulation().withGroupSizes(1, 3, 3, 3, 4, 5)
         .withNewcomers(3)
         .withReplay(seed -> "mvn -q -pl engine/tests -am verify -Dtest=LivingClusterTest -Dseed=" + seed);
 
@@ -65,7 +67,7 @@ class LivingClusterTest {
         9049017 | true  | CHANGES   | a check refused a late removal notice to a learner that had been added again
         """)
     void aSeedThatFoundAFaultHolds(long seed, boolean hasLink, Count count, String fault) {
-        final SimReport run = hasLink ? simulation.run(seed) : simulation.runWithoutLink(seed);
+        final SimReport run = hasLink ? simulation.run(seed) : SimCluster.runWithoutLink(simulation, seed);
         final long counted = switch (count) {
             case COMMITTED -> run.committed();
             case CHANGES -> run.changes();

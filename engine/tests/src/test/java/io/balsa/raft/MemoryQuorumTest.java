@@ -32,7 +32,7 @@ class MemoryQuorumTest {
 
     private SimLab<Long> lab;
 
-    private final Simulation<Long> simulation = Simulation.ofRegisters()
+    private final Simulation<Long> simulation = Registers.simulation()
         .withGroupSizes(3, 3, 5).withDurability(Durability.MEMORY_QUORUM)
         .withReplay(seed -> "mvn -q -pl engine/tests -am verify -Dtest=MemoryQuorumTest -Dseed=" + seed);
 

@@ -114,14 +114,14 @@ class PutBackTest {
         play(seed, () -> {
             final int outsider = leaderOf(ALL, 0);
             commit(outsider);
-            final List<SimDisk.Copy> copies = ALL.stream().map(lab::copyOfDisk).toList();
+            final List<SimDisk.Copy> copies = ALL.stream().map(lab.insides()::copyOfDisk).toList();
             final long oldTerm = status(outsider).term();
 
             lab.crash(outsider);
             final int leader = leaderOf(allBut(outsider), oldTerm);
             final long term = status(leader).term();
             final int copied = first(server -> server != leader && server != outsider
-                && lab.copyOfDisk(server).votedFor() == leader);
+                && lab.insides().copyOfDisk(server).votedFor() == leader);
             final int witness = first(server -> server != leader && server != outsider && server != copied);
             final List<Integer> quorum = List.of(leader, copied, witness);
             final List<Integer> others = allBut(leader, copied, witness);
@@ -129,7 +129,7 @@ class PutBackTest {
             join(List.of(quorum, others));
             commit(leader); // not a majority without the copied one
 
-            lab.putBack(copied, copies.get(copied));
+            lab.insides().putBack(copied, copies.get(copied));
             join(List.of(quorum, others));
             lab.sleep(2_000);
             final List<List<Integer>> turned = List.of(List.of(leader, witness), allBut(leader, witness));
@@ -154,7 +154,7 @@ class PutBackTest {
     void itDoesNotVoteASecondTime(long seed) {
         play(seed, () -> {
             final int oldLeader = leaderOf(ALL, 0);
-            final List<SimDisk.Copy> copies = ALL.stream().map(lab::copyOfDisk).toList();
+            final List<SimDisk.Copy> copies = ALL.stream().map(lab.insides()::copyOfDisk).toList();
             final long oldTerm = status(oldLeader).term();
             final List<Integer> quorum = List.of(oldLeader, (oldLeader + 1) % 5, (oldLeader + 2) % 5);
             final List<Integer> others = ALL.stream().filter(server -> !quorum.contains(server)).toList();
@@ -163,11 +163,11 @@ class PutBackTest {
             join(List.of(quorum));
             final int leader = leaderOf(quorum, oldTerm);
             final int copied = first(server -> server != leader && quorum.contains(server));
-            assertEquals(leader, lab.copyOfDisk(copied).votedFor(), "all three votes were needed");
+            assertEquals(leader, lab.insides().copyOfDisk(copied).votedFor(), "all three votes were needed");
             join(List.of());
             lab.sleep(1_000);
 
-            lab.putBack(copied, copies.get(copied));
+            lab.insides().putBack(copied, copies.get(copied));
             lab.link(copied, leader, true);
             lab.sleep(150); // long enough for a handshake, too short to campaign
             final List<List<Integer>> turned = List.of(List.of(copied, others.get(0), others.get(1)));
@@ -187,9 +187,9 @@ class PutBackTest {
     void aLeaderThatForgotWhatItHadWritten(long seed) {
         play(seed, () -> {
             final int copied = leaderOf(ALL, 0);
-            final SimDisk.Copy copy = lab.copyOfDisk(copied);
+            final SimDisk.Copy copy = lab.insides().copyOfDisk(copied);
             commit(copied);
-            lab.putBack(copied, copy);
+            lab.insides().putBack(copied, copy);
             join(List.of(ALL));
             lab.sleep(1_000);
             assertFalse(lab.isUp(copied), "it is told, and stops");
@@ -208,23 +208,23 @@ class PutBackTest {
                 assertTrue(lab.start(copied, new byte[] {(byte) i}).leader());
             }
             lab.sleep(200);
-            final SimDisk.Copy longLog = lab.copyOfDisk(copied);
+            final SimDisk.Copy longLog = lab.insides().copyOfDisk(copied);
             final int leader = leaderOf(allBut(copied), longLog.currentTerm());
             final long term = status(leader).term();
             join(List.of(ALL));
             lab.sleep(1_000);
             assertTrue(status(copied).lastIndex() < longLog.log().lastIndex(), "it has given up what nobody else had");
 
-            lab.putBack(copied, longLog);
+            lab.insides().putBack(copied, longLog);
             join(List.of(ALL));
             lab.sleep(1_000);
             assertFalse(lab.isUp(copied), "it is told, and stops");
-            final SimDisk.Copy withoutVote = lab.copyOfDisk(copied);
+            final SimDisk.Copy withoutVote = lab.insides().copyOfDisk(copied);
             startIfStopped(copied, List.of(ALL));
             lab.sleep(2_000);
             assertTrue(lab.isVoter(copied));
 
-            lab.putBack(copied, withoutVote);
+            lab.insides().putBack(copied, withoutVote);
             join(List.of(ALL));
             lab.sleep(1_000);
             startIfStopped(copied, List.of(ALL)); // says that it is no voter; the leader has not heard of a loss

@@ -24,7 +24,7 @@ class ReadingTest {
     private static final long SEEDS = 60;
     private static final long SOAK_SEEDS = 1_000;
 
-    private final Simulation<Long> simulation = Simulation.ofRegisters().withGroupSizes(1, 3, 3, 3, 5).withNewcomers(2)
+    private final Simulation<Long> simulation = Registers.simulation().withGroupSizes(1, 3, 3, 3, 5).withNewcomers(2)
         .withReadings().withReplay(seed -> "mvn -q -pl engine/tests -am verify -Dtest=ReadingTest -Dseed=" + seed);
 
     @Test

@@ -41,7 +41,7 @@ class RecordedRunsTest {
     @Test
     @Tag("slow")
     void recordingChangesNoRun() {
-        final Simulation<Long> plain = Simulation.ofRegisters().withGroupSizes(3);
+        final Simulation<Long> plain = Registers.simulation().withGroupSizes(3);
         long seed = 1;
         for (final Simulation<Long> simulation : List.of(plain, plain.withNewcomers(2).withReadings(),
             plain.withDurability(Durability.MEMORY_QUORUM), Simulation.of(Alarms::new, Registers::command))) {

@@ -60,7 +60,7 @@ class SessionSeedsTest {
         """)
     void aSeedThatFoundAFaultHolds(long seed, boolean hasNewcomers, String fault) {
         final Simulation<Long> simulation =
-            hasNewcomers ? of(Registers::new) : Simulation.ofRegisters().withSessions(Codec.LONG);
+            hasNewcomers ? of(Registers::new) : Registers.simulation().withSessions(Codec.LONG);
         assertDoesNotThrow(() -> simulation.run(seed), fault);
     }
 

@@ -25,7 +25,7 @@ class SimulatorTest {
     private static final long SEEDS = 100;
     private static final long SOAK_SEEDS = 1_000;
 
-    private final Simulation<Long> simulation = Simulation.ofRegisters()
+    private final Simulation<Long> simulation = Registers.simulation()
         .withReplay(seed -> "mvn -q -pl engine/tests -am verify -Dtest=SimulatorTest -Dseed=" + seed);
 
     @Test

@@ -104,7 +104,7 @@ final class KvTester {
     /** Every server has taken snapshots by itself; or none, where the log has no limit. */
     void requireSnapshotsWhereLimited() {
         for (int server = 0; server < store.lab().size(); server++) {
-            if (store.lab().snapshots(server).newest().isPresent() != maxRaftState >= 0) {
+            if (store.lab().insides().snapshots(server).newest().isPresent() != maxRaftState >= 0) {
                 throw new Violation("n" + server + (maxRaftState >= 0 ? " has no snapshot, though its log is limited"
                     : " has a snapshot, and nobody asked for one"));
             }

@@ -62,7 +62,7 @@ final class SnapshotStoreLab {
     }
 
     private static void requireSnapshot(KvTester tester, int server) {
-        if (tester.store().lab().snapshots(server).newest().isEmpty()) {
+        if (tester.store().lab().insides().snapshots(server).newest().isEmpty()) {
             throw new Violation("n" + server + " has executed " + PUTS + " commands and taken no snapshot");
         }
     }
@@ -80,7 +80,7 @@ final class SnapshotStoreLab {
         for (int server = 0; server < tester.store().lab().size(); server++) {
             requireSnapshot(tester, server);
             KvTester.requireAtMost(LARGEST_SNAPSHOT_BYTES,
-                (double) tester.store().lab().snapshots(server).newest().orElseThrow().length(),
+                (double) tester.store().lab().insides().snapshots(server).newest().orElseThrow().length(),
                 "bytes in the snapshot of n" + server);
         }
         KvTester.requireAtMost(SIZE_LIMIT_MS, tester.nowMs() - start, "ms for " + 4 * ROUNDS + " operations");
@@ -91,7 +91,7 @@ final class SnapshotStoreLab {
         try (SimStore store = new SimStore(SimLab.Options.of(SIZE.servers()).withNoOpPerTerm(true)
             .withSnapshotEveryBytes(SIZE.maxRaftState()), 1, false)) {
             size(new KvTester(store, SIZE.maxRaftState(), 0));
-            return store.lab().snapshots(0).newestState().orElseThrow();
+            return store.lab().insides().snapshots(0).newestState().orElseThrow();
         }
     }
 }

@@ -50,7 +50,7 @@ class KvSimulationTest {
     @Test
     @Tag("slow")
     void alsoInAGroupWithALeaseAndPriorities() throws InterruptedException {
-        Seeds.playOrReplay(simulation.withLeases().withReplay(seed -> "mvn -q -pl kv -am -Pslow verify"
+        Seeds.playOrReplay(simulation.with(Simulation.Feature.LEASES).withReplay(seed -> "mvn -q -pl kv -am -Pslow verify"
             + " -Dtest=KvSimulationTest#alsoInAGroupWithALeaseAndPriorities -Dseed=" + seed), 20);
     }
 

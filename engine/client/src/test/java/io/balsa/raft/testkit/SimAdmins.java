@@ -25,7 +25,7 @@ public final class SimAdmins {
     /** Until {@link #heal}, the administrators' messages are lost, late and repeated. */
     public SimAdmins(SimLab<Long> lab, long electionTimeoutNs) {
         this.lab = lab;
-        ports = new SimPorts<>(lab.world(), electionTimeoutNs, Codec.LONG);
+        ports = new SimPorts<>(lab.insides().world(), electionTimeoutNs, Codec.LONG);
     }
 
     public void heal() {
@@ -38,7 +38,7 @@ public final class SimAdmins {
 
     /** Returns where the server's peers reach it. */
     public String address(int server) {
-        return lab.world().network().addressOf(server);
+        return lab.insides().world().network().addressOf(server);
     }
 
     /** Returns a client that asks this server first. */
@@ -48,7 +48,7 @@ public final class SimAdmins {
 
     /** One administrator, for one script at a time. */
     public final class Client implements AdminLine, Wire {
-        public final AdminCalls calls = new AdminCalls(this, lab.world().newRandom());
+        public final AdminCalls calls = new AdminCalls(this, lab.insides().world().newRandom());
         private final Wire wire = ports.connect(this::wake);
         private final List<Runnable> held = new ArrayList<>();
         private final ClientAgent agent;
@@ -59,7 +59,7 @@ public final class SimAdmins {
         private Client(int first) {
             final List<Endpoint> addresses = new ArrayList<>(ports.addresses());
             addresses.addFirst(port(first));
-            agent = new ClientAgent(addresses, SimPorts.GROUP, this, lab::nowNs, lab.world().newRandom());
+            agent = new ClientAgent(addresses, SimPorts.GROUP, this, lab::nowNs, lab.insides().world().newRandom());
         }
 
         /** Keeps the requests of this operation back. */

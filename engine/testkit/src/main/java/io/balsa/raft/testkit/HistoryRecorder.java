@@ -4,10 +4,8 @@ import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
-import java.util.function.Supplier;
 import java.util.random.RandomGenerator;
 
-import io.balsa.raft.shared.KnownVersions;
 import io.balsa.raft.spi.Levels;
 import io.balsa.raft.spi.Timed;
 import io.balsa.raft.testkit.HistoryFile.Call;
@@ -21,7 +19,6 @@ final class HistoryRecorder {
     /** A machine that knows more is recorded under its oldest version and the newest ones. */
     private static final int MAX_VERSIONS = 8;
     private static final int MAX_COMMAND_BYTES = 256;
-    private static final int MAX_DRAWS = 10_000;
     /** A version gets fewer commands once its states have added so many bytes to the file, before compression. */
     private static final long MAX_STORED_BYTES = 1 << 20;
     /** It also does once its views have written so many, since each replay writes them twice. */
@@ -67,7 +64,8 @@ final class HistoryRecorder {
             }
             number++;
             add(new Call(Kind.COMMAND, number, Optional.of(
-                drawAllowed(machine.versions, version, () -> commands.next(random, number, MAX_COMMAND_BYTES)))));
+                AllowedCommands.draw(machine.versions, version,
+                    () -> commands.next(random, number, MAX_COMMAND_BYTES)))));
         }
     }
 
@@ -79,18 +77,6 @@ final class HistoryRecorder {
             return timed.wakeAt();
         }
         return now + 1 + random.nextLong(1L << random.nextInt(kind == 1 ? LEAP_BITS : 10));
-    }
-
-    /** Draws until a group at {@code version} takes the command, or throws {@code IllegalArgumentException}. */
-    static byte[] drawAllowed(KnownVersions versions, int version, Supplier<byte[]> commands) {
-        for (int draws = 0; draws < MAX_DRAWS; draws++) {
-            final byte[] command = commands.get();
-            if (versions.allows(version, command)) {
-                return command;
-            }
-        }
-        throw new IllegalArgumentException("commands: " + MAX_DRAWS + " in a row need a version above " + version
-            + "; also draw commands of each version that the machine knows");
     }
 
     private void add(Call call) throws IOException {

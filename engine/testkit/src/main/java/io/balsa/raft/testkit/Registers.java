@@ -21,6 +21,11 @@ public final class Registers implements StateMachine<Long> {
     private final long[] registers = new long[COUNT];
     private long stateHash;
 
+    /** Returns a simulation of this state machine. */
+    public static Simulation<Long> simulation() {
+        return Simulation.of(Registers::new, Registers::command);
+    }
+
     @Override
     public Long apply(long index, long term, DirectBuffer command, int offset, int length) {
         final int register = length == 0 ? 0 : command.getByte(offset) & (COUNT - 1);

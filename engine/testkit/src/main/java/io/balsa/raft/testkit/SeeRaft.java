@@ -31,7 +31,7 @@ public final class SeeRaft {
         """;
 
     private final List<String> operands = new ArrayList<>();
-    private Simulation<Long> simulation = Simulation.ofRegisters();
+    private Simulation<Long> simulation = Registers.simulation();
 
     private SeeRaft() {
     }

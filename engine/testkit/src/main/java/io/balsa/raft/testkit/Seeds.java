@@ -34,14 +34,6 @@ public final class Seeds {
     public record Totals(long seeds, long events, long virtualNs, long elections, long committed, long faults,
                          long operations, long unknown, long snapshots, long installed, long goneOn,
                          long handedOver, long cutShort, long changes, long successions) {
-        /** Creates the totals of groups with fixed members. */
-        public Totals(long seeds, long events, long virtualNs, long elections, long committed, long faults,
-                      long operations, long unknown, long snapshots, long installed, long goneOn, long handedOver,
-                      long cutShort) {
-            this(seeds, events, virtualNs, elections, committed, faults, operations, unknown, snapshots, installed,
-                goneOn, handedOver, cutShort, 0, 0);
-        }
-
         private Totals plus(SimReport run) {
             return new Totals(seeds + 1, events + run.events(), virtualNs + run.virtualNs(),
                 elections + run.elections(), committed + run.committed(),

@@ -116,7 +116,7 @@ final class SimClients<R> {
     private byte[] drawCommand(int maxLength, int version) {
         final Optional<Releases<R>> releases = cluster.releases();
         if (releases.isPresent()) {
-            return HistoryRecorder.drawAllowed(versions, Math.max(version, releases.get().versionsOf(0).oldest()),
+            return AllowedCommands.draw(versions, Math.max(version, releases.get().versionsOf(0).oldest()),
                 () -> commands.next(random, number, maxLength));
         }
         byte[] command = commands.next(random, number, maxLength);

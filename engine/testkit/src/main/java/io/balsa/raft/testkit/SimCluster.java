@@ -144,6 +144,11 @@ public final class SimCluster<R> implements SimWorld.Story<R> {
         this.rollout = releases.map(all -> new Rollout<>(this, all));
     }
 
+    /** Runs a seed without the {@link SimLink} that it may draw, for a seed that finds its bug only without one. */
+    public static SimReport runWithoutLink(Simulation<?> simulation, long seed) {
+        return new SimCluster<>(simulation, seed, false, false).run();
+    }
+
     /** Makes a group that plays the {@linkplain Plan#brief brief} form of its seed's plan. */
     static <R> SimCluster<R> brief(Simulation<R> simulation, long seed, boolean transcribed) {
         return brief(simulation, seed, transcribed, UnaryOperator.identity());

@@ -41,7 +41,7 @@ import org.agrona.concurrent.UnsafeBuffer;
  *
  * @param <R> the state machine's result
  */
-public final class SimLab<R> implements LabGroup, SimWorld.Story<R>, AutoCloseable {
+public final class SimLab<R> implements LabGroup, AutoCloseable {
     private static final int FRAME = 64 << 10;
     /** A window so wide that no lab fills it, even where replies are seconds late. */
     private static final int WINDOW = 64 << 20;
@@ -78,10 +78,6 @@ public final class SimLab<R> implements LabGroup, SimWorld.Story<R>, AutoCloseab
 
         public Options withNoOpPerTerm(boolean noOp) {
             return toBuilder().noOpPerTerm(noOp).build();
-        }
-
-        public Options withMaxCommandBytes(int bytes) {
-            return toBuilder().maxCommandBytes(bytes).build();
         }
 
         public Options withSnapshotEveryBytes(long bytes) {
@@ -184,6 +180,7 @@ public final class SimLab<R> implements LabGroup, SimWorld.Story<R>, AutoCloseab
     private final boolean[] connected;
     private final boolean[] putBack;
     private final LabOffers<R> offers;
+    private final Insides insides = new Insides();
 
     /**
      * Makes the group; its servers start within a millisecond of the first sleep.
@@ -205,7 +202,7 @@ public final class SimLab<R> implements LabGroup, SimWorld.Story<R>, AutoCloseab
         this.random = new SplittableRandom(seed);
         this.transcript = new Transcript(transcribed);
         this.world = new SimWorld<>(options.setup(), server -> service.start(server, new SnapshotsOf(server)),
-            random.split(), Faults.none(), transcript, this);
+            random.split(), Faults.none(), transcript, insides);
         this.nodes = world.nodes();
         this.network = new LabNetwork(options.servers(), random.split());
         this.scripts = new Scripts(world.schedule(), world::runNext, options.limitMs() * 1_000_000L);
@@ -259,10 +256,6 @@ public final class SimLab<R> implements LabGroup, SimWorld.Story<R>, AutoCloseab
         world.schedule().after(ns, action);
     }
 
-    SimWorld<R> world() {
-        return world;
-    }
-
     /** Returns the scheduler of the scripts, through which a script waits for events other than a delay. */
     public Scripts scripts() {
         return scripts;
@@ -298,18 +291,6 @@ public final class SimLab<R> implements LabGroup, SimWorld.Story<R>, AutoCloseab
             process.wake();
         }
         return answer;
-    }
-
-    @Override
-    public void onAppend(SimNode<R> node, LogEntry entry) {
-        if (entry.kind() == RaftLog.COMMAND && node.process().orElseThrow().agent().status().role() == Role.LEADER) {
-            offers.appended(node.id(), new Started(entry.index(), entry.term(), true));
-        }
-    }
-
-    @Override
-    public void onDown(SimNode<R> node) {
-        offers.lost(node.id());
     }
 
     /**
@@ -461,37 +442,67 @@ public final class SimLab<R> implements LabGroup, SimWorld.Story<R>, AutoCloseab
         return status(server).orElseThrow().snapshots().installed();
     }
 
-    /** Copies the durable contents of this server's disk, which must have no snapshots. */
-    public SimDisk.Copy copyOfDisk(int server) {
-        return nodes.get(server).disk().copy();
-    }
-
-    /**
-     * Replaces a server's disk by an older copy, and starts the server with its links cut. The server is then allowed
-     * to stop if it detects the rollback.
-     */
-    public void putBack(int server, SimDisk.Copy copy) {
-        crash(server);
-        note(server, "is put back to term " + copy.currentTerm() + " and entry " + copy.log().last());
-        nodes.get(server).disk().putBack(copy);
-        putBack[server] = true;
-        nodes.get(server).start();
-    }
-
     /** Returns whether this server's disk records it as a voter. */
     public boolean isVoter(int server) {
         return nodes.get(server).disk().isVoter();
     }
 
-    @Override
-    public boolean mayStop(SimNode<R> node, RuntimeException words) {
-        return putBack[node.id()] && words instanceof RaftException
-            && words.getMessage().contains("later state of this directory");
+    /**
+     * Returns the simulator behind this lab, for Balsa's own tests.
+     *
+     * @hidden
+     */
+    public LabInsides<R> insides() {
+        return insides;
     }
 
-    /** The snapshots on this server's disk. */
-    public SimSnapshots snapshots(int server) {
-        return nodes.get(server).disk().snapshots();
+    private final class Insides implements LabInsides<R>, SimWorld.Story<R> {
+        @Override
+        public SimWorld<R> world() {
+            return world;
+        }
+
+        @Override
+        public LabNetwork network() {
+            return network;
+        }
+
+        @Override
+        public SimSnapshots snapshots(int server) {
+            return nodes.get(server).disk().snapshots();
+        }
+
+        @Override
+        public SimDisk.Copy copyOfDisk(int server) {
+            return nodes.get(server).disk().copy();
+        }
+
+        @Override
+        public void putBack(int server, SimDisk.Copy copy) {
+            crash(server);
+            note(server, "is put back to term " + copy.currentTerm() + " and entry " + copy.log().last());
+            nodes.get(server).disk().putBack(copy);
+            putBack[server] = true;
+            nodes.get(server).start();
+        }
+
+        @Override
+        public void onAppend(SimNode<R> node, LogEntry entry) {
+            if (entry.kind() == RaftLog.COMMAND && node.process().orElseThrow().agent().status().role() == Role.LEADER) {
+                offers.appended(node.id(), new Started(entry.index(), entry.term(), true));
+            }
+        }
+
+        @Override
+        public void onDown(SimNode<R> node) {
+            offers.lost(node.id());
+        }
+
+        @Override
+        public boolean mayStop(SimNode<R> node, RuntimeException words) {
+            return putBack[node.id()] && words instanceof RaftException
+                && words.getMessage().contains("later state of this directory");
+        }
     }
 
     private final class SnapshotsOf implements LabService.Snapshots {
@@ -503,7 +514,7 @@ public final class SimLab<R> implements LabGroup, SimWorld.Story<R>, AutoCloseab
 
         @Override
         public Optional<byte[]> newest() {
-            return snapshots(server).newestState();
+            return insides.snapshots(server).newestState();
         }
 
         @Override
@@ -512,11 +523,6 @@ public final class SimLab<R> implements LabGroup, SimWorld.Story<R>, AutoCloseab
             process.wake();
             return process.agent().takeSnapshot();
         }
-    }
-
-    /** Returns the network, for tests that send their own messages. */
-    public LabNetwork network() {
-        return network;
     }
 
     /** Returns the original violation, even if a node or a script has wrapped it in {@code broken}. */

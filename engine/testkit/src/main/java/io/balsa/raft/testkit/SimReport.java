@@ -20,14 +20,4 @@ public record SimReport(long seed, int nodes, long events, long virtualNs, long 
                         long framesSent, long framesLost, long committed, long acknowledged, long rejected,
                         long indeterminate, long reads, long readsRefused, long snapshots, long installed,
                         long goneOn, long handedOver, long cutShort, long fingerprint, long changes,
-                        long successions) {
-    /** Creates the report of a group with fixed members. */
-    public SimReport(long seed, int nodes, long events, long virtualNs, long recoveryNs, long elections, long faults,
-                     long framesSent, long framesLost, long committed, long acknowledged, long rejected,
-                     long indeterminate, long reads, long readsRefused, long snapshots, long installed, long goneOn,
-                     long handedOver, long cutShort, long fingerprint) {
-        this(seed, nodes, events, virtualNs, recoveryNs, elections, faults, framesSent, framesLost, committed,
-            acknowledged, rejected, indeterminate, reads, readsRefused, snapshots, installed, goneOn, handedOver,
-            cutShort, fingerprint, 0, 0);
-    }
-}
+                        long successions) {}

@@ -50,7 +50,10 @@ public record Simulation<R>(Supplier<? extends StateMachine<R>> machine, Command
         STREAMS,
         /** Consumers of the feed, whose batches must equal the calls of the state machines. */
         FEED,
-        /** Leases and priorities, with half of the reads by lease: see {@link Simulation#withLeases}. */
+        /**
+         * Changes the group's lease and priorities now and then, and makes half of the reads by lease. Clocks differ in
+         * rate by up to 10 %, and processes also pause within a cycle.
+         */
         LEASES,
         /**
          * Runs an in-memory machine as an {@link io.balsa.raft.spi.OnDisk} one. Each checkpoint stores the machine's
@@ -80,34 +83,9 @@ public record Simulation<R>(Supplier<? extends StateMachine<R>> machine, Command
         }
     }
 
-    /** Creates a simulation of one release. */
-    public Simulation(Supplier<? extends StateMachine<R>> machine, Commands commands, List<Integer> groupSizes,
-                      Durability durability, LongFunction<String> replay, int newcomers, boolean readings,
-                      Optional<Codec<R>> replies, Set<Feature> features) {
-        this(machine, commands, groupSizes, durability, replay, newcomers, readings, replies, features, List.of());
-    }
-
-    /** Creates a simulation without any {@link Feature}. */
-    public Simulation(Supplier<? extends StateMachine<R>> machine, Commands commands, List<Integer> groupSizes,
-                      Durability durability, LongFunction<String> replay, int newcomers, boolean readings,
-                      Optional<Codec<R>> replies) {
-        this(machine, commands, groupSizes, durability, replay, newcomers, readings, replies, Set.of());
-    }
-
-    /** Creates a simulation of a group with fixed members. */
-    public Simulation(Supplier<? extends StateMachine<R>> machine, Commands commands, List<Integer> groupSizes,
-                      Durability durability, LongFunction<String> replay) {
-        this(machine, commands, groupSizes, durability, replay, 0, false, Optional.empty());
-    }
-
     public static <R> Simulation<R> of(Supplier<? extends StateMachine<R>> machine, Commands commands) {
         return new Simulation<>(machine, commands, List.of(1, 3, 3, 3, 3, 5, 5, 5, 7), Durability.FORCED,
-            seed -> "seed " + seed);
-    }
-
-    /** Returns a simulation of the built-in state machine, {@link Registers}. */
-    public static Simulation<Long> ofRegisters() {
-        return of(Registers::new, Registers::command);
+            seed -> "seed " + seed, 0, false, Optional.empty(), Set.of(), List.of());
     }
 
     public Simulation<R> withGroupSizes(Integer... sizes) {
@@ -138,14 +116,6 @@ public record Simulation<R>(Supplier<? extends StateMachine<R>> machine, Command
     public Simulation<R> withSessions(Codec<R> codec) {
         return new Simulation<>(machine, commands, groupSizes, durability, replay, newcomers, readings,
             Optional.of(codec), features, earlierReleases);
-    }
-
-    /**
-     * Changes the group's lease and priorities now and then, and has clients read by lease. Clocks differ in rate by up
-     * to 10 %, and processes also pause within a cycle.
-     */
-    public Simulation<R> withLeases() {
-        return with(Feature.LEASES);
     }
 
     /** Adds the clients and checks of these features. */
@@ -198,19 +168,6 @@ public record Simulation<R>(Supplier<? extends StateMachine<R>> machine, Command
         } catch (Violation broken) {
             throw new Violation(broken.getMessage() + "\n" + record(seed).publishAfterFailure(), broken);
         }
-    }
-
-    /**
-     * Runs a seed without the {@link SimLink} that it may draw, and writes no page. Use it for a seed that found a bug
-     * in a version that drew no links.
-     */
-    public SimReport runWithoutLink(long seed) {
-        return new SimCluster<>(this, seed, false, false).run();
-    }
-
-    /** Replays one seed and returns its last events, whether it passes or fails. */
-    public String transcriptOf(long seed) {
-        return record(seed).transcript();
     }
 
     /** Plays and records one seed, whether it passes or fails. The run is the same as that of {@link #run}. */

@@ -9,7 +9,7 @@ import org.junit.jupiter.api.Test;
 /** Batches that stay open for up to a heartbeat interval, under all the simulator's faults. */
 @Tag("slow")
 class BatchIntervalSeedsTest {
-    private static final Simulation<Long> PLAIN = Simulation.ofRegisters().withGroupSizes(1, 3, 3, 3, 5)
+    private static final Simulation<Long> PLAIN = Registers.simulation().withGroupSizes(1, 3, 3, 3, 5)
         .withReplay(seed -> "mvn -q -pl engine/tests -am verify -Dtest=BatchIntervalSeedsTest -Dseed=" + seed);
     private static final Simulation<Long> CHANGING =
         PLAIN.withNewcomers(2).withReadings().withSessions(Codec.LONG).with(Simulation.Feature.STREAMS);

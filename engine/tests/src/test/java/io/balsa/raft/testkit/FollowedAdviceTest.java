@@ -140,7 +140,7 @@ class FollowedAdviceTest {
     void aNewcomerThatHasMissedItsPromotionComesBack() {
         makeALearner();
         final int leader = leader();
-        change(Change.add(2, lab.world().network().addressOf(2)));
+        change(Change.add(2, lab.insides().world().network().addressOf(2)));
         while (status(leader).members().membership().find(2).filter(Member::votes).isEmpty()) {
             lab.scripts().sleepNs(10_000); // the lab's time limit ends this loop
         }
@@ -169,14 +169,14 @@ class FollowedAdviceTest {
         lab.sleep(SETTLE_MS);
         wipe(2, SimDisk::join);
         start(2);
-        change(Change.addLearner(2, lab.world().network().addressOf(2)));
+        change(Change.addLearner(2, lab.insides().world().network().addressOf(2)));
         lab.sleep(SETTLE_MS);
         commit();
     }
 
     @SuppressWarnings("FutureReturnValueIgnored") // the tests look at the members
     private void change(Change change) {
-        lab.world().nodes().get(leader()).process().orElseThrow().agent().change(change);
+        lab.insides().world().nodes().get(leader()).process().orElseThrow().agent().change(change);
     }
 
     @Test
@@ -283,7 +283,7 @@ class FollowedAdviceTest {
     }
 
     private SimDisk disk(int id) {
-        return lab.world().nodes().get(id).disk();
+        return lab.insides().world().nodes().get(id).disk();
     }
 
     private RaftStatus status(int id) {

@@ -31,11 +31,11 @@ class HintSeedsTest {
     private static final long TIMEOUT_MS = 300;
 
     private static Simulation<Long> simulationOf(long seed) {
-        final Simulation<Long> plain = Simulation.ofRegisters().withReadings().withGroupSizes(3, 3, 3, 4, 5)
+        final Simulation<Long> plain = Registers.simulation().withReadings().withGroupSizes(3, 3, 3, 4, 5)
             .withNewcomers(seed % 3 == 0 ? 2 : 0)
             .withDurability(seed % 5 == 0 ? Durability.MEMORY_QUORUM : Durability.FORCED)
             .withReplay(one -> "mvn -q -pl engine/tests -am verify -Dtest=HintSeedsTest -Dseed=" + one);
-        return seed % 2 == 0 ? plain.withLeases() : plain;
+        return seed % 2 == 0 ? plain.with(Simulation.Feature.LEASES) : plain;
     }
 
     /** Plays a seed, and returns how many campaigns began on a hint. */
@@ -72,7 +72,7 @@ class HintSeedsTest {
     }
 
     private static long playWith(boolean hints, long seed) {
-        return play(new SimCluster<>(Simulation.ofRegisters().withGroupSizes(3), seed,
+        return play(new SimCluster<>(Registers.simulation().withGroupSizes(3), seed,
             config -> config.toBuilder().preVote(true).crashHints(hints).build()));
     }
 
@@ -93,7 +93,7 @@ class HintSeedsTest {
                 final long term = lab.status(crashed).orElseThrow().term();
                 lab.crash(crashed);
                 for (int server = 0; server < servers; server++) {
-                    lab.world().network().hint(server, crashed, true);
+                    lab.insides().world().network().hint(server, crashed, true);
                     lab.sleep(lab.random().nextInt(4));
                 }
                 lab.sleep(TIMEOUT_MS / 10);
@@ -108,7 +108,7 @@ class HintSeedsTest {
             final int leader = leaderOf(lab);
             for (final int crashed : new int[] {(leader + 1) % 5, leader}) {
                 lab.crash(crashed);
-                IntStream.range(0, 5).forEach(server -> lab.world().network().hint(server, crashed, true));
+                IntStream.range(0, 5).forEach(server -> lab.insides().world().network().hint(server, crashed, true));
             }
             lab.sleep(TIMEOUT_MS / 10);
             assertNotEquals(leader, leaderOf(lab));
@@ -125,7 +125,7 @@ class HintSeedsTest {
                 for (int misled = 1; misled <= servers / 2; misled++) {
                     for (int peer = 0; peer < servers; peer++) {
                         final boolean isDown = round % 2 == 0 && (peer == leader || lab.random().nextBoolean());
-                        lab.world().network().hint((leader + misled) % servers, peer, isDown);
+                        lab.insides().world().network().hint((leader + misled) % servers, peer, isDown);
                     }
                 }
                 lab.sleep(lab.random().nextInt(1, 60));
@@ -140,13 +140,13 @@ class HintSeedsTest {
     @Test
     void lastingFalseHintsAtAllCostOneElectionEach() {
         try (SimLab<Long> lab = settled(3, 1)) {
-            final int elections = lab.world().elections();
+            final int elections = lab.insides().world().elections();
             for (int round = 0; round < 10; round++) {
                 final int leader = leaderOf(lab);
-                IntStream.range(0, 3).forEach(server -> lab.world().network().hint(server, leader, true));
+                IntStream.range(0, 3).forEach(server -> lab.insides().world().network().hint(server, leader, true));
                 lab.sleep(TIMEOUT_MS);
             }
-            assertTrue(lab.world().elections() <= elections + 3);
+            assertTrue(lab.insides().world().elections() <= elections + 3);
         }
     }
 
@@ -158,7 +158,7 @@ class HintSeedsTest {
     }
 
     private static int leaderOf(SimLab<Long> lab) {
-        return lab.world().nodes().stream().filter(SimNode::leads).findFirst()
+        return lab.insides().world().nodes().stream().filter(SimNode::leads).findFirst()
             .orElseThrow(() -> new AssertionError("nobody leads")).id();
     }
 }

@@ -33,7 +33,7 @@ class HungSeedsTest {
             .withSessions(Codec.LONG).withGroupSizes(2, 3, 3, 3, 4, 5)
             .withDurability(seed % 5 == 0 ? Durability.MEMORY_QUORUM : Durability.FORCED)
             .withReplay(one -> "mvn -q -pl engine/tests -am verify -Dtest=HungSeedsTest -Dseed=" + one);
-        return seed % 4 == 0 ? plain.withLeases() : plain;
+        return seed % 4 == 0 ? plain.with(Simulation.Feature.LEASES) : plain;
     }
 
     private static Hangs.Winner play(long seed, boolean isTold) {

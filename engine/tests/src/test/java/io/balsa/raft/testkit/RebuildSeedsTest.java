@@ -22,7 +22,7 @@ import org.junit.jupiter.api.Test;
 @Tag("slow")
 class RebuildSeedsTest {
     private static final Simulation<Long> SIMULATION =
-        Simulation.ofRegisters().withGroupSizes(1, 3, 3, 3, 3, 4, 5).withNewcomers(2)
+        Registers.simulation().withGroupSizes(1, 3, 3, 3, 3, 4, 5).withNewcomers(2)
             .withReplay(seed -> "mvn -q -pl engine/tests -am verify -Dtest=RebuildSeedsTest -Dseed=" + seed);
 
     private static Map<Count, Long> run(long seed) {

@@ -101,7 +101,7 @@ class UpgradeSeedsTest {
         all = random.nextBoolean() ? all.with(Feature.FEED) : all;
         all = random.nextInt(3) == 0 ? all.with(Feature.STATE_ON_DISK) : all;
         all = random.nextInt(6) == 0 ? all.with(Feature.SLOW_VIEWS) : all;
-        return random.nextInt(6) == 0 ? all.withLeases() : all;
+        return random.nextInt(6) == 0 ? all.with(Simulation.Feature.LEASES) : all;
     }
 
     @Test

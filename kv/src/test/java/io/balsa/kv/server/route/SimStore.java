@@ -198,7 +198,7 @@ public final class SimStore implements AutoCloseable {
         }
 
         private void send() {
-            final long travel = lab.network().drawRequest();
+            final long travel = lab.insides().network().drawRequest();
             if (!reachable()) {
                 end(null, lab.random().nextLong(MAX_DEAD_LINK_MS * MILLISECOND + 1));
             } else if (travel == SimNetwork.Rule.LOST) {
@@ -228,7 +228,7 @@ public final class SimStore implements AutoCloseable {
         }
 
         private void answer() {
-            final long travel = lab.network().drawReply();
+            final long travel = lab.insides().network().drawReply();
             final boolean arrives = travel != SimNetwork.Rule.LOST && clerk.reaches(server);
             end(arrives ? asked.reply : null, arrives ? travel : 0);
         }

@@ -32,6 +32,7 @@ public final class RunPage {
      * Makes the page of what has been recorded so far.
      *
      * @param about the run's settings and how to repeat it
+     * @hidden
      */
     public RunPage(String title, String about, Recording recording) {
         this.title = title;
