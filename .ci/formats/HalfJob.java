@@ -16,7 +16,7 @@ import io.balsa.mapreduce.wire.JobFlags;
 import io.balsa.mapreduce.wire.Request;
 import io.balsa.mapreduce.wire.RequestCodec;
 import io.balsa.mapreduce.wire.TaskKind;
-import io.balsa.raft.testkit.DirectoryArchive;
+import io.balsa.raft.testkit.internal.DirectoryArchive;
 
 /** Defines and packs a job whose first map has run. */
 final class HalfJob {

@@ -31,7 +31,7 @@ import io.balsa.mapreduce.wire.Request;
 import io.balsa.mapreduce.wire.Request.Claimant;
 import io.balsa.mapreduce.wire.TaskKind;
 import io.balsa.mmap.LogDump;
-import io.balsa.raft.testkit.DirectoryArchive;
+import io.balsa.raft.testkit.internal.DirectoryArchive;
 
 /**
  * Writes the directory of a coordinator with the version on the class path, which ends as by {@code kill -9}: one job is

@@ -18,7 +18,7 @@ import io.balsa.raft.spi.Durability;
 import io.balsa.raft.spi.RaftLog;
 import io.balsa.raft.spi.Storage.Identity;
 import io.balsa.raft.spi.VoteStore;
-import io.balsa.raft.testkit.DirectoryArchive;
+import io.balsa.raft.testkit.internal.DirectoryArchive;
 import org.agrona.concurrent.UnsafeBuffer;
 
 /**

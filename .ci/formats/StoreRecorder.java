@@ -20,7 +20,7 @@ import io.balsa.kv.KvNode;
 import io.balsa.mmap.LogDump;
 import io.balsa.raft.core.Role;
 import io.balsa.raft.spi.Durability;
-import io.balsa.raft.testkit.DirectoryArchive;
+import io.balsa.raft.testkit.internal.DirectoryArchive;
 
 /**
  * Writes directories of the key/value store with the version on the class path. Three nodes in one JVM: some keys, a

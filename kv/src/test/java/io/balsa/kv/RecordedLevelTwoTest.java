@@ -17,7 +17,7 @@ import io.balsa.harness.Poll;
 import io.balsa.kv.server.RespSocket;
 import io.balsa.raft.spi.Levels;
 import io.balsa.raft.spi.Membership;
-import io.balsa.raft.testkit.DirectoryArchive;
+import io.balsa.raft.testkit.internal.DirectoryArchive;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;

@@ -11,7 +11,7 @@ import java.util.List;
 import io.balsa.harness.Jvm;
 import io.balsa.harness.Poll;
 import io.balsa.kv.server.RespSocket;
-import io.balsa.raft.testkit.DirectoryArchive;
+import io.balsa.raft.testkit.internal.DirectoryArchive;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;

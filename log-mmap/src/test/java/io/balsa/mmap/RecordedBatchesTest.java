@@ -12,7 +12,7 @@ import java.util.Arrays;
 import java.util.List;
 
 import io.balsa.raft.spi.RaftLog;
-import io.balsa.raft.testkit.DirectoryArchive;
+import io.balsa.raft.testkit.internal.DirectoryArchive;
 import org.agrona.concurrent.UnsafeBuffer;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;

@@ -25,7 +25,7 @@ import io.balsa.raft.spi.LogCorruptException;
 import io.balsa.raft.spi.RaftException;
 import io.balsa.raft.spi.Storage.Standing;
 import io.balsa.raft.spi.StorageException;
-import io.balsa.raft.testkit.MemoryDir;
+import io.balsa.raft.testkit.internal.MemoryDir;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;

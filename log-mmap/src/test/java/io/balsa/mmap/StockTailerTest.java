@@ -23,7 +23,7 @@ import io.balsa.mmap.record.EntryDecoder;
 import io.balsa.mmap.record.RecordHeaderDecoder;
 import io.balsa.raft.spi.Levels;
 import io.balsa.raft.spi.RaftLog;
-import io.balsa.raft.testkit.DirectoryArchive;
+import io.balsa.raft.testkit.internal.DirectoryArchive;
 import net.openhft.chronicle.queue.ChronicleQueue;
 import net.openhft.chronicle.queue.ExcerptTailer;
 import net.openhft.chronicle.queue.impl.single.SingleChronicleQueue;

@@ -26,7 +26,7 @@ import io.balsa.mmap.internal.segment.Records;
 import io.balsa.mmap.record.RecordHeaderDecoder;
 import io.balsa.raft.spi.Levels;
 import io.balsa.raft.spi.LogCorruptException;
-import io.balsa.raft.testkit.MemoryDir;
+import io.balsa.raft.testkit.internal.MemoryDir;
 import org.agrona.concurrent.UnsafeBuffer;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;

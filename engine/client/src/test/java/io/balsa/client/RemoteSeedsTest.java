@@ -6,12 +6,12 @@ import java.util.function.Supplier;
 
 import io.balsa.raft.spi.Codec;
 import io.balsa.raft.spi.StateMachine;
-import io.balsa.raft.testkit.EventRegisters;
-import io.balsa.raft.testkit.Registers;
 import io.balsa.raft.testkit.Seeds;
-import io.balsa.raft.testkit.SimRemoteClients;
 import io.balsa.raft.testkit.Simulation;
 import io.balsa.raft.testkit.Simulation.Feature;
+import io.balsa.raft.testkit.internal.EventRegisters;
+import io.balsa.raft.testkit.internal.Registers;
+import io.balsa.raft.testkit.internal.SimRemoteClients;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;

@@ -12,7 +12,7 @@ import io.balsa.harness.Poll;
 import io.balsa.mmap.shared.Mounts;
 import io.balsa.raft.spi.GuardedLogger;
 import io.balsa.raft.spi.StateMachine;
-import io.balsa.raft.testkit.MemoryDir;
+import io.balsa.raft.testkit.internal.MemoryDir;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;

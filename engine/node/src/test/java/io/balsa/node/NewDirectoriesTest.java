@@ -17,7 +17,7 @@ import java.util.List;
 import java.util.stream.Stream;
 
 import io.balsa.raft.spi.RaftException;
-import io.balsa.raft.testkit.MemoryDir;
+import io.balsa.raft.testkit.internal.MemoryDir;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;

@@ -17,7 +17,7 @@ import io.balsa.harness.Launch;
 import io.balsa.mmap.LogVerify;
 import io.balsa.mmap.SnapshotVerify;
 import io.balsa.raft.RaftNode;
-import io.balsa.raft.testkit.DirectoryArchive;
+import io.balsa.raft.testkit.internal.DirectoryArchive;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;

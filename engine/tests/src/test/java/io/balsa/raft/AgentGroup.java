@@ -28,7 +28,7 @@ import io.balsa.raft.internal.thread.LoopOwner;
 import io.balsa.raft.internal.thread.VirtualLoop;
 import io.balsa.raft.spi.RaftException;
 import io.balsa.raft.spi.StateMachine;
-import io.balsa.raft.testkit.SimSnapshots;
+import io.balsa.raft.testkit.internal.SimSnapshots;
 import io.balsa.raft.wire.BooleanType;
 import io.balsa.raft.wire.CountsWhen;
 import io.balsa.raft.wire.StandingHere;

@@ -22,7 +22,7 @@ import io.balsa.raft.internal.thread.LoopOwner;
 import io.balsa.raft.internal.thread.OffLoop;
 import io.balsa.raft.spi.RaftException;
 import io.balsa.raft.spi.RaftLog;
-import io.balsa.raft.testkit.SimSnapshots;
+import io.balsa.raft.testkit.internal.SimSnapshots;
 import org.agrona.concurrent.UnsafeBuffer;
 import org.junit.jupiter.api.DisplayName;
 import org.junit.jupiter.api.Test;

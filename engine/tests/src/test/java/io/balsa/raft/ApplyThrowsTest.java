@@ -13,9 +13,9 @@ import java.util.stream.IntStream;
 
 import io.balsa.harness.OwnThread;
 import io.balsa.raft.spi.StateMachine;
-import io.balsa.raft.testkit.Registers;
 import io.balsa.raft.testkit.Simulation;
 import io.balsa.raft.testkit.checks.Violation;
+import io.balsa.raft.testkit.internal.Registers;
 import org.agrona.CloseHelper;
 import org.agrona.DirectBuffer;
 import org.junit.jupiter.api.AfterEach;

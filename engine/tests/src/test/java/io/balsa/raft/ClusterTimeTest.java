@@ -7,11 +7,11 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.atomic.AtomicLong;
 
-import io.balsa.raft.testkit.Registers;
 import io.balsa.raft.testkit.Seeds;
-import io.balsa.raft.testkit.SimCluster;
 import io.balsa.raft.testkit.SimLab;
 import io.balsa.raft.testkit.Simulation;
+import io.balsa.raft.testkit.internal.Registers;
+import io.balsa.raft.testkit.internal.SimCluster;
 import org.junit.jupiter.api.DisplayName;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -113,7 +113,8 @@ class ClusterTimeTest {
         9072602 | true  | a learner that had moved was told that it was out, by an uncommitted membership
         """)
     void aSeedThatFoundAFaultHolds(long seed, boolean hasLink, String fault) {
-        assertTrue((hasLink ? simulation.run(seed) : SimCluster.runWithoutLink(simulation, seed)).committed() > 0, fault);
+        assertTrue((hasLink ? simulation.run(seed) : SimCluster.runWithoutLink(simulation, seed)).committed() > 0,
+            fault);
     }
 
     @ParameterizedTest(name = "seed {0}: {1}")

@@ -12,11 +12,11 @@ import io.balsa.harness.Poll;
 import io.balsa.raft.core.Role;
 import io.balsa.raft.spi.Storage;
 import io.balsa.raft.spi.StorageException;
-import io.balsa.raft.testkit.Faults;
-import io.balsa.raft.testkit.Registers;
-import io.balsa.raft.testkit.Schedule;
-import io.balsa.raft.testkit.SimDisk;
-import io.balsa.raft.testkit.SimNetwork;
+import io.balsa.raft.testkit.internal.Faults;
+import io.balsa.raft.testkit.internal.Registers;
+import io.balsa.raft.testkit.internal.Schedule;
+import io.balsa.raft.testkit.internal.SimDisk;
+import io.balsa.raft.testkit.internal.SimNetwork;
 import org.agrona.concurrent.UnsafeBuffer;
 import org.junit.jupiter.api.Test;
 

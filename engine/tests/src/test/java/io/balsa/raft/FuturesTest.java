@@ -32,7 +32,7 @@ import io.balsa.raft.spi.Codec;
 import io.balsa.raft.spi.Levels;
 import io.balsa.raft.spi.RaftException;
 import io.balsa.raft.spi.StateMachine;
-import io.balsa.raft.testkit.HeldCarriers;
+import io.balsa.raft.testkit.internal.HeldCarriers;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 

@@ -19,7 +19,7 @@ import io.balsa.raft.internal.snapshot.WriteSlots;
 import io.balsa.raft.internal.status.NodeEvents;
 import io.balsa.raft.internal.thread.OffLoop;
 import io.balsa.raft.spi.StateMachine;
-import io.balsa.raft.testkit.SimSnapshots;
+import io.balsa.raft.testkit.internal.SimSnapshots;
 import org.junit.jupiter.api.Test;
 
 /** Checks how many snapshots the members of a host write at once, and how often. */

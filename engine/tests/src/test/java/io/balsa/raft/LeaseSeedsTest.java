@@ -1,9 +1,9 @@
 package io.balsa.raft;
 
 import io.balsa.raft.spi.Durability;
-import io.balsa.raft.testkit.Registers;
 import io.balsa.raft.testkit.Seeds;
 import io.balsa.raft.testkit.Simulation;
+import io.balsa.raft.testkit.internal.Registers;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 

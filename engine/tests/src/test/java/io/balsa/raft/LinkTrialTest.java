@@ -5,8 +5,8 @@ import static org.junit.jupiter.api.Assertions.assertDoesNotThrow;
 import java.util.SplittableRandom;
 import java.util.stream.LongStream;
 
-import io.balsa.raft.testkit.LinkTrial;
-import io.balsa.raft.testkit.SimLink;
+import io.balsa.raft.testkit.internal.LinkTrial;
+import io.balsa.raft.testkit.internal.SimLink;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;

@@ -5,11 +5,11 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import java.util.List;
 
-import io.balsa.raft.testkit.Registers;
 import io.balsa.raft.testkit.Seeds;
-import io.balsa.raft.testkit.SimCluster;
 import io.balsa.raft.testkit.SimReport;
 import io.balsa.raft.testkit.Simulation;
+import io.balsa.raft.testkit.internal.Registers;
+import io.balsa.raft.testkit.internal.SimCluster;
 import org.junit.jupiter.api.DisplayName;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;

@@ -38,7 +38,7 @@ import io.balsa.raft.spi.RaftException;
 import io.balsa.raft.spi.RaftLog;
 import io.balsa.raft.spi.StateMachine;
 import io.balsa.raft.spi.Threads;
-import io.balsa.raft.testkit.SimSnapshots;
+import io.balsa.raft.testkit.internal.SimSnapshots;
 import org.agrona.DirectBuffer;
 import org.agrona.LangUtil;
 import org.agrona.concurrent.UnsafeBuffer;

@@ -9,10 +9,10 @@ import java.util.stream.IntStream;
 
 import io.balsa.raft.core.Role;
 import io.balsa.raft.spi.Durability;
-import io.balsa.raft.testkit.Registers;
 import io.balsa.raft.testkit.Seeds;
 import io.balsa.raft.testkit.SimLab;
 import io.balsa.raft.testkit.Simulation;
+import io.balsa.raft.testkit.internal.Registers;
 import org.junit.jupiter.api.DisplayName;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;

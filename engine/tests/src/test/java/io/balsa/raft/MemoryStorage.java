@@ -16,7 +16,7 @@ import io.balsa.raft.spi.SnapshotStore;
 import io.balsa.raft.spi.Storage;
 import io.balsa.raft.spi.StorageException;
 import io.balsa.raft.spi.VoteStore;
-import io.balsa.raft.testkit.SimSnapshots;
+import io.balsa.raft.testkit.internal.SimSnapshots;
 
 /** A directory that is only memory. */
 final class MemoryStorage implements Storage {

@@ -1,6 +1,6 @@
 package io.balsa.raft;
 
-import static io.balsa.raft.testkit.Holds.Expiring.LIFETIME_MS;
+import static io.balsa.raft.testkit.internal.Holds.Expiring.LIFETIME_MS;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertInstanceOf;
 import static org.junit.jupiter.api.Assertions.assertTrue;
@@ -9,7 +9,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.function.Supplier;
 import java.util.function.UnaryOperator;
 
-import io.balsa.raft.testkit.Holds;
+import io.balsa.raft.testkit.internal.Holds;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;

@@ -9,8 +9,8 @@ import java.util.function.IntPredicate;
 import java.util.stream.IntStream;
 
 import io.balsa.raft.core.Role;
-import io.balsa.raft.testkit.SimDisk;
 import io.balsa.raft.testkit.SimLab;
+import io.balsa.raft.testkit.internal.SimDisk;
 import org.junit.jupiter.api.DisplayName;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.params.ParameterizedTest;

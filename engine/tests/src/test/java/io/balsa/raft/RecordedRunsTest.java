@@ -16,12 +16,12 @@ import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.stream.Stream;
 
 import io.balsa.raft.spi.Durability;
-import io.balsa.raft.testkit.Registers;
-import io.balsa.raft.testkit.SeeRaft;
 import io.balsa.raft.testkit.Seeds;
 import io.balsa.raft.testkit.Simulation;
 import io.balsa.raft.testkit.checks.Violation;
-import io.balsa.raft.testkit.page.GoldenPlay;
+import io.balsa.raft.testkit.internal.Registers;
+import io.balsa.raft.testkit.internal.SeeRaft;
+import io.balsa.raft.testkit.internal.page.GoldenPlay;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;

@@ -3,8 +3,8 @@ package io.balsa.raft;
 import java.util.random.RandomGenerator;
 
 import io.balsa.raft.spi.StateMachine;
-import io.balsa.raft.testkit.Registers;
 import io.balsa.raft.testkit.contract.StateMachineContract;
+import io.balsa.raft.testkit.internal.Registers;
 
 /** The simulator's own state machine keeps the contract that it holds others to. */
 class RegistersTest extends StateMachineContract<Long> {

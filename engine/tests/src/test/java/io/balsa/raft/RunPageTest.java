@@ -12,14 +12,14 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.concurrent.atomic.AtomicLong;
 
-import io.balsa.raft.testkit.Browser;
-import io.balsa.raft.testkit.Registers;
 import io.balsa.raft.testkit.SimLab;
 import io.balsa.raft.testkit.Simulation;
 import io.balsa.raft.testkit.checks.Violation;
-import io.balsa.raft.testkit.page.GoldenPlay;
-import io.balsa.raft.testkit.page.NodeState;
-import io.balsa.raft.testkit.page.Recording;
+import io.balsa.raft.testkit.internal.Browser;
+import io.balsa.raft.testkit.internal.Registers;
+import io.balsa.raft.testkit.internal.page.GoldenPlay;
+import io.balsa.raft.testkit.internal.page.NodeState;
+import io.balsa.raft.testkit.internal.page.Recording;
 import io.balsa.raft.testkit.page.RunPage;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.AfterEach;
@@ -132,7 +132,7 @@ class RunPageTest {
         recording.end(2, 1, recording.send(1, 0, 1, Recording.Message.APPEND, 7, "early"), true);
         final String markup = "</script><i>ü</i>";
         recording.note(3, Recording.NONE, Recording.Note.VIOLATION, markup);
-        open(new RunPage(markup, markup, recording));
+        open(recording.page(markup, markup));
         assertShows("#summary", "3 earlier events");
         assertEquals("7,", logs());
         assertShows("#events", markup);

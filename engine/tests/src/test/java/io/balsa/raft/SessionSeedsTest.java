@@ -6,9 +6,9 @@ import java.util.function.Supplier;
 
 import io.balsa.raft.spi.Codec;
 import io.balsa.raft.spi.StateMachine;
-import io.balsa.raft.testkit.Registers;
 import io.balsa.raft.testkit.Seeds;
 import io.balsa.raft.testkit.Simulation;
+import io.balsa.raft.testkit.internal.Registers;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;

@@ -12,10 +12,10 @@ import io.balsa.raft.spi.Levels;
 import io.balsa.raft.spi.RaftLog;
 import io.balsa.raft.spi.Storage;
 import io.balsa.raft.spi.VoteStore;
-import io.balsa.raft.testkit.Faults;
-import io.balsa.raft.testkit.LogEntry;
-import io.balsa.raft.testkit.Schedule;
-import io.balsa.raft.testkit.SimDisk;
+import io.balsa.raft.testkit.internal.Faults;
+import io.balsa.raft.testkit.internal.LogEntry;
+import io.balsa.raft.testkit.internal.Schedule;
+import io.balsa.raft.testkit.internal.SimDisk;
 import org.agrona.concurrent.UnsafeBuffer;
 import org.junit.jupiter.api.Test;
 

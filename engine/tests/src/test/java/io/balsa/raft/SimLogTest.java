@@ -8,11 +8,11 @@ import java.util.TreeSet;
 
 import io.balsa.raft.spi.RaftLog;
 import io.balsa.raft.spi.StateMachine;
-import io.balsa.raft.testkit.Faults;
-import io.balsa.raft.testkit.LogEntry;
-import io.balsa.raft.testkit.Schedule;
-import io.balsa.raft.testkit.SimDisk;
 import io.balsa.raft.testkit.contract.RaftLogCompactionContract;
+import io.balsa.raft.testkit.internal.Faults;
+import io.balsa.raft.testkit.internal.LogEntry;
+import io.balsa.raft.testkit.internal.Schedule;
+import io.balsa.raft.testkit.internal.SimDisk;
 
 /** The simulated log keeps the contract of the real one; its crashes leave torn rests. */
 class SimLogTest extends RaftLogCompactionContract {

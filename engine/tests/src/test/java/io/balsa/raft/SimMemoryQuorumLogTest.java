@@ -4,10 +4,10 @@ import java.util.SplittableRandom;
 
 import io.balsa.raft.spi.Durability;
 import io.balsa.raft.spi.RaftLog;
-import io.balsa.raft.testkit.Faults;
-import io.balsa.raft.testkit.Schedule;
-import io.balsa.raft.testkit.SimDisk;
 import io.balsa.raft.testkit.contract.MemoryQuorumLogContract;
+import io.balsa.raft.testkit.internal.Faults;
+import io.balsa.raft.testkit.internal.Schedule;
+import io.balsa.raft.testkit.internal.SimDisk;
 
 /** The simulated log keeps the contract of the real one where entries count in memory. */
 class SimMemoryQuorumLogTest extends MemoryQuorumLogContract {

@@ -10,10 +10,10 @@ import java.util.Optional;
 import java.util.SplittableRandom;
 
 import io.balsa.raft.spi.Transport;
-import io.balsa.raft.testkit.Faults;
-import io.balsa.raft.testkit.Schedule;
-import io.balsa.raft.testkit.SimNetwork;
 import io.balsa.raft.testkit.contract.TransportContract;
+import io.balsa.raft.testkit.internal.Faults;
+import io.balsa.raft.testkit.internal.Schedule;
+import io.balsa.raft.testkit.internal.SimNetwork;
 import org.agrona.concurrent.UnsafeBuffer;
 import org.junit.jupiter.api.Test;
 

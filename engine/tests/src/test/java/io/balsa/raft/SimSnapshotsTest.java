@@ -3,10 +3,10 @@ package io.balsa.raft;
 import java.util.SplittableRandom;
 
 import io.balsa.raft.spi.SnapshotStore;
-import io.balsa.raft.testkit.Faults;
-import io.balsa.raft.testkit.Schedule;
-import io.balsa.raft.testkit.SimDisk;
 import io.balsa.raft.testkit.contract.SnapshotStoreContract;
+import io.balsa.raft.testkit.internal.Faults;
+import io.balsa.raft.testkit.internal.Schedule;
+import io.balsa.raft.testkit.internal.SimDisk;
 
 /** The simulated snapshots keep the contract of the real ones. */
 class SimSnapshotsTest extends SnapshotStoreContract {

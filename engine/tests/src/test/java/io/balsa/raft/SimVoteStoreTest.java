@@ -3,10 +3,10 @@ package io.balsa.raft;
 import java.util.SplittableRandom;
 
 import io.balsa.raft.spi.VoteStore;
-import io.balsa.raft.testkit.Faults;
-import io.balsa.raft.testkit.Schedule;
-import io.balsa.raft.testkit.SimDisk;
 import io.balsa.raft.testkit.contract.VoteStoreContract;
+import io.balsa.raft.testkit.internal.Faults;
+import io.balsa.raft.testkit.internal.Schedule;
+import io.balsa.raft.testkit.internal.SimDisk;
 
 /** The simulated vote store keeps the contract of the real one. */
 class SimVoteStoreTest extends VoteStoreContract {

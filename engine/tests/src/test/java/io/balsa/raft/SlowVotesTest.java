@@ -5,8 +5,8 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import java.util.stream.IntStream;
 
 import io.balsa.raft.core.Role;
-import io.balsa.raft.testkit.Registers;
 import io.balsa.raft.testkit.SimLab;
+import io.balsa.raft.testkit.internal.Registers;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 

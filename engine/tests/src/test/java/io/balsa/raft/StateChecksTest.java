@@ -18,7 +18,7 @@ import io.balsa.raft.core.Rows;
 import io.balsa.raft.internal.status.NodeEvents;
 import io.balsa.raft.internal.status.StateChecks;
 import io.balsa.raft.spi.StateMachine;
-import io.balsa.raft.testkit.Mix;
+import io.balsa.raft.testkit.internal.Mix;
 import org.agrona.DirectBuffer;
 import org.agrona.concurrent.UnsafeBuffer;
 import org.junit.jupiter.api.DisplayName;

@@ -26,7 +26,7 @@ import io.balsa.raft.CommandId;
 import io.balsa.raft.spi.GuardedLogger;
 import io.balsa.raft.spi.Levels;
 import io.balsa.raft.spi.StateMachine;
-import io.balsa.raft.testkit.DirectoryArchive;
+import io.balsa.raft.testkit.internal.DirectoryArchive;
 import io.balsa.typed.Bank.Account;
 import io.balsa.typed.Bank.Open;
 import org.junit.jupiter.api.AfterEach;

@@ -11,7 +11,7 @@ import java.nio.file.Path;
 import java.util.stream.IntStream;
 
 import io.balsa.node.BalsaNode;
-import io.balsa.raft.testkit.DirectoryArchive;
+import io.balsa.raft.testkit.internal.DirectoryArchive;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.Parameter;

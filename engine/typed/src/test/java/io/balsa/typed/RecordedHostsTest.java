@@ -15,7 +15,7 @@ import java.util.stream.Stream;
 import io.balsa.raft.CommandId;
 import io.balsa.raft.Feed;
 import io.balsa.raft.SubmitOutcome;
-import io.balsa.raft.testkit.DirectoryArchive;
+import io.balsa.raft.testkit.internal.DirectoryArchive;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;

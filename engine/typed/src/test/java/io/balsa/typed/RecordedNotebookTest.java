@@ -12,7 +12,7 @@ import java.util.List;
 
 import io.balsa.node.BalsaNode;
 import io.balsa.raft.CommandId;
-import io.balsa.raft.testkit.DirectoryArchive;
+import io.balsa.raft.testkit.internal.DirectoryArchive;
 import io.balsa.typed.Notebook.Entry;
 import io.balsa.typed.Notebook.Note;
 import org.junit.jupiter.api.Tag;

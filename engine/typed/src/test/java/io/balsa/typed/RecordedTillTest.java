@@ -13,9 +13,9 @@ import java.util.List;
 import java.util.Map;
 
 import io.balsa.node.BalsaNode;
-import io.balsa.raft.testkit.DirectoryArchive;
 import io.balsa.raft.testkit.RecordedHistory;
 import io.balsa.raft.testkit.checks.Violation;
+import io.balsa.raft.testkit.internal.DirectoryArchive;
 import io.balsa.typed.Till.Account;
 import io.balsa.typed.Till.Means;
 import org.junit.jupiter.api.Tag;

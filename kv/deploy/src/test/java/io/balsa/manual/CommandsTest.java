@@ -19,7 +19,7 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 import io.balsa.harness.Launch;
-import io.balsa.raft.testkit.SeeRaft;
+import io.balsa.raft.testkit.internal.SeeRaft;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;

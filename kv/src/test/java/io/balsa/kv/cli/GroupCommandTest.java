@@ -26,7 +26,7 @@ import io.balsa.node.BalsaNode;
 import io.balsa.node.shared.ExitStatus;
 import io.balsa.raft.RaftNode;
 import io.balsa.raft.testkit.FreePorts;
-import io.balsa.raft.testkit.Registers;
+import io.balsa.raft.testkit.internal.Registers;
 import org.agrona.concurrent.UnsafeBuffer;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;

@@ -24,7 +24,7 @@ import io.balsa.kv.data.Limits;
 import io.balsa.kv.redis.SampleKeys;
 import io.balsa.kv.redis.Server;
 import io.balsa.kv.resp.TlsContext;
-import io.balsa.raft.testkit.MemoryDir;
+import io.balsa.raft.testkit.internal.MemoryDir;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;

@@ -14,8 +14,8 @@ import java.nio.file.Path;
 import java.util.List;
 
 import io.balsa.node.shared.ExitStatus;
-import io.balsa.raft.testkit.DirectoryArchive;
 import io.balsa.raft.testkit.FreePorts;
+import io.balsa.raft.testkit.internal.DirectoryArchive;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;

@@ -3,7 +3,7 @@ package io.balsa.kv.labs;
 import java.util.PriorityQueue;
 
 import io.balsa.raft.spi.Transport;
-import io.balsa.raft.testkit.SimNetwork;
+import io.balsa.raft.testkit.internal.SimNetwork;
 import io.balsa.raft.wire.EnvelopeDecoder;
 import io.balsa.raft.wire.MessageHeaderDecoder;
 import org.agrona.DirectBuffer;

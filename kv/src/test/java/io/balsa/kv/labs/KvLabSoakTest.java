@@ -3,7 +3,7 @@ package io.balsa.kv.labs;
 import java.util.List;
 import java.util.stream.Stream;
 
-import io.balsa.raft.testkit.ParallelSeeds;
+import io.balsa.raft.testkit.internal.ParallelSeeds;
 import org.junit.jupiter.api.DisplayName;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.params.ParameterizedTest;

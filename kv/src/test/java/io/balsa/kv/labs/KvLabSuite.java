@@ -2,7 +2,7 @@ package io.balsa.kv.labs;
 
 import java.util.List;
 
-import io.balsa.raft.testkit.ParallelSeeds;
+import io.balsa.raft.testkit.internal.ParallelSeeds;
 import io.balsa.raft.testkit.lab.LabTable;
 import org.junit.jupiter.api.TestInfo;
 

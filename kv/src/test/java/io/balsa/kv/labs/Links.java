@@ -2,8 +2,8 @@ package io.balsa.kv.labs;
 
 import java.util.random.RandomGenerator;
 
-import io.balsa.raft.testkit.LabNetwork;
-import io.balsa.raft.testkit.SimNetwork;
+import io.balsa.raft.testkit.internal.LabNetwork;
+import io.balsa.raft.testkit.internal.SimNetwork;
 import org.agrona.DirectBuffer;
 
 /** Which servers hear each other, and the labs' rule for what becomes of a frame between them. Any thread. */

@@ -8,7 +8,7 @@ import io.balsa.raft.spi.RaftLog;
 import io.balsa.raft.spi.SnapshotStore;
 import io.balsa.raft.spi.Storage;
 import io.balsa.raft.spi.VoteStore;
-import io.balsa.raft.testkit.RaftStateSize;
+import io.balsa.raft.testkit.internal.RaftStateSize;
 import org.agrona.DirectBuffer;
 
 /** A storage that tells of every command appended to its log, and how large the log is. */

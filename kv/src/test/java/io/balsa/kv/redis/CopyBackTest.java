@@ -14,7 +14,7 @@ import java.util.stream.IntStream;
 import io.balsa.harness.Exit;
 import io.balsa.harness.Launch;
 import io.balsa.kv.data.Limits;
-import io.balsa.raft.testkit.MemoryDir;
+import io.balsa.raft.testkit.internal.MemoryDir;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;

@@ -18,7 +18,7 @@ import java.util.stream.Stream;
 
 import io.balsa.kv.command.CommandTable;
 import io.balsa.kv.command.RandomWords;
-import io.balsa.raft.testkit.MemoryDir;
+import io.balsa.raft.testkit.internal.MemoryDir;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;

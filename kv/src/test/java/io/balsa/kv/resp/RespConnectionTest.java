@@ -16,7 +16,7 @@ import java.util.Set;
 import com.sun.management.ThreadMXBean;
 import io.balsa.harness.Poll;
 import io.balsa.kv.ManualClock;
-import io.balsa.raft.testkit.HeldCarriers;
+import io.balsa.raft.testkit.internal.HeldCarriers;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 

@@ -28,7 +28,7 @@ import io.balsa.mapreduce.wire.RequestCodec;
 import io.balsa.mapreduce.worker.CpuPermits;
 import io.balsa.mapreduce.worker.Worker;
 import io.balsa.raft.spi.Levels;
-import io.balsa.raft.testkit.DirectoryArchive;
+import io.balsa.raft.testkit.internal.DirectoryArchive;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;

@@ -51,7 +51,7 @@ import io.balsa.mapreduce.worker.CpuPermits;
 import io.balsa.mapreduce.worker.TaskClock;
 import io.balsa.mapreduce.worker.Worker;
 import io.balsa.raft.spi.Threads;
-import io.balsa.raft.testkit.HeldCarriers;
+import io.balsa.raft.testkit.internal.HeldCarriers;
 import org.agrona.concurrent.NanoClock;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;

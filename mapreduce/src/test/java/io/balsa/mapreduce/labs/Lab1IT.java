@@ -9,7 +9,7 @@ import java.util.function.BooleanSupplier;
 
 import io.balsa.harness.Child;
 import io.balsa.mapreduce.cli.Main;
-import io.balsa.raft.testkit.MemoryDir;
+import io.balsa.raft.testkit.internal.MemoryDir;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Nested;

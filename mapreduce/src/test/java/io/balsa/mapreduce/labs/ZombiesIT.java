@@ -8,7 +8,7 @@ import java.util.List;
 
 import io.balsa.harness.Child;
 import io.balsa.mapreduce.cli.Main;
-import io.balsa.raft.testkit.MemoryDir;
+import io.balsa.raft.testkit.internal.MemoryDir;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;

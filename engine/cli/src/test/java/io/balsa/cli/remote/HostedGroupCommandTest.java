@@ -29,7 +29,7 @@ import io.balsa.raft.spi.RaftException;
 import io.balsa.raft.spi.StateMachine;
 import io.balsa.raft.spi.Versioned;
 import io.balsa.raft.testkit.FreePorts;
-import io.balsa.raft.testkit.Registers;
+import io.balsa.raft.testkit.internal.Registers;
 import org.agrona.DirectBuffer;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;

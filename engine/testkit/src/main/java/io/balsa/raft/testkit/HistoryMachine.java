@@ -14,6 +14,7 @@ import io.balsa.raft.spi.OnDisk;
 import io.balsa.raft.spi.StateMachine;
 import io.balsa.raft.spi.Timed;
 import io.balsa.raft.testkit.HistoryFile.Call;
+import io.balsa.raft.testkit.internal.StateBytes;
 import org.agrona.concurrent.UnsafeBuffer;
 
 /** Calls one state machine as a node would, for the recording or the replay of a {@link RecordedHistory}. */

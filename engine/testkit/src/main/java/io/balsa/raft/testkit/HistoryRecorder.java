@@ -12,6 +12,7 @@ import io.balsa.raft.testkit.HistoryFile.Call;
 import io.balsa.raft.testkit.HistoryFile.Kind;
 import io.balsa.raft.testkit.HistoryFile.Step;
 import io.balsa.raft.testkit.checks.Violation;
+import io.balsa.raft.testkit.internal.AllowedCommands;
 
 /** Takes one machine through its versions with random commands and times, and keeps all that it shows. */
 final class HistoryRecorder {

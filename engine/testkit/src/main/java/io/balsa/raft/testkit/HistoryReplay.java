@@ -13,6 +13,7 @@ import io.balsa.raft.testkit.HistoryFile.Call;
 import io.balsa.raft.testkit.HistoryFile.Kind;
 import io.balsa.raft.testkit.HistoryFile.Step;
 import io.balsa.raft.testkit.checks.Violation;
+import io.balsa.raft.testkit.internal.StateBytes;
 
 /**
  * Replays a {@link HistoryFile} with one release. One machine makes all the calls. A second one runs beside it, and is

@@ -83,7 +83,7 @@ public interface LabGroup {
     /** Requests that arrived at this server. */
     long received(int server);
 
-    /** How large the labs would call what Raft keeps on this server's disk, see {@link RaftStateSize}. */
+    /** Returns the size of the term, the vote and the log on this server's disk, as the labs count it. */
     long raftStateBytes(int server);
 
     /** How many snapshots the server's process has received from leaders; it must be up. */

@@ -13,8 +13,8 @@ import java.util.random.RandomGenerator;
 import io.balsa.raft.shared.StoredValues;
 import io.balsa.raft.spi.Codec;
 import io.balsa.raft.spi.StateMachine;
-import io.balsa.raft.testkit.checks.JvmAccess;
 import io.balsa.raft.testkit.checks.Violation;
+import io.balsa.raft.testkit.internal.checks.JvmAccess;
 import org.jspecify.annotations.NullMarked;
 import org.jspecify.annotations.Nullable;
 

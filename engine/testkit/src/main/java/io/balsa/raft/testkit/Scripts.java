@@ -5,10 +5,11 @@ import java.util.List;
 import java.util.concurrent.Semaphore;
 
 import io.balsa.raft.testkit.checks.Violation;
+import io.balsa.raft.testkit.internal.Schedule;
 
 /**
  * Runs blocking test scripts concurrently in virtual time. Exactly one runs at any moment: a script that sleeps or
- * waits yields to the main script, whose thread plays the {@link Schedule} meanwhile. So a run is as deterministic as
+ * waits yields to the main script, whose thread plays the schedule meanwhile. So a run is as deterministic as
  * the schedule, and scripts share state without locks.
  */
 public final class Scripts implements AutoCloseable {

@@ -4,6 +4,8 @@ import java.util.Locale;
 import java.util.function.Consumer;
 
 import io.balsa.raft.testkit.checks.Violation;
+import io.balsa.raft.testkit.internal.ParallelSeeds;
+import io.balsa.raft.testkit.internal.SimCluster;
 
 /** Plays many seeds of a simulation, on all processors, and adds up what happened. */
 public final class Seeds {

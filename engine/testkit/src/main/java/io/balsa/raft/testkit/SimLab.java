@@ -20,8 +20,20 @@ import io.balsa.raft.spi.Durability;
 import io.balsa.raft.spi.RaftException;
 import io.balsa.raft.spi.RaftLog;
 import io.balsa.raft.spi.StateMachine;
-import io.balsa.raft.testkit.checks.JvmAccess;
-import io.balsa.raft.testkit.page.Recording.Note;
+import io.balsa.raft.testkit.internal.Faults;
+import io.balsa.raft.testkit.internal.LabInsides;
+import io.balsa.raft.testkit.internal.LabNetwork;
+import io.balsa.raft.testkit.internal.LogEntry;
+import io.balsa.raft.testkit.internal.RaftStateSize;
+import io.balsa.raft.testkit.internal.SimDisk;
+import io.balsa.raft.testkit.internal.SimNode;
+import io.balsa.raft.testkit.internal.SimProcess;
+import io.balsa.raft.testkit.internal.SimSnapshots;
+import io.balsa.raft.testkit.internal.SimWorld;
+import io.balsa.raft.testkit.internal.Transcript;
+import io.balsa.raft.testkit.internal.WorldRecorder;
+import io.balsa.raft.testkit.internal.checks.JvmAccess;
+import io.balsa.raft.testkit.internal.page.Recording.Note;
 import io.balsa.raft.testkit.page.RunPage;
 import org.agrona.concurrent.UnsafeBuffer;
 
@@ -488,7 +500,8 @@ public final class SimLab<R> implements LabGroup, AutoCloseable {
 
         @Override
         public void onAppend(SimNode<R> node, LogEntry entry) {
-            if (entry.kind() == RaftLog.COMMAND && node.process().orElseThrow().agent().status().role() == Role.LEADER) {
+            if (entry.kind() == RaftLog.COMMAND
+                && node.process().orElseThrow().agent().status().role() == Role.LEADER) {
                 offers.appended(node.id(), new Started(entry.index(), entry.term(), true));
             }
         }

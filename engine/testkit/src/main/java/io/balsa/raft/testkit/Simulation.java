@@ -13,8 +13,11 @@ import io.balsa.raft.shared.StoredValues;
 import io.balsa.raft.spi.Codec;
 import io.balsa.raft.spi.Durability;
 import io.balsa.raft.spi.StateMachine;
-import io.balsa.raft.testkit.checks.JvmAccess;
 import io.balsa.raft.testkit.checks.Violation;
+import io.balsa.raft.testkit.internal.RecodedReplies;
+import io.balsa.raft.testkit.internal.SimCluster;
+import io.balsa.raft.testkit.internal.WorldRecorder;
+import io.balsa.raft.testkit.internal.checks.JvmAccess;
 
 /**
  * Simulates a group that runs your state machine under your commands and random faults. {@link #run} plays one seed. If

@@ -10,8 +10,8 @@ import java.util.random.RandomGenerator;
 
 import io.balsa.raft.shared.KnownVersions;
 import io.balsa.raft.spi.StateMachine;
-import io.balsa.raft.testkit.checks.JvmAccess;
 import io.balsa.raft.testkit.checks.Violation;
+import io.balsa.raft.testkit.internal.checks.JvmAccess;
 import org.agrona.concurrent.UnsafeBuffer;
 import org.jspecify.annotations.NullMarked;
 

@@ -3,6 +3,10 @@
  * {@link io.balsa.raft.testkit.Simulation} runs your state machine under random faults, and
  * {@link io.balsa.raft.testkit.SimLab} under steps that you script. docs/testing.md has a whole example.
  *
+ * <p>The kit's API is this package, {@code checks}, {@code contract}, {@code linearizability} and {@code page}. The
+ * packages {@code internal}, {@code fuzz}, {@code lab} and {@code mutants} serve Balsa's own tests, and may change in
+ * any release.
+ *
  * <p>The faults are lost, late, repeated and reordered frames; partitions, also one-way and bridged; crashes within a
  * call; torn writes; slow and failing forces; full, damaged and lost disks; failing snapshots; pauses; and clocks that
  * drift or jump. When they end, the group must elect, commit and agree in bounded time. After every event:
@@ -27,10 +31,7 @@
  * <li>A node has no work due before the time until which it asked to sleep.
  * </ul>
  *
- * <p>One seed of four sends over a {@link io.balsa.raft.testkit.SimLink} with a rate, a queue and a long round trip.
- * {@link io.balsa.raft.testkit.LinkTrial} loads such links, and checks the time, the bytes sent and the term.
- *
- * <p>In the million seeds from 40,000,000 on, the nodes also get true, late and false crash hints.
+ * <p>One seed of four sends over a link with a rate, a queue and a long round trip.
  *
  * <p>{@code Simulation.withUpgradeFrom} mixes releases. Some seeds are founded by two releases or by the newer one,
  * and some roll servers back during the raise. A program must refuse exactly the directories whose versions it does not

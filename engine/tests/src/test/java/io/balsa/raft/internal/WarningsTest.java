@@ -16,10 +16,10 @@ import io.balsa.raft.internal.status.DiskStall;
 import io.balsa.raft.internal.status.StalledDisks;
 import io.balsa.raft.internal.thread.NodeLog;
 import io.balsa.raft.spi.Storage;
-import io.balsa.raft.testkit.Faults;
-import io.balsa.raft.testkit.Schedule;
-import io.balsa.raft.testkit.SimDisk;
-import io.balsa.raft.testkit.SimNetwork;
+import io.balsa.raft.testkit.internal.Faults;
+import io.balsa.raft.testkit.internal.Schedule;
+import io.balsa.raft.testkit.internal.SimDisk;
+import io.balsa.raft.testkit.internal.SimNetwork;
 import org.junit.jupiter.api.Test;
 
 /** Checks how often a trouble is logged. */

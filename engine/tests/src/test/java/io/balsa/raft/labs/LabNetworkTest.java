@@ -9,10 +9,10 @@ import java.util.List;
 import java.util.SplittableRandom;
 
 import io.balsa.raft.spi.Transport;
-import io.balsa.raft.testkit.Faults;
-import io.balsa.raft.testkit.LabNetwork;
-import io.balsa.raft.testkit.Schedule;
-import io.balsa.raft.testkit.SimNetwork;
+import io.balsa.raft.testkit.internal.Faults;
+import io.balsa.raft.testkit.internal.LabNetwork;
+import io.balsa.raft.testkit.internal.Schedule;
+import io.balsa.raft.testkit.internal.SimNetwork;
 import io.balsa.raft.wire.BooleanType;
 import io.balsa.raft.wire.HelloEncoder;
 import io.balsa.raft.wire.InstallSnapshotEncoder;

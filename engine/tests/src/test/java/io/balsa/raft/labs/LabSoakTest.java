@@ -3,7 +3,7 @@ package io.balsa.raft.labs;
 import java.util.List;
 import java.util.stream.Stream;
 
-import io.balsa.raft.testkit.ParallelSeeds;
+import io.balsa.raft.testkit.internal.ParallelSeeds;
 import io.balsa.raft.testkit.lab.AgreementLab;
 import io.balsa.raft.testkit.lab.ElectionLab;
 import io.balsa.raft.testkit.lab.LabScenario;

@@ -5,8 +5,8 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import java.util.List;
 import java.util.function.ToLongFunction;
 
-import io.balsa.raft.testkit.ParallelSeeds;
 import io.balsa.raft.testkit.checks.Violation;
+import io.balsa.raft.testkit.internal.ParallelSeeds;
 import io.balsa.raft.testkit.lab.LabFigures;
 import io.balsa.raft.testkit.lab.LabScenario;
 import io.balsa.raft.testkit.lab.LabTable;

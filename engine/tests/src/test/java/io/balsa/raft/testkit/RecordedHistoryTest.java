@@ -23,6 +23,9 @@ import java.util.random.RandomGenerator;
 import io.balsa.raft.spi.Codec;
 import io.balsa.raft.spi.StateMachine;
 import io.balsa.raft.testkit.checks.Violation;
+import io.balsa.raft.testkit.internal.Registers;
+import io.balsa.raft.testkit.internal.Tolls;
+import io.balsa.raft.testkit.internal.TollsOnDisk;
 import org.agrona.DirectBuffer;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -129,7 +132,7 @@ class RecordedHistoryTest {
     void aTimerThatFiresOneMillisecondLaterIsFound() {
         assertFinds(record(() -> new Tolls.WithTime(0, 0)), () -> new Tolls.WithTime(0, 0) {
             @Override
-            boolean isDue() {
+            public boolean isDue() {
                 return wakeAt < now();
             }
         }, ": the time 17", "leaves another state");
@@ -201,7 +204,7 @@ class RecordedHistoryTest {
         final AtomicLong clock = new AtomicLong();
         final String message = assertThrows(Violation.class, () -> record(() -> new Tolls(0, 0) {
             @Override
-            long fee(int amount) {
+            public long fee(int amount) {
                 return clock.incrementAndGet();
             }
         })).getMessage();

@@ -20,7 +20,7 @@ import io.balsa.raft.RaftStatus;
 import io.balsa.raft.spi.StateMachine;
 import io.balsa.raft.testkit.Scripts;
 import io.balsa.raft.testkit.SimLab;
-import io.balsa.raft.testkit.SimNetwork;
+import io.balsa.raft.testkit.internal.SimNetwork;
 
 /**
  * The store on simulated servers: the real state machine, sessions and all, on real nodes, reached by the real

@@ -9,7 +9,7 @@ import io.balsa.mmap.StalledDisk;
 import io.balsa.mmap.internal.disk.Disk;
 import io.balsa.mmap.internal.disk.ForwardingDisk;
 import io.balsa.raft.spi.RaftLog;
-import io.balsa.raft.testkit.MemoryDir;
+import io.balsa.raft.testkit.internal.MemoryDir;
 import org.junit.jupiter.api.io.TempDir;
 
 /** The default form of the log keeps the contract with a batch for each cycle, as under a node's loop. */

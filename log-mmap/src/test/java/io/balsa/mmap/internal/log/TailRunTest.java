@@ -16,7 +16,7 @@ import io.balsa.mmap.internal.segment.RecordEntries;
 import io.balsa.mmap.internal.tail.Tail;
 import io.balsa.mmap.internal.tail.TailRun;
 import io.balsa.raft.spi.RaftLog;
-import io.balsa.raft.testkit.MemoryDir;
+import io.balsa.raft.testkit.internal.MemoryDir;
 import org.agrona.concurrent.UnsafeBuffer;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;

@@ -28,7 +28,7 @@ import io.balsa.mmap.StalledDisk;
 import io.balsa.mmap.internal.disk.RealDisk;
 import io.balsa.raft.spi.LogCorruptException;
 import io.balsa.raft.spi.RaftLog;
-import io.balsa.raft.testkit.MemoryDir;
+import io.balsa.raft.testkit.internal.MemoryDir;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;

@@ -19,7 +19,7 @@ import io.balsa.mmap.StalledDisk;
 import io.balsa.mmap.internal.tail.Progress;
 import io.balsa.raft.spi.RaftLog;
 import io.balsa.raft.spi.StorageException;
-import io.balsa.raft.testkit.MemoryDir;
+import io.balsa.raft.testkit.internal.MemoryDir;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;

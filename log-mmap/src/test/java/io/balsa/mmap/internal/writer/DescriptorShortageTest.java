@@ -32,7 +32,7 @@ import io.balsa.mmap.internal.segment.SegmentFiles;
 import io.balsa.raft.shared.FileFailures;
 import io.balsa.raft.spi.RaftLog;
 import io.balsa.raft.spi.StorageException;
-import io.balsa.raft.testkit.MemoryDir;
+import io.balsa.raft.testkit.internal.MemoryDir;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;

@@ -19,7 +19,7 @@ import io.balsa.mmap.internal.disk.RealDisk;
 import io.balsa.mmap.internal.tail.Progress;
 import io.balsa.raft.spi.Durability;
 import io.balsa.raft.spi.RaftLog;
-import io.balsa.raft.testkit.MemoryDir;
+import io.balsa.raft.testkit.internal.MemoryDir;
 import org.agrona.concurrent.UnsafeBuffer;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;

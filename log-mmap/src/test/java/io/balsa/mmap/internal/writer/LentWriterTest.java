@@ -26,7 +26,7 @@ import io.balsa.raft.spi.Levels;
 import io.balsa.raft.spi.RaftLog;
 import io.balsa.raft.spi.StorageException;
 import io.balsa.raft.spi.ThreadOptions;
-import io.balsa.raft.testkit.MemoryDir;
+import io.balsa.raft.testkit.internal.MemoryDir;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;

@@ -36,7 +36,7 @@ import io.balsa.mmap.internal.segment.SegmentSpace;
 import io.balsa.mmap.internal.segment.SegmentView;
 import io.balsa.raft.spi.RaftLog;
 import io.balsa.raft.spi.StorageException;
-import io.balsa.raft.testkit.MemoryDir;
+import io.balsa.raft.testkit.internal.MemoryDir;
 import org.agrona.BitUtil;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;

@@ -51,7 +51,7 @@ import io.balsa.mmap.record.CloseEncoder;
 import io.balsa.mmap.record.RecordHeaderEncoder;
 import io.balsa.raft.spi.RaftException;
 import io.balsa.raft.spi.RaftLog;
-import io.balsa.raft.testkit.MemoryDir;
+import io.balsa.raft.testkit.internal.MemoryDir;
 import org.agrona.IoUtil;
 import org.agrona.concurrent.UnsafeBuffer;
 import org.junit.jupiter.api.AfterEach;

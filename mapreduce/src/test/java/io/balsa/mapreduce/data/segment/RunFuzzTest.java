@@ -11,8 +11,8 @@ import java.util.function.UnaryOperator;
 import java.util.zip.CRC32C;
 
 import io.balsa.mapreduce.task.Run;
-import io.balsa.raft.testkit.MemoryDir;
 import io.balsa.raft.testkit.fuzz.Fuzzer;
+import io.balsa.raft.testkit.internal.MemoryDir;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;

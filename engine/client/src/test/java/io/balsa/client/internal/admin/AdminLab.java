@@ -14,9 +14,9 @@ import io.balsa.raft.RaftStatus;
 import io.balsa.raft.core.Role;
 import io.balsa.raft.spi.Levels;
 import io.balsa.raft.spi.Membership;
-import io.balsa.raft.testkit.Registers;
-import io.balsa.raft.testkit.SimAdmins;
 import io.balsa.raft.testkit.SimLab;
+import io.balsa.raft.testkit.internal.Registers;
+import io.balsa.raft.testkit.internal.SimAdmins;
 
 /** Runs three simulated members at the newest level, with their ports. */
 final class AdminLab implements AutoCloseable {

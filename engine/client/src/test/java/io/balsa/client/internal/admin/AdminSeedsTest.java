@@ -25,8 +25,8 @@ import io.balsa.raft.ChangeOutcome;
 import io.balsa.raft.RaftStatus;
 import io.balsa.raft.spi.RaftException;
 import io.balsa.raft.testkit.LabGroup;
-import io.balsa.raft.testkit.SimAdmins;
 import io.balsa.raft.testkit.SimLab;
+import io.balsa.raft.testkit.internal.SimAdmins;
 import org.junit.jupiter.api.Test;
 
 /**

@@ -39,7 +39,7 @@ import io.balsa.raft.SubmitOutcome.Reason;
 import io.balsa.raft.spi.Codec;
 import io.balsa.raft.spi.GroupFate;
 import io.balsa.raft.spi.Levels;
-import io.balsa.raft.testkit.Schedule;
+import io.balsa.raft.testkit.internal.Schedule;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;

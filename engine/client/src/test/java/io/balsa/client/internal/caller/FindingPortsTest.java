@@ -36,7 +36,7 @@ import io.balsa.client.internal.port.ScriptedMember;
 import io.balsa.client.shared.HostAddresses;
 import io.balsa.raft.Reading;
 import io.balsa.raft.spi.Codec;
-import io.balsa.raft.testkit.Schedule;
+import io.balsa.raft.testkit.internal.Schedule;
 import org.junit.jupiter.api.Test;
 
 /** Plays a client that knows few of the ports a, b and c, in virtual time. At first a leads. */

@@ -15,8 +15,8 @@ import io.balsa.client.internal.port.ScriptedMember;
 import io.balsa.raft.Reading;
 import io.balsa.raft.StreamAgent;
 import io.balsa.raft.spi.Codec;
-import io.balsa.raft.testkit.Schedule;
-import io.balsa.raft.testkit.SimWire;
+import io.balsa.raft.testkit.internal.Schedule;
+import io.balsa.raft.testkit.internal.SimWire;
 
 /** Runs clients and three ports in virtual time, with one path of a given rate between them. Member 0 leads. */
 final class LoadedPath {

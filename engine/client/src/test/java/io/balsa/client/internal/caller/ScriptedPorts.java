@@ -21,7 +21,7 @@ import io.balsa.client.internal.message.Result;
 import io.balsa.client.internal.port.ScriptedMember;
 import io.balsa.raft.StreamAgent;
 import io.balsa.raft.spi.Codec;
-import io.balsa.raft.testkit.Schedule;
+import io.balsa.raft.testkit.internal.Schedule;
 
 /** Plays one client against three {@link ScriptedMember}s in virtual time. */
 final class ScriptedPorts implements Wire {

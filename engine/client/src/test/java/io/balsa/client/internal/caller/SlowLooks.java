@@ -5,7 +5,7 @@ import java.util.Queue;
 import java.util.concurrent.CompletableFuture;
 
 import io.balsa.client.internal.port.ScriptedMember;
-import io.balsa.raft.testkit.Schedule;
+import io.balsa.raft.testkit.internal.Schedule;
 
 /** Runs the looks of a {@link ScriptedMember} one after another in virtual time, and passes over cancelled ones. */
 final class SlowLooks {

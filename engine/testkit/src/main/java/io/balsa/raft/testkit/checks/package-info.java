@@ -1,4 +1,2 @@
-/**
- * Checks what must hold in every run: Figure 3 of the Raft paper and the API's promises, one class each.
- */
+/** Reports a check of the test kit that has failed. */
 package io.balsa.raft.testkit.checks;

@@ -26,7 +26,7 @@ import io.balsa.raft.shared.KnownVersions;
 import io.balsa.raft.spi.OnDisk;
 import io.balsa.raft.spi.StateMachine;
 import io.balsa.raft.spi.Timed;
-import io.balsa.raft.testkit.checks.JvmAccess;
+import io.balsa.raft.testkit.internal.checks.JvmAccess;
 import org.agrona.concurrent.UnsafeBuffer;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeAll;

@@ -27,7 +27,7 @@ import java.util.random.RandomGenerator;
 
 import io.balsa.raft.shared.KnownVersions;
 import io.balsa.raft.spi.StateMachine;
-import io.balsa.raft.testkit.checks.JvmAccess;
+import io.balsa.raft.testkit.internal.checks.JvmAccess;
 import org.agrona.DirectBuffer;
 import org.agrona.concurrent.UnsafeBuffer;
 import org.junit.jupiter.api.BeforeAll;

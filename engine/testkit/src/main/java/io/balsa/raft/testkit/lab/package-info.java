@@ -2,6 +2,8 @@
  * Plays the Raft scenarios of the MIT 6.824 labs on any {@link io.balsa.raft.testkit.LabGroup}, simulated or real.
  * Steps, network and bounds are those of the course, with these differences.
  *
+ * <p>This package is internal: any release may change it.
+ *
  * <h2>Lab 2</h2>
  * <ul>
  * <li>A crash loses all that was not forced; a force takes 0.1 to 1 ms. The simulator's own checks apply too.

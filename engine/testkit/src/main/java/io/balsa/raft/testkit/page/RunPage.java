@@ -29,17 +29,17 @@ public final class RunPage {
     private final String html;
 
     /**
-     * Makes the page of what has been recorded so far.
+     * Makes the page of a run.
      *
-     * @param about the run's settings and how to repeat it
+     * @param json the run, in the form that the page's scripts read
      * @hidden
      */
-    public RunPage(String title, String about, Recording recording) {
+    public RunPage(String title, String json) {
         this.title = title;
         this.html = resource("page.html").replace("/*style*/", resource("page.css"))
             .replace("/*script*/", Stream.of("run.js", "paint.js", "lanes.js", "group.js", "events.js", "controls.js")
                 .map(RunPage::resource).collect(Collectors.joining("\n")))
-            .replace("/*run*/", packed(recording.toJson(title, about)));
+            .replace("/*run*/", packed(json));
     }
 
     /** Returns the whole page. */

@@ -1,2 +1,2 @@
-/** Turns a simulator run or a golden play into one self-contained HTML page. */
+/** Shows a simulator run as one self-contained HTML page. */
 package io.balsa.raft.testkit.page;

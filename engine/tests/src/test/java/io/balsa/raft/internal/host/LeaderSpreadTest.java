@@ -15,9 +15,9 @@ import io.balsa.raft.Leadership;
 import io.balsa.raft.spi.Levels;
 import io.balsa.raft.spi.Membership;
 import io.balsa.raft.spi.Transport;
-import io.balsa.raft.testkit.Faults;
-import io.balsa.raft.testkit.Schedule;
-import io.balsa.raft.testkit.SimNetwork;
+import io.balsa.raft.testkit.internal.Faults;
+import io.balsa.raft.testkit.internal.Schedule;
+import io.balsa.raft.testkit.internal.SimNetwork;
 import org.junit.jupiter.api.Test;
 
 /** Scripts the leaders of groups, and checks when the spread of host 0 rests. Few simulated seeds meet these cases. */

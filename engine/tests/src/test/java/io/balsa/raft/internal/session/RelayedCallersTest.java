@@ -13,7 +13,7 @@ import io.balsa.harness.Poll;
 import io.balsa.raft.SubmitOutcome;
 import io.balsa.raft.internal.thread.Alarm;
 import io.balsa.raft.internal.thread.RelayGuard;
-import io.balsa.raft.testkit.HeldCarriers;
+import io.balsa.raft.testkit.internal.HeldCarriers;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;

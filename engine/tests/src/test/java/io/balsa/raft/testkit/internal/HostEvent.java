@@ -1,0 +1,19 @@
+package io.balsa.raft.testkit.internal;
+
+/** What a run of hosts counts, so that a test can tell whether its seeds have exercised each part. */
+enum HostEvent {
+    HOST_CRASH, HOST_PAUSE, HOST_MOVE, PARTITION, LOST_FRAME, FULL_TRANSPORT, FULL_QUEUE,
+    VOTE_FORCE, HUNG_VISIT, SLOW_CALL, TAKEN_FROM_CALL, VISIT_BESIDE_LOOP, THROW,
+    LATE_START, SNAPSHOT_INSTALLED, CHANGE_OF_MEMBERS, STREAM_COMMAND,
+    SPREAD_HAND_OVER, EVEN_LEADERS, RETURN_TO_EVEN_HOSTS, GROUP_WITH_PRIORITIES, TIMED_COMMAND, TERM_KEPT,
+    // The remaining events need a run with turnover.
+    HOST_ADDED, HOST_LOST, HOST_RETIRED, HOST_MOVED_BY_PROGRAM, MEMBER_REPLACED,
+    GROUP_DELETED, NEXT_GENERATION_SERVED, DELETION_MISSED, DELETION_TOLD, DELETED_MEMBER_RESTARTED,
+    SERVED_BESIDE_DELETED_MEMBER, FOUNDED_ON_ADDED_HOST, SERVED_WHILE_HOST_DOWN, ABSENT_HOST_JOINED,
+    MISSING_FOUNDER_NAMED, RIVAL_FOUNDING, RIVAL_NAMED, RIVAL_HOST_JOINED, MEMORY_RECALLED, REPLIES_FILL_BUDGET;
+
+    /** Returns whether runs with turnover, or runs without it, must exercise this event. */
+    boolean isExpected(boolean hasTurnover) {
+        return hasTurnover ? this != RETURN_TO_EVEN_HOSTS : compareTo(HOST_ADDED) < 0;
+    }
+}
