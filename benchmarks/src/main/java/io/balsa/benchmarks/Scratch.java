@@ -5,7 +5,7 @@ import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 
-import io.balsa.raft.spi.Trees;
+import io.balsa.raft.shared.Trees;
 
 /** A directory on the disk to be measured, gone afterwards: under {@code -Dbalsa.bench.dir}, else the working one. */
 public final class Scratch implements AutoCloseable {

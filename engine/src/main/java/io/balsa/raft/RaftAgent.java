@@ -22,10 +22,11 @@ import io.balsa.raft.internal.peer.ChangeFields;
 import io.balsa.raft.internal.session.Submission;
 import io.balsa.raft.shared.MemberAccess;
 import io.balsa.raft.shared.PortBatch;
+import io.balsa.raft.shared.VirtualStandby;
+import io.balsa.raft.shared.call.ChangeFence;
 import io.balsa.raft.spi.StateMachine;
 import io.balsa.raft.spi.Storage;
 import io.balsa.raft.spi.Transport;
-import io.balsa.raft.spi.VirtualStandby;
 import org.agrona.DirectBuffer;
 
 /**

@@ -35,6 +35,7 @@ final class ModulesTest {
 
     /** What a module offers to the others, beside its top package and {@code shared}. */
     private static final Set<String> OFFERED = Set.of("io.balsa.raft.spi", "io.balsa.raft.core", "io.balsa.raft.wire",
+        "io.balsa.raft.shared.call", "io.balsa.raft.shared.member",
         "io.balsa.mmap.disk", "io.balsa.monitor.cli", "io.balsa.cli.remote");
     /** These serve tests and measurements, and offer all their packages. */
     private static final Set<String> TOOLS =

@@ -42,17 +42,20 @@ final class TidyTest {
     private static final String SPI = "io.balsa.raft.spi..";
     private static final String API = "io.balsa.raft";
     private static final String INTERNAL = API + ".internal";
+    private static final String SHARED = API + ".shared";
+    private static final String FACADE_LAYER = "the facades";
     /**
-     * From the bottom up. The API's values lie below the runtime, its facades above all. Only the reckoning of time
-     * lies below the values, since an entry of the feed tells a machine its time.
+     * From the bottom up. The API's values lie below the runtime, and its facades above it. Only the reckoning of
+     * time lies below the values, since an entry of the feed tells a machine its time. On top lies what other modules
+     * may use of the facades' insides.
      */
-    private static final List<String> LAYERS = List.of(API + ".spi", API + ".shared", API + ".core", API + ".wire",
-        INTERNAL + ".time", API, INTERNAL + ".thread", INTERNAL + ".status", INTERNAL + ".peer",
+    private static final List<String> LAYERS = List.of(API + ".spi", SHARED, API + ".core", API + ".wire",
+        INTERNAL + ".time", API, SHARED + ".call", INTERNAL + ".thread", INTERNAL + ".status", INTERNAL + ".peer",
         INTERNAL + ".identity", INTERNAL + ".call", INTERNAL + ".session", INTERNAL + ".snapshot", INTERNAL + ".apply",
-        INTERNAL + ".compare", INTERNAL + ".host", INTERNAL, INTERNAL + ".scratch");
-    private static final Pattern FACADES = Pattern.compile(
-        API + "\\.(RaftNode|RaftHost|RaftAgent|ExactlyOnce|GuardedNode|FuturePool|StreamAgent|WarmUp|"
-            + "ScratchGroup)\\b.*");
+        INTERNAL + ".compare", INTERNAL + ".host", INTERNAL, INTERNAL + ".scratch", FACADE_LAYER,
+        SHARED + ".member");
+    private static final Pattern FACADES =
+        Pattern.compile(API + "\\.(RaftNode|RaftAgent|ExactlyOnce|GuardedNode)\\b.*");
     private static final JavaClasses ENGINE = new ClassFileImporter()
         .importUrl(RaftNode.class.getProtectionDomain().getCodeSource().getLocation());
     private static final Set<String> IMPURE_TYPES = Set.of(
@@ -111,7 +114,8 @@ final class TidyTest {
             final String path = ROOT.resolve("engine/src/main/java").relativize(file).toString();
             final int layer = layerOf(path.replace(".java", "").replace(File.separatorChar, '.'));
             assertFalse(importing(API, name -> layerOf(name) > layer).test(file), path + " names a layer above it");
-            assertTrue(layer == LAYERS.size() || lines(file).stream().filter(line -> !COMMENT.matcher(line).find())
+            assertTrue(layer >= LAYERS.indexOf(FACADE_LAYER) || lines(file).stream()
+                .filter(line -> !COMMENT.matcher(line).find())
                 .noneMatch(line -> line.contains("RaftNode.")), path + " uses a constant of RaftNode");
         }
     }
@@ -147,7 +151,7 @@ final class TidyTest {
     private static int layerOf(String name) {
         final String packageName = name.replaceFirst("\\.([A-Z].*|package-info)", "");
         assertTrue(LAYERS.contains(packageName), packageName + " is new: give it a place among the layers");
-        return FACADES.matcher(name).matches() ? LAYERS.size() : LAYERS.indexOf(packageName);
+        return LAYERS.indexOf(FACADES.matcher(name).matches() ? FACADE_LAYER : packageName);
     }
 
     @Test
@@ -183,7 +187,7 @@ final class TidyTest {
     void adaptersKnowThePortsAndNothingElseOfTheEngine() {
         assertEquals(List.of(), Stream.of("transport-aeron", "log-mmap")
             .flatMap(module -> sources(module, "main"))
-            .filter(importing("io.balsa.raft", name -> !name.matches(API + "\\.(spi|shared)\\..*"))).toList());
+            .filter(importing("io.balsa.raft", name -> !name.matches(API + "\\.(spi|shared)\\.[A-Z].*"))).toList());
     }
 
     @Test

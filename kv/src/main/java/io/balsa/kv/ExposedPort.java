@@ -7,7 +7,7 @@ import java.util.concurrent.CompletableFuture;
 import io.balsa.kv.resp.HostPort;
 import io.balsa.kv.store.User;
 import io.balsa.kv.store.Users;
-import io.balsa.raft.spi.GuardedLogger;
+import io.balsa.raft.shared.GuardedLogger;
 
 /** Tells the operator at every start what a port for clients lacks that other hosts can reach. */
 final class ExposedPort {

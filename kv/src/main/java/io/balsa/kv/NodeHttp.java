@@ -11,7 +11,7 @@ import io.balsa.kv.store.Caller;
 import io.balsa.monitor.Monitor;
 import io.balsa.monitor.MonitorServer;
 import io.balsa.raft.RaftNode;
-import io.balsa.raft.spi.GuardedLogger;
+import io.balsa.raft.shared.GuardedLogger;
 
 /** Runs a node's HTTP port, if it has one, with the TLS files and the users of its RESP port. */
 final class NodeHttp implements AutoCloseable {

@@ -12,7 +12,7 @@ import java.util.List;
 import java.util.function.Consumer;
 
 import io.balsa.kv.resp.HostPort;
-import io.balsa.raft.spi.Causes;
+import io.balsa.raft.shared.Causes;
 import io.balsa.raft.spi.RaftException;
 
 /**

@@ -15,7 +15,7 @@ import io.balsa.kv.client.ClientCalls;
 import io.balsa.kv.client.RedisConnection;
 import io.balsa.kv.client.RedisCopy;
 import io.balsa.kv.resp.HostPort;
-import io.balsa.raft.spi.Causes;
+import io.balsa.raft.shared.Causes;
 import org.jspecify.annotations.NullMarked;
 
 /**

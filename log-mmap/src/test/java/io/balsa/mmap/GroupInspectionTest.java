@@ -15,7 +15,7 @@ import io.balsa.mmap.internal.disk.Disk;
 import io.balsa.mmap.shared.DataFolder;
 import io.balsa.mmap.shared.GroupFolder;
 import io.balsa.mmap.shared.tools.GroupDirectories;
-import io.balsa.raft.spi.GroupId;
+import io.balsa.raft.shared.GroupId;
 import io.balsa.raft.spi.Storage;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;

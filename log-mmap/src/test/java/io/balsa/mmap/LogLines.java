@@ -6,7 +6,7 @@ import java.util.logging.Handler;
 import java.util.logging.LogRecord;
 import java.util.logging.Logger;
 
-import io.balsa.raft.spi.GuardedLogger;
+import io.balsa.raft.shared.GuardedLogger;
 
 /** What a class says to the log of the program, instead of the console. */
 public final class LogLines extends Handler implements AutoCloseable {

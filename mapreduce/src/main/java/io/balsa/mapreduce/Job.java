@@ -19,7 +19,7 @@ import io.balsa.mapreduce.internal.JobCode;
 import io.balsa.mapreduce.internal.JobSpec;
 import io.balsa.mapreduce.internal.JobSpec.JobClasses;
 import io.balsa.mapreduce.internal.Locations;
-import io.balsa.raft.spi.Causes;
+import io.balsa.raft.shared.Causes;
 
 /**
  * Describes a job step by step, for {@link MapReduce#run(Job)} or a {@link JobDefinition}. Classes are named and not

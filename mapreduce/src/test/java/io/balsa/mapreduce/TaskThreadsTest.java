@@ -22,7 +22,7 @@ import io.balsa.harness.Poll;
 import io.balsa.mapreduce.internal.JobSpec;
 import io.balsa.mapreduce.wire.Ended;
 import io.balsa.mapreduce.wire.JobStatus;
-import io.balsa.raft.spi.Threads;
+import io.balsa.raft.shared.Threads;
 import io.balsa.raft.testkit.internal.MemoryDir;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;

@@ -22,7 +22,7 @@ import io.balsa.aeron.internal.seal.SealedRuns;
 import io.balsa.aeron.shared.ClientGrant;
 import io.balsa.aeron.shared.ClientHandler;
 import io.balsa.aeron.shared.RequestHandler;
-import io.balsa.raft.spi.GuardedLogger;
+import io.balsa.raft.shared.GuardedLogger;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 

@@ -25,7 +25,7 @@ import io.aeron.Aeron;
 import io.aeron.driver.MediaDriver;
 import io.balsa.aeron.internal.driver.SegmentingSocket;
 import io.balsa.harness.Jvm;
-import io.balsa.raft.spi.GuardedLogger;
+import io.balsa.raft.shared.GuardedLogger;
 import io.balsa.raft.spi.Transport;
 import org.agrona.CloseHelper;
 import org.agrona.concurrent.UnsafeBuffer;

@@ -10,9 +10,9 @@ import java.util.function.Supplier;
 
 import io.balsa.node.GroupMembers;
 import io.balsa.node.GroupMembers.Role;
+import io.balsa.raft.shared.Causes;
 import io.balsa.raft.shared.ChangeRefusals;
 import io.balsa.raft.shared.ThreadGuard;
-import io.balsa.raft.spi.Causes;
 
 /**
  * Asks a group to take a new node, and reports how that ends. It asks only until a committed membership lists the

@@ -12,8 +12,8 @@ import java.nio.file.Path;
 import java.util.Optional;
 
 import io.balsa.mmap.MmapStorage;
+import io.balsa.raft.shared.Causes;
 import io.balsa.raft.shared.FileFailures;
-import io.balsa.raft.spi.Causes;
 import io.balsa.raft.spi.RaftException;
 
 /**

@@ -15,11 +15,11 @@ import java.util.function.Function;
 
 import io.balsa.mmap.shared.tools.SnapshotCopy;
 import io.balsa.node.shared.ExitStatus;
+import io.balsa.raft.shared.Causes;
 import io.balsa.raft.shared.FileFailures;
-import io.balsa.raft.spi.Causes;
+import io.balsa.raft.shared.Trees;
 import io.balsa.raft.spi.LogCorruptException;
 import io.balsa.raft.spi.RaftException;
-import io.balsa.raft.spi.Trees;
 
 /**
  * Lets the commands for backups take a pipe for their file. A backup is checked from both ends and read more than once,

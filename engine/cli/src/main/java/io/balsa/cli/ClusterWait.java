@@ -5,8 +5,8 @@ import java.util.function.Consumer;
 import java.util.function.Supplier;
 
 import io.balsa.node.GroupMembers;
+import io.balsa.raft.shared.Threads;
 import io.balsa.raft.spi.Levels;
-import io.balsa.raft.spi.Threads;
 
 /** Waits for the cluster of {@code --join}, on behalf of an empty directory. */
 public final class ClusterWait {

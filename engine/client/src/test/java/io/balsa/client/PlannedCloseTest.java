@@ -24,7 +24,7 @@ import io.balsa.node.BalsaNode;
 import io.balsa.node.LocalGroup;
 import io.balsa.raft.NoticeClock;
 import io.balsa.raft.RaftNode;
-import io.balsa.raft.spi.GuardedLogger;
+import io.balsa.raft.shared.GuardedLogger;
 import io.balsa.raft.testkit.FreePorts;
 import io.balsa.typed.TypedNode;
 import org.agrona.CloseHelper;

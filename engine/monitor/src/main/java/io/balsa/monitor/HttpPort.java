@@ -24,9 +24,9 @@ import java.util.concurrent.locks.LockSupport;
 import java.util.function.Supplier;
 import javax.net.ssl.SSLEngine;
 
+import io.balsa.raft.shared.Causes;
+import io.balsa.raft.shared.GuardedLogger;
 import io.balsa.raft.shared.ThreadGuard;
-import io.balsa.raft.spi.Causes;
-import io.balsa.raft.spi.GuardedLogger;
 
 /**
  * Serves HTTP connections, each on a platform thread. A new one takes the place of the one whose last request is

@@ -30,11 +30,11 @@ import io.balsa.raft.PortMetrics;
 import io.balsa.raft.RaftListener;
 import io.balsa.raft.RaftMetrics;
 import io.balsa.raft.RaftNode;
+import io.balsa.raft.shared.Causes;
+import io.balsa.raft.shared.GuardedLogger;
 import io.balsa.raft.shared.PoolGuard;
 import io.balsa.raft.shared.PortHealth;
 import io.balsa.raft.shared.ThreadGuard;
-import io.balsa.raft.spi.Causes;
-import io.balsa.raft.spi.GuardedLogger;
 import org.jspecify.annotations.NullMarked;
 
 /**

@@ -7,9 +7,9 @@ import java.util.Optional;
 import java.util.function.Supplier;
 import javax.net.ssl.SSLEngine;
 
-import io.balsa.raft.spi.Causes;
+import io.balsa.raft.shared.Causes;
+import io.balsa.raft.shared.Threads;
 import io.balsa.raft.spi.RaftException;
-import io.balsa.raft.spi.Threads;
 import org.jspecify.annotations.NullMarked;
 
 /**

@@ -15,7 +15,7 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
 import io.balsa.monitor.Exchange.Reply;
-import io.balsa.raft.spi.GuardedLogger;
+import io.balsa.raft.shared.GuardedLogger;
 import io.balsa.raft.spi.Membership;
 
 /** Answers the requests to the HTTP port of a node or a host. All of them only read. */

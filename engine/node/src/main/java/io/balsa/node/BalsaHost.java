@@ -21,11 +21,11 @@ import io.balsa.aeron.ClusterKey;
 import io.balsa.aeron.Endpoint;
 import io.balsa.aeron.shared.LibraryVersions;
 import io.balsa.mmap.MmapStorage;
-import io.balsa.raft.RaftHost;
-import io.balsa.raft.spi.GroupId;
-import io.balsa.raft.spi.GuardedLogger;
+import io.balsa.raft.shared.GroupId;
+import io.balsa.raft.shared.GuardedLogger;
+import io.balsa.raft.shared.Threads;
+import io.balsa.raft.shared.member.RaftHost;
 import io.balsa.raft.spi.RaftException;
-import io.balsa.raft.spi.Threads;
 
 /**
  * Runs one member of each of many groups in one process, behind one pair of UDP ports and on a few threads.

@@ -24,23 +24,23 @@ import io.balsa.mmap.MmapConfig;
 import io.balsa.mmap.MmapStorage;
 import io.balsa.raft.EntryId;
 import io.balsa.raft.RaftConfig;
-import io.balsa.raft.RaftHost;
 import io.balsa.raft.RaftNode;
-import io.balsa.raft.WarmUp;
+import io.balsa.raft.shared.Causes;
+import io.balsa.raft.shared.GroupId;
+import io.balsa.raft.shared.GuardedLogger;
 import io.balsa.raft.shared.Refusals;
+import io.balsa.raft.shared.StateMark;
 import io.balsa.raft.shared.ThreadGuard;
-import io.balsa.raft.spi.Causes;
+import io.balsa.raft.shared.Threads;
+import io.balsa.raft.shared.member.RaftHost;
+import io.balsa.raft.shared.member.WarmUp;
 import io.balsa.raft.spi.Durability;
-import io.balsa.raft.spi.GroupId;
-import io.balsa.raft.spi.GuardedLogger;
 import io.balsa.raft.spi.OnDisk;
 import io.balsa.raft.spi.RaftException;
 import io.balsa.raft.spi.StateMachine;
-import io.balsa.raft.spi.StateMark;
 import io.balsa.raft.spi.Storage;
 import io.balsa.raft.spi.StorageException;
 import io.balsa.raft.spi.ThreadOptions;
-import io.balsa.raft.spi.Threads;
 
 /**
  * Configures and starts one member of a Raft group, with its log in a directory and its peers over UDP.

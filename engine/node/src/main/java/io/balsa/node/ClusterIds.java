@@ -5,7 +5,7 @@ import java.util.OptionalLong;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
 
-import io.balsa.raft.spi.GroupId;
+import io.balsa.raft.shared.GroupId;
 
 /**
  * Chooses a member's cluster id from what {@link BalsaNode#cluster} and {@link BalsaNode#clusterId} were given.

@@ -6,7 +6,7 @@ import java.util.Set;
 
 import io.balsa.mmap.shared.DataFolder;
 import io.balsa.mmap.shared.Mounts;
-import io.balsa.raft.spi.GuardedLogger;
+import io.balsa.raft.shared.GuardedLogger;
 
 /** Warns of a data directory that lies in memory. It has a logger of its own, which a benchmark can turn off. */
 final class DataInMemory {

@@ -10,9 +10,9 @@ import java.util.function.Supplier;
 
 import io.balsa.mmap.shared.GroupFolder;
 import io.balsa.mmap.shared.tools.GroupDirectories;
-import io.balsa.raft.RaftHost;
-import io.balsa.raft.spi.GroupId;
-import io.balsa.raft.spi.Threads;
+import io.balsa.raft.shared.GroupId;
+import io.balsa.raft.shared.Threads;
+import io.balsa.raft.shared.member.RaftHost;
 
 /**
  * Lists, opens and deletes the {@linkplain BalsaNode#generation generations} of a host's groups, one call at a time for

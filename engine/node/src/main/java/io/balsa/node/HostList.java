@@ -7,7 +7,7 @@ import java.util.SortedSet;
 import java.util.TreeSet;
 
 import io.balsa.aeron.Endpoint;
-import io.balsa.raft.RaftHost;
+import io.balsa.raft.shared.member.RaftHost;
 
 /**
  * Adds this host to the lists of a {@link RaftHost}, which hold only the other hosts, and validates a program's changes

@@ -5,7 +5,7 @@ import java.time.Duration;
 import io.balsa.aeron.AeronTransport;
 import io.balsa.mmap.MmapConfig;
 import io.balsa.raft.RaftConfig;
-import io.balsa.raft.RaftHost;
+import io.balsa.raft.shared.member.RaftHost;
 
 /** Holds what a hosted member shares with the others, and gives it its defaults. */
 record Hosting(RaftHost host, AeronTransport transport, Generations generations) {

@@ -8,7 +8,7 @@ import java.util.TreeMap;
 import java.util.stream.IntStream;
 
 import io.balsa.raft.RaftNode;
-import io.balsa.raft.spi.Causes;
+import io.balsa.raft.shared.Causes;
 import io.balsa.raft.spi.Membership;
 import io.balsa.raft.spi.RaftException;
 

@@ -9,9 +9,9 @@ import java.util.TreeMap;
 
 import io.balsa.aeron.Endpoint;
 import io.balsa.mmap.MmapStorage;
+import io.balsa.raft.shared.StateMark;
 import io.balsa.raft.spi.Membership;
 import io.balsa.raft.spi.SnapshotStore.Snapshot;
-import io.balsa.raft.spi.StateMark;
 
 /**
  * Holds the members and their addresses as a directory stores them.

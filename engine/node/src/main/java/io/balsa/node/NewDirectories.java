@@ -25,11 +25,11 @@ import io.balsa.mmap.shared.DataFolder;
 import io.balsa.mmap.shared.OwnerOnly;
 import io.balsa.mmap.shared.Presence;
 import io.balsa.mmap.shared.Strangers;
+import io.balsa.raft.shared.Causes;
+import io.balsa.raft.shared.GuardedLogger;
 import io.balsa.raft.shared.SystemPaths;
-import io.balsa.raft.spi.Causes;
-import io.balsa.raft.spi.GuardedLogger;
+import io.balsa.raft.shared.Trees;
 import io.balsa.raft.spi.RaftException;
-import io.balsa.raft.spi.Trees;
 import org.jspecify.annotations.Nullable;
 
 /**

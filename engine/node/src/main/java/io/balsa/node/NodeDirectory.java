@@ -8,10 +8,10 @@ import java.util.OptionalLong;
 import io.balsa.mmap.LogStats;
 import io.balsa.mmap.MmapStorage;
 import io.balsa.mmap.shared.DataFolder;
+import io.balsa.raft.shared.StateMark;
 import io.balsa.raft.shared.WrongDurability;
 import io.balsa.raft.spi.Durability;
 import io.balsa.raft.spi.RaftException;
-import io.balsa.raft.spi.StateMark;
 import io.balsa.raft.spi.Storage;
 
 /**

@@ -11,15 +11,15 @@ import io.balsa.aeron.Endpoint;
 import io.balsa.mmap.MmapStorage;
 import io.balsa.mmap.WriterChoice;
 import io.balsa.raft.RaftConfig;
-import io.balsa.raft.RaftHost;
 import io.balsa.raft.RaftNode;
+import io.balsa.raft.shared.BufferGrowth;
+import io.balsa.raft.shared.GuardedLogger;
 import io.balsa.raft.shared.ThreadGuard;
-import io.balsa.raft.spi.BufferGrowth;
-import io.balsa.raft.spi.GuardedLogger;
+import io.balsa.raft.shared.Threads;
+import io.balsa.raft.shared.member.RaftHost;
 import io.balsa.raft.spi.RaftException;
 import io.balsa.raft.spi.StateMachine;
 import io.balsa.raft.spi.ThreadOptions;
-import io.balsa.raft.spi.Threads;
 
 /**
  * Holds the open directory and ports of a member that has not started yet. {@link #start} hands them to the member;

@@ -22,18 +22,18 @@ import io.balsa.mmap.shared.tools.DirectoryCopy;
 import io.balsa.raft.EntryId;
 import io.balsa.raft.RaftAgent;
 import io.balsa.raft.RaftConfig;
+import io.balsa.raft.shared.Causes;
+import io.balsa.raft.shared.GuardedLogger;
 import io.balsa.raft.shared.MemberAccess;
 import io.balsa.raft.shared.SystemPaths;
-import io.balsa.raft.spi.Causes;
-import io.balsa.raft.spi.GuardedLogger;
+import io.balsa.raft.shared.Threads;
+import io.balsa.raft.shared.Trees;
 import io.balsa.raft.spi.LogCorruptException;
 import io.balsa.raft.spi.RaftException;
 import io.balsa.raft.spi.RaftLog;
 import io.balsa.raft.spi.StateMachine;
 import io.balsa.raft.spi.Storage;
-import io.balsa.raft.spi.Threads;
 import io.balsa.raft.spi.Transport;
-import io.balsa.raft.spi.Trees;
 import org.agrona.DirectBuffer;
 
 /**

@@ -3,7 +3,7 @@ package io.balsa.node;
 import java.lang.management.ManagementFactory;
 import java.util.concurrent.atomic.AtomicBoolean;
 
-import io.balsa.raft.spi.GuardedLogger;
+import io.balsa.raft.shared.GuardedLogger;
 
 /** Warns of a large heap under the serial collector, which the JVM chooses by itself in a small container. */
 final class SerialCollector {

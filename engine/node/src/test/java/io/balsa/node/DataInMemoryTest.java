@@ -10,7 +10,7 @@ import java.util.logging.Logger;
 
 import io.balsa.harness.Poll;
 import io.balsa.mmap.shared.Mounts;
-import io.balsa.raft.spi.GuardedLogger;
+import io.balsa.raft.shared.GuardedLogger;
 import io.balsa.raft.spi.StateMachine;
 import io.balsa.raft.testkit.internal.MemoryDir;
 import org.junit.jupiter.api.Tag;

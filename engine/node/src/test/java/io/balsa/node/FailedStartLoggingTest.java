@@ -9,7 +9,7 @@ import java.util.logging.Logger;
 import java.util.stream.Stream;
 
 import io.balsa.harness.Poll;
-import io.balsa.raft.spi.GuardedLogger;
+import io.balsa.raft.shared.GuardedLogger;
 import io.balsa.raft.spi.StateMachine;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;

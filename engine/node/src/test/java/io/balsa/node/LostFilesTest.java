@@ -11,7 +11,7 @@ import java.util.concurrent.CountDownLatch;
 
 import io.balsa.raft.RaftEvent;
 import io.balsa.raft.RaftNode;
-import io.balsa.raft.spi.Trees;
+import io.balsa.raft.shared.Trees;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;

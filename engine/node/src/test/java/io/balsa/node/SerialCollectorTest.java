@@ -7,7 +7,7 @@ import java.util.List;
 
 import io.balsa.harness.Jvm;
 import io.balsa.harness.Launch;
-import io.balsa.raft.spi.GuardedLogger;
+import io.balsa.raft.shared.GuardedLogger;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;

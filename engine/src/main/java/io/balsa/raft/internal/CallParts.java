@@ -22,7 +22,7 @@ import io.balsa.raft.internal.call.ReadBudget;
 import io.balsa.raft.internal.call.Reads;
 import io.balsa.raft.internal.call.Slots;
 import io.balsa.raft.internal.thread.LoopOwner;
-import io.balsa.raft.spi.BufferGrowth;
+import io.balsa.raft.shared.BufferGrowth;
 import io.balsa.raft.spi.RaftLog;
 import io.balsa.raft.spi.StateMachine;
 import io.balsa.raft.spi.Storage;

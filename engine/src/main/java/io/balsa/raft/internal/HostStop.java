@@ -9,7 +9,7 @@ import java.util.concurrent.TimeUnit;
 import io.balsa.raft.Outcome;
 import io.balsa.raft.internal.call.HandOvers;
 import io.balsa.raft.shared.HeapReserve;
-import io.balsa.raft.spi.Threads;
+import io.balsa.raft.shared.Threads;
 import org.jspecify.annotations.NullMarked;
 import org.jspecify.annotations.Nullable;
 

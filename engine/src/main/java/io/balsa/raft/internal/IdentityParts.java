@@ -18,7 +18,8 @@ import io.balsa.raft.internal.identity.Registrar;
 import io.balsa.raft.internal.identity.Reinstatement;
 import io.balsa.raft.internal.identity.StorageFence;
 import io.balsa.raft.internal.identity.Upgrades;
-import io.balsa.raft.spi.Foundings;
+import io.balsa.raft.shared.Foundings;
+import io.balsa.raft.shared.SharedTransport;
 import io.balsa.raft.spi.Membership;
 import io.balsa.raft.spi.StateHash;
 import io.balsa.raft.spi.Storage;
@@ -55,9 +56,10 @@ final class IdentityParts {
         registrar = new Registrar(core, configurations, peers.links, peers.credentials, fence, peers.addresses,
             new Membership.Member(config.nodeId(), false, false, false, identity.storeId(), address), upgrades,
             firstVersion, Foundings.idOf(identity.clusterId(), chance));
-        final Optional<FoundingFence> founding = !transport.isShared() ? Optional.empty()
+        final boolean isHosted = transport instanceof SharedTransport;
+        final Optional<FoundingFence> founding = !isHosted ? Optional.empty()
             : Optional.of(new FoundingFence(storage, config.members(), configurations, peers.links, peers.trouble));
-        missingFounders = transport.isShared() && isFounder && identity.voter() && config.noOpPerTerm()
+        missingFounders = isHosted && isFounder && identity.voter() && config.noOpPerTerm()
             ? Optional.of(new MissingFounders(configurations, peers.links, peers.credentials, peers.trouble,
                 2 * electionTimeoutNs))
             : Optional.empty();

@@ -3,9 +3,9 @@ package io.balsa.raft.internal;
 import java.util.ArrayList;
 import java.util.List;
 
-import io.balsa.raft.spi.MemoryBudget;
-import io.balsa.raft.spi.MemoryShares;
-import io.balsa.raft.spi.Shrinkable;
+import io.balsa.raft.shared.MemoryBudget;
+import io.balsa.raft.shared.MemoryShares;
+import io.balsa.raft.shared.Shrinkable;
 
 /**
  * Keeps a hosted member within the budgets of its host. After each cycle it counts the member's grown buffers, and

@@ -22,13 +22,13 @@ import io.balsa.raft.internal.thread.LoopOwner;
 import io.balsa.raft.internal.thread.NodeThread;
 import io.balsa.raft.internal.thread.PoolShare;
 import io.balsa.raft.internal.thread.SideTask;
+import io.balsa.raft.shared.GroupFate;
+import io.balsa.raft.shared.GroupId;
 import io.balsa.raft.shared.ThreadGuard;
-import io.balsa.raft.spi.GroupFate;
-import io.balsa.raft.spi.GroupId;
+import io.balsa.raft.shared.Threads;
 import io.balsa.raft.spi.Membership;
 import io.balsa.raft.spi.StateMachine;
 import io.balsa.raft.spi.Storage;
-import io.balsa.raft.spi.Threads;
 import org.jspecify.annotations.NullMarked;
 import org.jspecify.annotations.Nullable;
 

@@ -21,12 +21,13 @@ import io.balsa.raft.internal.thread.NodeThread;
 import io.balsa.raft.internal.thread.OffLoopVotes;
 import io.balsa.raft.internal.thread.SideTask;
 import io.balsa.raft.internal.thread.WatcherSleep;
+import io.balsa.raft.shared.GuardedIdleStrategy;
 import io.balsa.raft.shared.ThreadGuard;
+import io.balsa.raft.shared.Threads;
+import io.balsa.raft.shared.TimerSlack;
 import io.balsa.raft.spi.StateMachine;
 import io.balsa.raft.spi.Storage;
 import io.balsa.raft.spi.ThreadOptions;
-import io.balsa.raft.spi.Threads;
-import io.balsa.raft.spi.TimerSlack;
 import io.balsa.raft.spi.Transport;
 import org.agrona.concurrent.IdleStrategy;
 import org.jspecify.annotations.NullMarked;
@@ -100,7 +101,7 @@ public final class SingleRunner<R extends @Nullable Object> extends NodeRunner<R
                 final String name = nameOf(config, storage);
                 final SingleRunner<R> runner =
                     new SingleRunner<>(config, storage, new OffLoopVotes(storage.votes(), transport, name + "-vote"),
-                        transport, stateMachine, threads.newIdleStrategy(name + "-loop"), logger, clock);
+                        transport, stateMachine, GuardedIdleStrategy.of(threads, name + "-loop"), logger, clock);
                 final N node = facade.apply(runner);
                 runner.startThreads(threads.factory());
                 return node;

@@ -18,8 +18,10 @@ import io.balsa.raft.internal.status.Members;
 import io.balsa.raft.internal.status.VersionHistory;
 import io.balsa.raft.internal.status.VersionRange;
 import io.balsa.raft.shared.FileFailures;
+import io.balsa.raft.shared.GuardedLogger;
+import io.balsa.raft.shared.SharedTransport;
+import io.balsa.raft.shared.StateMark;
 import io.balsa.raft.spi.Durability;
-import io.balsa.raft.spi.GuardedLogger;
 import io.balsa.raft.spi.Levels;
 import io.balsa.raft.spi.LogCorruptException;
 import io.balsa.raft.spi.Membership;
@@ -27,7 +29,6 @@ import io.balsa.raft.spi.RaftException;
 import io.balsa.raft.spi.RaftLog;
 import io.balsa.raft.spi.SnapshotStore.Snapshot;
 import io.balsa.raft.spi.StateMachine;
-import io.balsa.raft.spi.StateMark;
 import io.balsa.raft.spi.Storage;
 import io.balsa.raft.spi.Storage.Standing;
 import io.balsa.raft.spi.StorageException;
@@ -153,7 +154,7 @@ final class Startup {
      * the peers.
      */
     static void requirePeers(RaftConfig config, Members members, Transport transport) {
-        if (transport.isShared()) {
+        if (transport instanceof SharedTransport) {
             return; // a host may learn the address later
         }
         for (final int id : config.members()) {

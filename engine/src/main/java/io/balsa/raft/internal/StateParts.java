@@ -17,11 +17,11 @@ import io.balsa.raft.internal.status.Stages;
 import io.balsa.raft.internal.thread.LoopOwner;
 import io.balsa.raft.internal.thread.OffLoop;
 import io.balsa.raft.internal.thread.VirtualLoop;
+import io.balsa.raft.shared.StateMark;
+import io.balsa.raft.shared.VirtualStandby;
 import io.balsa.raft.spi.RaftLog;
 import io.balsa.raft.spi.StateMachine;
-import io.balsa.raft.spi.StateMark;
 import io.balsa.raft.spi.Storage;
-import io.balsa.raft.spi.VirtualStandby;
 
 /** Builds the parts around the state machine and its snapshots, and begins to restore the newest snapshot. */
 final class StateParts<R> {

@@ -16,6 +16,7 @@ import io.balsa.raft.internal.thread.NodeLog;
 import io.balsa.raft.internal.thread.NodeThread;
 import io.balsa.raft.internal.thread.Stop;
 import io.balsa.raft.shared.HeapReserve;
+import io.balsa.raft.shared.SharedTransport;
 
 /**
  * Logs what an operator should know while the node goes on: slow calls of the state machine, snapshots that failed, a
@@ -124,7 +125,7 @@ final class Warnings {
         if (election.isEmpty()) {
             return;
         }
-        if (isClosing || parts.transport.isShared()) { // the crash of a host would give a line for each group
+        if (isClosing || isHosted()) { // the crash of a host would give a line for each group
             log.debug(election.get().describe());
         } else {
             log.info(election.get().describe());
@@ -158,7 +159,7 @@ final class Warnings {
             } else if (notice.kind() == Attendance.Kind.BACK) {
                 log.info(notice.describe());
             } else {
-                warn(notice.describe() + (parts.transport.isShared() ? ", and that the group is started there" : ""));
+                warn(notice.describe() + (isHosted() ? ", and that the group is started there" : ""));
             }
             notice = parts.attendance.nextNotice(madeByNs);
         }
@@ -285,5 +286,9 @@ final class Warnings {
 
     private void warn(String message) {
         log.warn(message);
+    }
+
+    private boolean isHosted() {
+        return parts.transport instanceof SharedTransport;
     }
 }

@@ -40,6 +40,7 @@ import io.balsa.raft.internal.status.NodeEvents;
 import io.balsa.raft.internal.status.Stages;
 import io.balsa.raft.internal.status.VersionHistory;
 import io.balsa.raft.internal.thread.LoopOwner;
+import io.balsa.raft.shared.SharedTransport;
 import io.balsa.raft.spi.Membership;
 import io.balsa.raft.spi.RaftLog;
 import io.balsa.raft.spi.StateMachine;
@@ -114,7 +115,7 @@ public final class Wiring<R> {
         this.transport = transport;
         this.nowNs = nowNs;
         if (stateMachine instanceof SessionMachine<R> machine) { // first, since the start may restore replies
-            transport.hostMemory().ifPresent(host -> machine.shareReplies(host.shares().replies()));
+            SharedTransport.hostMemoryOf(transport).ifPresent(host -> machine.shareReplies(host.shares().replies()));
         }
         final Startup startup = new Startup(config, storage, votes, stateMachine);
         log = storage.log();

@@ -20,7 +20,6 @@ import java.util.Objects;
 import java.util.Optional;
 import java.util.stream.Stream;
 
-import io.balsa.raft.spi.Causes;
 import io.balsa.raft.spi.LogCorruptException;
 import org.jspecify.annotations.NullMarked;
 

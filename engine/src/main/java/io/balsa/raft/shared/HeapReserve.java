@@ -2,7 +2,6 @@ package io.balsa.raft.shared;
 
 import java.util.function.Consumer;
 
-import io.balsa.raft.spi.Threads;
 import org.jspecify.annotations.NullMarked;
 import org.jspecify.annotations.Nullable;
 

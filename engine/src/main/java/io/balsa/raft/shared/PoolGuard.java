@@ -3,7 +3,6 @@ package io.balsa.raft.shared;
 import java.util.concurrent.ThreadFactory;
 import java.util.concurrent.ThreadPoolExecutor;
 
-import io.balsa.raft.spi.GuardedLogger;
 import org.jspecify.annotations.NullMarked;
 
 /**

@@ -8,8 +8,6 @@ import java.nio.file.Path;
 import java.nio.file.attribute.BasicFileAttributes;
 import java.util.Objects;
 
-import io.balsa.raft.spi.Causes;
-
 /**
  * Simplifies paths and keeps the meaning that they have for the operating system. {@link Path#normalize} changes it:
  * it takes {@code link/..} for the folder of the link, while the system goes to the parent of the link's target.

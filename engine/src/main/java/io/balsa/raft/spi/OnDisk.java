@@ -8,7 +8,7 @@ import org.jspecify.annotations.NullMarked;
 /**
  * Lets a state machine keep its state on a disk of its own: implement it beside {@link StateMachine}. Commands write
  * into an open transaction, which only {@link #checkpoint} commits, together with the engine's
- * {@linkplain StateMark mark}. A restart applies the entries after the mark, and snapshots are written only on demand.
+ * <i>mark</i>. A restart applies the entries after the mark, and snapshots are written only on demand.
  *
  * <p><b>After a crash the state must be exactly that of the mark which {@link #open} returns, and that mark must be no
  * older than that of the last {@link Force} that has returned.</b> The state includes what

@@ -97,7 +97,7 @@ public interface SnapshotStore {
     Receiving receive(Snapshot snapshot);
 
     /**
-     * Deletes the snapshots up to {@code index}, since a durable {@link StateMark} covers them. The thread that saves
+     * Deletes the snapshots up to {@code index}, since a durable {@link OnDisk} state covers them. The thread that saves
      * calls it. A store that keeps them only takes more room. By default it deletes nothing.
      */
     default void discardUpTo(long index) {

@@ -69,23 +69,13 @@ public final class ThreadOptions {
         return new ThreadOptions(factory, Objects.requireNonNull(strategies, "strategies"));
     }
 
-    /**
-     * Returns the factory, if the program has named one.
-     *
-     * @hidden
-     */
+    /** Returns the factory, if the program has named one. */
     public Optional<ThreadFactory> factory() {
         return Optional.ofNullable(factory);
     }
 
-    /**
-     * Makes the strategy for one thread, if the program has named one. What the strategy throws becomes a
-     * {@link RaftException} that names the thread.
-     *
-     * @throws RaftException when the supplier fails or returns null
-     * @hidden
-     */
-    public Optional<IdleStrategy> newIdleStrategy(String threadName) {
-        return Optional.ofNullable(strategies).map(supplier -> GuardedIdleStrategy.of(supplier, threadName));
+    /** Returns the supplier of idle strategies, if the program has named one. */
+    public Optional<Supplier<? extends IdleStrategy>> idleStrategy() {
+        return Optional.ofNullable(strategies);
     }
 }

@@ -10,9 +10,9 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 
+import io.balsa.raft.shared.StateMark;
 import io.balsa.raft.spi.OnDisk;
 import io.balsa.raft.spi.StateMachine;
-import io.balsa.raft.spi.StateMark;
 import org.agrona.DirectBuffer;
 
 /** Counts commands on a database in memory, which outlives it. A command of one byte throws when it is half done. */

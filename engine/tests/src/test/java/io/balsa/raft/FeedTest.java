@@ -16,8 +16,8 @@ import java.util.function.IntFunction;
 import java.util.stream.Stream;
 
 import io.balsa.raft.Feed.Position;
+import io.balsa.raft.shared.Foundings;
 import io.balsa.raft.spi.Codec;
-import io.balsa.raft.spi.Foundings;
 import io.balsa.raft.spi.Levels;
 import io.balsa.raft.spi.Membership;
 import io.balsa.raft.spi.StateMachine;

@@ -6,6 +6,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import java.util.concurrent.CompletableFuture;
 
+import io.balsa.raft.shared.call.ChangeFence;
 import io.balsa.raft.spi.Levels;
 import io.balsa.raft.spi.Membership;
 import org.junit.jupiter.api.BeforeEach;

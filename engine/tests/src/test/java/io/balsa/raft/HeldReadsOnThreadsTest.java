@@ -14,7 +14,8 @@ import java.util.function.UnaryOperator;
 
 import io.balsa.harness.OwnThread;
 import io.balsa.harness.Poll;
-import io.balsa.raft.spi.Threads;
+import io.balsa.raft.shared.Threads;
+import io.balsa.raft.shared.member.RaftHost;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;

@@ -37,6 +37,7 @@ import io.balsa.raft.internal.session.Submission;
 import io.balsa.raft.internal.thread.LoopIdle;
 import io.balsa.raft.internal.thread.LoopOwner;
 import io.balsa.raft.internal.thread.Mailbox;
+import io.balsa.raft.shared.member.RaftHost;
 import io.balsa.raft.spi.Codec;
 import io.balsa.raft.spi.Levels;
 import io.balsa.raft.spi.RaftLog;

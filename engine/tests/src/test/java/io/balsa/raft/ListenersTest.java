@@ -19,7 +19,7 @@ import java.util.logging.Logger;
 import io.balsa.raft.core.Role;
 import io.balsa.raft.internal.status.Listeners;
 import io.balsa.raft.internal.thread.NodeLog;
-import io.balsa.raft.spi.GuardedLogger;
+import io.balsa.raft.shared.GuardedLogger;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 

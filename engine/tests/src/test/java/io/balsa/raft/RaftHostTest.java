@@ -23,6 +23,7 @@ import java.util.stream.IntStream;
 
 import io.balsa.harness.Poll;
 import io.balsa.raft.internal.thread.NodeThread;
+import io.balsa.raft.shared.member.RaftHost;
 import io.balsa.raft.spi.RaftException;
 import io.balsa.raft.spi.StateMachine;
 import io.balsa.raft.spi.Storage;

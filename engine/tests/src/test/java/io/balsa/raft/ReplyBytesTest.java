@@ -16,8 +16,8 @@ import java.util.stream.IntStream;
 
 import io.balsa.raft.internal.session.SessionEntry;
 import io.balsa.raft.internal.session.SessionMachine;
+import io.balsa.raft.shared.MemoryBudget;
 import io.balsa.raft.spi.Codec;
-import io.balsa.raft.spi.MemoryBudget;
 import io.balsa.raft.spi.StateMachine;
 import org.agrona.DirectBuffer;
 import org.agrona.concurrent.UnsafeBuffer;

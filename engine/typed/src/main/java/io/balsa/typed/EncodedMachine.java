@@ -10,11 +10,11 @@ import java.util.Optional;
 import java.util.stream.Stream;
 
 import com.fasterxml.jackson.databind.JavaType;
+import io.balsa.raft.shared.GuardedLogger;
 import io.balsa.raft.shared.StateContents;
 import io.balsa.raft.shared.StoredValues;
 import io.balsa.raft.shared.ThreadGuard;
 import io.balsa.raft.spi.Codec;
-import io.balsa.raft.spi.GuardedLogger;
 import io.balsa.raft.spi.Levels;
 import io.balsa.raft.spi.OnDisk;
 import io.balsa.raft.spi.StateMachine;

@@ -1,6 +1,6 @@
 package io.balsa.typed;
 
-import io.balsa.raft.CommandGuard;
+import io.balsa.raft.shared.CommandGuard;
 import io.balsa.raft.spi.Levels;
 
 /**

@@ -3,7 +3,7 @@ package io.balsa.typed;
 import java.lang.System.Logger.Level;
 import java.util.stream.Stream;
 
-import io.balsa.raft.spi.GuardedLogger;
+import io.balsa.raft.shared.GuardedLogger;
 import io.balsa.raft.spi.Versioned;
 import org.agrona.DirectBuffer;
 import org.jspecify.annotations.Nullable;

@@ -12,7 +12,7 @@ import java.util.stream.Stream;
 
 import io.balsa.harness.Poll;
 import io.balsa.raft.RaftNode;
-import io.balsa.raft.spi.GuardedLogger;
+import io.balsa.raft.shared.GuardedLogger;
 import io.balsa.typed.Hosts.Add;
 import io.balsa.typed.Hosts.Member;
 import org.junit.jupiter.api.Tag;

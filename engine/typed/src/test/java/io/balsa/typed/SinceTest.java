@@ -16,7 +16,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.logging.Logger;
 
 import com.fasterxml.jackson.annotation.JsonInclude;
-import io.balsa.raft.spi.GuardedLogger;
+import io.balsa.raft.shared.GuardedLogger;
 import io.balsa.raft.spi.Levels;
 import io.balsa.raft.spi.StateMachine;
 import io.balsa.raft.spi.StorageException;

@@ -164,10 +164,10 @@ final class SettingValues {
         ((Map<?, ?>) field(type("mmap.internal.disk.ChronicleStart"), "SETTINGS"))
             .forEach((name, value) -> values.put(new Setting(PROPERTIES, name.toString()), value));
 
-        final String warmUp = (String) field(type("raft.WarmUp"), "PROPERTY");
+        final String warmUp = (String) field(type("raft.shared.member.WarmUp"), "PROPERTY");
         final Optional<String> given = Optional.ofNullable(System.clearProperty(warmUp));
         try {
-            values.put(new Setting(PROPERTIES, warmUp), !(Boolean) call(type("raft.WarmUp"), "isTurnedOff"));
+            values.put(new Setting(PROPERTIES, warmUp), !(Boolean) call(type("raft.shared.member.WarmUp"), "isTurnedOff"));
         } finally {
             given.ifPresent(value -> System.setProperty(warmUp, value));
         }

@@ -10,7 +10,7 @@ import java.util.Set;
 
 import io.balsa.cli.UsageException;
 import io.balsa.kv.data.Limits;
-import io.balsa.raft.spi.Causes;
+import io.balsa.raft.shared.Causes;
 import io.balsa.raft.spi.RaftException;
 
 /** Keys and values are bytes; a command line is text. */

@@ -17,7 +17,7 @@ import io.balsa.cli.DataDirectory;
 import io.balsa.cli.UsageException;
 import io.balsa.mmap.MmapStorage;
 import io.balsa.mmap.shared.OwnerOnly;
-import io.balsa.raft.spi.Causes;
+import io.balsa.raft.shared.Causes;
 import io.balsa.raft.spi.RaftException;
 
 /**

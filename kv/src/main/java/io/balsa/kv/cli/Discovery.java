@@ -19,8 +19,8 @@ import io.balsa.kv.KvException;
 import io.balsa.kv.KvNode.Options;
 import io.balsa.kv.resp.HostPort;
 import io.balsa.mmap.MmapStorage;
-import io.balsa.raft.spi.Causes;
-import io.balsa.raft.spi.Threads;
+import io.balsa.raft.shared.Causes;
+import io.balsa.raft.shared.Threads;
 
 /**
  * Decides what an empty directory is: that of a member whose disk was lost, or that of a founder. Silent peers prove

@@ -7,7 +7,7 @@ import java.util.function.Consumer;
 
 import io.balsa.mmap.MmapStorage;
 import io.balsa.mmap.shared.OwnerOnly;
-import io.balsa.raft.spi.Causes;
+import io.balsa.raft.shared.Causes;
 import io.balsa.raft.spi.RaftException;
 
 /**

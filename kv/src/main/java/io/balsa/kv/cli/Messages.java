@@ -2,7 +2,7 @@ package io.balsa.kv.cli;
 
 import io.balsa.admin.OptionNames;
 import io.balsa.cli.UrlPasswords;
-import io.balsa.raft.spi.GuardedLogger;
+import io.balsa.raft.shared.GuardedLogger;
 
 /** Writes messages to stderr, one line each; stdout carries only results. */
 final class Messages {

@@ -29,7 +29,7 @@ import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 
 import io.balsa.mmap.shared.OwnerOnly;
-import io.balsa.raft.spi.Causes;
+import io.balsa.raft.shared.Causes;
 
 /**
  * Writes every line of one node to its log file, and to the console those that need attention. The console never waits

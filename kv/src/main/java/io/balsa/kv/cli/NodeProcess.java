@@ -9,7 +9,7 @@ import java.util.List;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 
-import io.balsa.raft.spi.Causes;
+import io.balsa.raft.shared.Causes;
 import io.balsa.raft.spi.RaftException;
 
 /**

@@ -19,7 +19,7 @@ import io.balsa.kv.KvNode;
 import io.balsa.kv.KvNode.Options;
 import io.balsa.monitor.HttpSettings;
 import io.balsa.node.shared.ExitStatus;
-import io.balsa.raft.spi.Trees;
+import io.balsa.raft.shared.Trees;
 import picocli.CommandLine;
 import picocli.CommandLine.Command;
 

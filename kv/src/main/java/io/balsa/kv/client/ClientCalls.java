@@ -27,7 +27,7 @@ import io.balsa.kv.resp.RespConnection;
 import io.balsa.kv.resp.StoreWords;
 import io.balsa.kv.store.Command;
 import io.balsa.kv.store.PackedReply;
-import io.balsa.raft.spi.Causes;
+import io.balsa.raft.shared.Causes;
 
 /**
  * Makes a client's calls in its session, at whichever node leads. A write keeps its number over every attempt; a number

@@ -1,6 +1,6 @@
 package io.balsa.kv.resp;
 
-import io.balsa.raft.spi.Threads;
+import io.balsa.raft.shared.Threads;
 
 /** Measures the deadlines of calls and the pauses between their attempts. For any thread. */
 public interface CallClock {

@@ -10,7 +10,7 @@ import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.nio.file.attribute.PosixFilePermission;
 
-import io.balsa.raft.spi.Causes;
+import io.balsa.raft.shared.Causes;
 
 /** Reads certificates, secrets and settings. Every failure is an {@link IllegalArgumentException} of one line. */
 public final class SmallFiles {

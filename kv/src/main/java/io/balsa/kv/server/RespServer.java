@@ -62,12 +62,12 @@ import io.balsa.kv.store.Users;
 import io.balsa.monitor.Access;
 import io.balsa.monitor.MetricSink;
 import io.balsa.monitor.shared.StoreUsage;
+import io.balsa.raft.shared.Causes;
 import io.balsa.raft.shared.FileFailures;
+import io.balsa.raft.shared.GuardedLogger;
 import io.balsa.raft.shared.ThreadGuard;
-import io.balsa.raft.spi.Causes;
-import io.balsa.raft.spi.GuardedLogger;
+import io.balsa.raft.shared.Threads;
 import io.balsa.raft.spi.RaftException;
-import io.balsa.raft.spi.Threads;
 
 /** Accepts RESP clients over TCP, and spreads their connections over a few {@link SocketLoop}s. */
 public final class RespServer implements AutoCloseable {

@@ -13,7 +13,7 @@ import io.balsa.kv.data.Decimal;
 import io.balsa.kv.data.KvReply;
 import io.balsa.kv.data.Limits;
 import io.balsa.kv.wire.OpCode;
-import io.balsa.raft.spi.GuardedLogger;
+import io.balsa.raft.shared.GuardedLogger;
 
 /**
  * Executes commands on a draft. A command that fails leaves the draft as it was. A draft collects the unpublished

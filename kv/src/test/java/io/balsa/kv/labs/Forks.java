@@ -4,7 +4,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.atomic.AtomicReference;
 
-import io.balsa.raft.spi.Threads;
+import io.balsa.raft.shared.Threads;
 import io.balsa.raft.testkit.LabGroup.Fork;
 import io.balsa.raft.testkit.checks.Violation;
 

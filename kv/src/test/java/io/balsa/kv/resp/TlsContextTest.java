@@ -15,7 +15,7 @@ import java.util.logging.Logger;
 
 import io.balsa.harness.Poll;
 import io.balsa.kv.Certificates;
-import io.balsa.raft.spi.GuardedLogger;
+import io.balsa.raft.shared.GuardedLogger;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 

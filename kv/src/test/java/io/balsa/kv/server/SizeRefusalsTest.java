@@ -15,7 +15,7 @@ import io.balsa.harness.Poll;
 import io.balsa.kv.ManualClock;
 import io.balsa.kv.data.Limits;
 import io.balsa.kv.store.Sessions;
-import io.balsa.raft.spi.GuardedLogger;
+import io.balsa.raft.shared.GuardedLogger;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;

@@ -9,7 +9,7 @@ import java.util.Map;
 
 import io.balsa.mapreduce.internal.Engine;
 import io.balsa.mapreduce.internal.Locations;
-import io.balsa.raft.spi.Causes;
+import io.balsa.raft.shared.Causes;
 import io.balsa.raft.spi.RaftException;
 
 /** Keeps local copies of the jars that are given by URI, until the job has ended. */

@@ -25,7 +25,7 @@ import io.balsa.mapreduce.internal.JobSpec;
 import io.balsa.mapreduce.internal.Locations;
 import io.balsa.mapreduce.samples.Samples;
 import io.balsa.mapreduce.worker.Capacity;
-import io.balsa.raft.spi.Causes;
+import io.balsa.raft.shared.Causes;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;

@@ -19,8 +19,8 @@ import io.balsa.mapreduce.wire.Ended;
 import io.balsa.mapreduce.wire.JobClient;
 import io.balsa.mapreduce.wire.JobId;
 import io.balsa.mapreduce.wire.JobStatus;
-import io.balsa.raft.spi.Causes;
-import io.balsa.raft.spi.Threads;
+import io.balsa.raft.shared.Causes;
+import io.balsa.raft.shared.Threads;
 
 /** One job whose tasks run in processes: what a task does to its process costs no other task more than time. */
 final class ProcessRun implements AutoCloseable {

@@ -16,7 +16,7 @@ import java.util.zip.ZipEntry;
 import java.util.zip.ZipException;
 
 import io.balsa.raft.shared.FileFailures;
-import io.balsa.raft.spi.GuardedLogger;
+import io.balsa.raft.shared.GuardedLogger;
 
 /** Lists jars and folders of classes with all that their manifests add, in the order of search. */
 final class ClassPath {

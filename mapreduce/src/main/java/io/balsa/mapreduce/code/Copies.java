@@ -9,7 +9,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.Stream;
 
-import io.balsa.raft.spi.Causes;
+import io.balsa.raft.shared.Causes;
 
 /** Copies jars and side files into a folder. Each failure is one line that names the file. */
 public final class Copies {

@@ -10,10 +10,10 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.ConcurrentHashMap;
 
+import io.balsa.raft.shared.Causes;
+import io.balsa.raft.shared.GuardedLogger;
 import io.balsa.raft.shared.SystemPaths;
-import io.balsa.raft.spi.Causes;
-import io.balsa.raft.spi.GuardedLogger;
-import io.balsa.raft.spi.Trees;
+import io.balsa.raft.shared.Trees;
 
 /** Holds temporary copies of a job's jars and the job's loader in the process that submits the job. Any thread. */
 public final class HeldJars implements AutoCloseable {

@@ -33,12 +33,12 @@ import io.balsa.mapreduce.wire.JobStatus;
 import io.balsa.mapreduce.wire.Request;
 import io.balsa.mapreduce.wire.TaskKind;
 import io.balsa.mapreduce.wire.WorkerStatus;
+import io.balsa.raft.shared.Causes;
 import io.balsa.raft.shared.Cleanup;
+import io.balsa.raft.shared.GuardedLogger;
 import io.balsa.raft.shared.ThreadGuard;
-import io.balsa.raft.spi.Causes;
-import io.balsa.raft.spi.GuardedLogger;
+import io.balsa.raft.shared.Threads;
 import io.balsa.raft.spi.Levels;
-import io.balsa.raft.spi.Threads;
 import io.balsa.raft.spi.TransportException;
 import org.agrona.concurrent.NanoClock;
 

@@ -13,7 +13,7 @@ import io.balsa.mapreduce.wire.AttemptId;
 import io.balsa.mapreduce.wire.JobId;
 import io.balsa.mapreduce.wire.Request;
 import io.balsa.mapreduce.wire.TaskKind;
-import io.balsa.raft.spi.GuardedLogger;
+import io.balsa.raft.shared.GuardedLogger;
 
 /**
  * Keeps a failed task for another worker, so that one bad worker fails no job. Any thread.

@@ -13,7 +13,7 @@ import io.balsa.mapreduce.code.ReadOnlyCopies;
 import io.balsa.mapreduce.internal.JobSpec;
 import io.balsa.mapreduce.streaming.SideFiles;
 import io.balsa.mapreduce.task.JobFiles;
-import io.balsa.raft.spi.Causes;
+import io.balsa.raft.shared.Causes;
 
 /** Copies a job's jars and side files into its folder at submission, so that all tasks see the same content. */
 public final class FrozenFiles {

@@ -12,9 +12,9 @@ import io.balsa.mapreduce.data.input.InputFiles;
 import io.balsa.mapreduce.data.input.InputPlan;
 import io.balsa.mapreduce.internal.JobSpec;
 import io.balsa.mapreduce.task.JobFiles;
-import io.balsa.raft.spi.Causes;
-import io.balsa.raft.spi.GuardedLogger;
-import io.balsa.raft.spi.Trees;
+import io.balsa.raft.shared.Causes;
+import io.balsa.raft.shared.GuardedLogger;
+import io.balsa.raft.shared.Trees;
 
 /** Removes what a job keeps until its end: its folder for intermediate files, and outputs that were not published. */
 public final class JobFolder {

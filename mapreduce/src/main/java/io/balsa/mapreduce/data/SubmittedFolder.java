@@ -15,7 +15,7 @@ import java.util.stream.Stream;
 import io.balsa.mapreduce.data.scope.Reason;
 import io.balsa.mapreduce.internal.JobSpec;
 import io.balsa.mapreduce.task.JobFiles;
-import io.balsa.raft.spi.Trees;
+import io.balsa.raft.shared.Trees;
 
 /**
  * Opens what a submitter writes to a service, whose processes may have another account. The folders that the submitter

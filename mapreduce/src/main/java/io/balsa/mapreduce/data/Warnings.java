@@ -6,7 +6,7 @@ import java.util.List;
 import java.util.Map;
 
 import io.balsa.mapreduce.task.Sums;
-import io.balsa.raft.spi.GuardedLogger;
+import io.balsa.raft.shared.GuardedLogger;
 
 /** What people are told of what may be wrong with a job's input. */
 public final class Warnings {

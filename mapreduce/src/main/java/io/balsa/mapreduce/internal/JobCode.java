@@ -24,7 +24,7 @@ import io.balsa.mapreduce.code.ContextLoader;
 import io.balsa.mapreduce.code.HeldJars;
 import io.balsa.mapreduce.code.JobLoader;
 import io.balsa.mapreduce.hadoop.KeyRules;
-import io.balsa.raft.spi.Causes;
+import io.balsa.raft.shared.Causes;
 
 /**
  * The classes of a job, found and looked over; makes an object of each for every task that needs one.

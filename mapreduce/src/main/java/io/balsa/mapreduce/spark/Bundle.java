@@ -29,8 +29,8 @@ import io.balsa.mapreduce.code.ReadOnlyCopies;
 import io.balsa.mapreduce.internal.JobSpec;
 import io.balsa.mapreduce.internal.Locations;
 import io.balsa.mapreduce.streaming.SideFiles;
-import io.balsa.raft.spi.Causes;
-import io.balsa.raft.spi.Trees;
+import io.balsa.raft.shared.Causes;
+import io.balsa.raft.shared.Trees;
 import org.apache.spark.SparkFiles;
 import org.apache.spark.api.java.JavaSparkContext;
 

@@ -10,7 +10,7 @@ import io.balsa.mapreduce.JobFailedException;
 import io.balsa.mapreduce.JobResult;
 import io.balsa.mapreduce.internal.Engine;
 import io.balsa.mapreduce.internal.JobSpec;
-import io.balsa.raft.spi.Causes;
+import io.balsa.raft.shared.Causes;
 import org.apache.spark.SparkConf;
 import org.apache.spark.api.java.JavaSparkContext;
 

@@ -14,7 +14,7 @@ import java.util.stream.Stream;
 import io.balsa.mapreduce.InvalidJobException;
 import io.balsa.mapreduce.internal.JobSpec;
 import io.balsa.mapreduce.worker.Capacity;
-import io.balsa.raft.spi.Causes;
+import io.balsa.raft.shared.Causes;
 import org.apache.spark.SparkConf;
 
 /** Gathers Spark's settings as spark-submit does: the caller's, then system properties, then spark-defaults.conf. */

@@ -11,7 +11,7 @@ import io.balsa.mapreduce.data.Publication;
 import io.balsa.mapreduce.data.scope.Reason;
 import io.balsa.mapreduce.task.JobFiles;
 import io.balsa.mapreduce.task.OutputFile;
-import io.balsa.raft.spi.GuardedLogger;
+import io.balsa.raft.shared.GuardedLogger;
 import org.apache.spark.util.ShutdownHookManager;
 import scala.runtime.BoxedUnit;
 

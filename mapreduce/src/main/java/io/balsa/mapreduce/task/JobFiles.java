@@ -11,7 +11,7 @@ import java.nio.file.attribute.PosixFilePermissions;
 import java.util.HexFormat;
 
 import io.balsa.mapreduce.internal.JobSpec;
-import io.balsa.raft.spi.Trees;
+import io.balsa.raft.shared.Trees;
 
 /**
  * Names of a job's files. What a task writes carries job, task and attempt in its path, so that attempts that nobody

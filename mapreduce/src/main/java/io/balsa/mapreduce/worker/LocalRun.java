@@ -21,7 +21,7 @@ import io.balsa.mapreduce.wire.JobId;
 import io.balsa.mapreduce.wire.JobStatus;
 import io.balsa.mapreduce.wire.Request;
 import io.balsa.raft.shared.ThreadGuard;
-import io.balsa.raft.spi.Threads;
+import io.balsa.raft.shared.Threads;
 import org.agrona.LangUtil;
 import org.agrona.concurrent.NanoClock;
 

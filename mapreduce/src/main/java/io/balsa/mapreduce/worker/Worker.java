@@ -31,8 +31,8 @@ import io.balsa.mapreduce.wire.CoordinatorUnavailable;
 import io.balsa.mapreduce.wire.JobId;
 import io.balsa.mapreduce.wire.Request;
 import io.balsa.mapreduce.wire.Request.Claimant;
+import io.balsa.raft.shared.GuardedLogger;
 import io.balsa.raft.shared.ThreadGuard;
-import io.balsa.raft.spi.GuardedLogger;
 import org.agrona.concurrent.NanoClock;
 
 /**

@@ -50,7 +50,7 @@ import io.balsa.mapreduce.wire.Request;
 import io.balsa.mapreduce.worker.CpuPermits;
 import io.balsa.mapreduce.worker.TaskClock;
 import io.balsa.mapreduce.worker.Worker;
-import io.balsa.raft.spi.Threads;
+import io.balsa.raft.shared.Threads;
 import io.balsa.raft.testkit.internal.HeldCarriers;
 import org.agrona.concurrent.NanoClock;
 import org.junit.jupiter.api.Tag;

@@ -1,6 +1,6 @@
 package io.balsa.aeron.internal;
 
-import io.balsa.raft.spi.GuardedLogger;
+import io.balsa.raft.shared.GuardedLogger;
 
 /** Starts a transport's short-lived threads, and logs its warnings, under the name of its member. */
 public record TransportThreads(String name) {

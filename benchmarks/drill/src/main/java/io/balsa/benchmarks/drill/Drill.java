@@ -22,7 +22,7 @@ import io.balsa.harness.Jvm;
 import io.balsa.harness.Launch;
 import io.balsa.node.shared.ExitStatus;
 import io.balsa.raft.shared.SystemPaths;
-import io.balsa.raft.spi.Trees;
+import io.balsa.raft.shared.Trees;
 import picocli.CommandLine;
 
 /** Prepares a drill, runs it in a process of its own, and removes all but its page and logs, however it ends. */

@@ -7,7 +7,7 @@ import java.time.Duration;
 import java.util.List;
 
 import io.balsa.harness.Child;
-import io.balsa.raft.spi.Trees;
+import io.balsa.raft.shared.Trees;
 
 /** Runs the process of one member, and reports an end that the drill did not cause. */
 final class Node {

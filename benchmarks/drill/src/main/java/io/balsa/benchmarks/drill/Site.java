@@ -23,7 +23,7 @@ import io.balsa.harness.Child;
 import io.balsa.harness.EmulatedDisk;
 import io.balsa.harness.EmulatedDisks;
 import io.balsa.harness.Launch;
-import io.balsa.raft.spi.Trees;
+import io.balsa.raft.shared.Trees;
 import io.balsa.raft.testkit.FreePorts;
 
 /** Provides the places where nodes run: hosts in namespaces with small volumes, or else ports on loopback. */

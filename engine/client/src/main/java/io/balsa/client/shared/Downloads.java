@@ -16,7 +16,7 @@ import java.util.function.Function;
 import java.util.function.Supplier;
 import java.util.function.UnaryOperator;
 
-import io.balsa.raft.spi.Causes;
+import io.balsa.raft.shared.Causes;
 import io.balsa.raft.spi.RaftException;
 import org.jspecify.annotations.NullMarked;
 import org.jspecify.annotations.Nullable;

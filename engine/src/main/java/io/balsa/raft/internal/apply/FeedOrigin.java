@@ -8,7 +8,7 @@ import io.balsa.raft.LookOutcome;
 import io.balsa.raft.core.Configurations;
 import io.balsa.raft.core.RaftCore;
 import io.balsa.raft.internal.status.Members;
-import io.balsa.raft.spi.Foundings;
+import io.balsa.raft.shared.Foundings;
 import io.balsa.raft.spi.Membership;
 
 /**

@@ -27,7 +27,7 @@ public final class Feeds {
     private static final int NS_PER_BYTE = 2;
     private static final int MAX_BYTES_PER_CYCLE = 16 << 20;
     /**
-     * The interval at which a request that waits for the id of the {@linkplain io.balsa.raft.spi.Foundings founding},
+     * The interval at which a request that waits for the id of the {@linkplain io.balsa.raft.shared.Foundings founding},
      * or for a file descriptor, is checked.
      */
     private static final long RECHECK_NS = 20_000_000;

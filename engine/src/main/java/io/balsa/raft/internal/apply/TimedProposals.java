@@ -7,7 +7,7 @@ import io.balsa.raft.internal.call.Proposals;
 import io.balsa.raft.internal.call.Reads;
 import io.balsa.raft.internal.call.Slots;
 import io.balsa.raft.internal.status.Stages;
-import io.balsa.raft.spi.BufferGrowth;
+import io.balsa.raft.shared.BufferGrowth;
 import io.balsa.raft.spi.RaftLog;
 import org.jspecify.annotations.Nullable;
 

@@ -13,7 +13,6 @@ import java.util.function.LongPredicate;
 import java.util.function.Predicate;
 
 import io.balsa.raft.Change;
-import io.balsa.raft.ChangeFence;
 import io.balsa.raft.ChangeOutcome;
 import io.balsa.raft.Outcome;
 import io.balsa.raft.RaftStatus;
@@ -31,6 +30,7 @@ import io.balsa.raft.internal.status.Members;
 import io.balsa.raft.internal.thread.Mailbox;
 import io.balsa.raft.internal.thread.WholeQueue;
 import io.balsa.raft.shared.ChangeRefusals;
+import io.balsa.raft.shared.call.ChangeFence;
 import io.balsa.raft.spi.Levels;
 import io.balsa.raft.spi.Membership;
 import io.balsa.raft.spi.Membership.Member;

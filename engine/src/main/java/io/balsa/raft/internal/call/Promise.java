@@ -8,7 +8,7 @@ import io.balsa.raft.Outcome;
 import io.balsa.raft.ReadCompletion;
 import io.balsa.raft.ReadOutcome;
 import io.balsa.raft.shared.ThreadGuard;
-import io.balsa.raft.spi.Threads;
+import io.balsa.raft.shared.Threads;
 
 /**
  * Adapts a completion to a future. The future completes on {@code threads}, so its dependent stages may block, and it

@@ -4,8 +4,8 @@ import java.nio.ByteBuffer;
 import java.util.function.IntFunction;
 
 import io.balsa.raft.internal.thread.NodeThread;
-import io.balsa.raft.spi.BufferGrowth;
-import io.balsa.raft.spi.MemoryBudget;
+import io.balsa.raft.shared.BufferGrowth;
+import io.balsa.raft.shared.MemoryBudget;
 import org.agrona.concurrent.ControlledMessageHandler;
 import org.agrona.concurrent.UnsafeBuffer;
 import org.agrona.concurrent.ringbuffer.ManyToOneRingBuffer;

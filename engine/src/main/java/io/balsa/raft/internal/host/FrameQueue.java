@@ -2,7 +2,7 @@ package io.balsa.raft.internal.host;
 
 import java.util.function.LongSupplier;
 
-import io.balsa.raft.spi.MemoryBudget;
+import io.balsa.raft.shared.MemoryBudget;
 import io.balsa.raft.wire.AppendEntriesDecoder;
 import io.balsa.raft.wire.AppendPartDecoder;
 import io.balsa.raft.wire.ForwardDecoder;

@@ -7,8 +7,8 @@ import java.util.Optional;
 import java.util.SequencedMap;
 import java.util.stream.LongStream;
 
-import io.balsa.raft.spi.GroupFate;
-import io.balsa.raft.spi.GroupId;
+import io.balsa.raft.shared.GroupFate;
+import io.balsa.raft.shared.GroupId;
 import org.jspecify.annotations.Nullable;
 
 /**

@@ -3,7 +3,7 @@ package io.balsa.raft.internal.host;
 import java.util.HashMap;
 import java.util.Map;
 
-import io.balsa.raft.spi.GroupId;
+import io.balsa.raft.shared.GroupId;
 import io.balsa.raft.wire.BooleanType;
 import io.balsa.raft.wire.GroupNoticeDecoder;
 import io.balsa.raft.wire.GroupNoticeEncoder;

@@ -2,8 +2,8 @@ package io.balsa.raft.internal.host;
 
 import java.util.Optional;
 
-import io.balsa.raft.spi.MemoryShares;
-import io.balsa.raft.spi.Transport;
+import io.balsa.raft.shared.MemoryShares;
+import io.balsa.raft.shared.SharedTransport;
 import io.balsa.raft.wire.HelloDecoder;
 import io.balsa.raft.wire.MessageHeaderDecoder;
 import io.balsa.raft.wire.RequestVoteDecoder;
@@ -21,7 +21,7 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>The host's loop drives the shared transport, and moves frames between it and these queues.
  */
-public final class GroupTransport implements Transport, MemoryShares.Source {
+public final class GroupTransport implements SharedTransport, MemoryShares.Source {
     final String group;
     /** Holds the hosts that have sent frames since {@link LeaderSpread} cleared the set. Only the loop uses it. */
     final IntHashSet heard = new IntHashSet();
@@ -242,11 +242,6 @@ public final class GroupTransport implements Transport, MemoryShares.Source {
     /** Returns another host's recent report that this group is deleted or has another id. Any thread may call it. */
     public Optional<Mismatch> mismatch() {
         return Optional.ofNullable(mismatch);
-    }
-
-    @Override
-    public boolean isShared() {
-        return true;
     }
 
     @Override

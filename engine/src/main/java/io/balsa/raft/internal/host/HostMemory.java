@@ -3,8 +3,8 @@ package io.balsa.raft.internal.host;
 import java.util.concurrent.atomic.AtomicLong;
 
 import io.balsa.raft.SessionLimits;
-import io.balsa.raft.spi.MemoryBudget;
-import io.balsa.raft.spi.MemoryShares;
+import io.balsa.raft.shared.MemoryBudget;
+import io.balsa.raft.shared.MemoryShares;
 
 /**
  * Holds the budgets of a host. Each kind of memory has its own, so frames that wait for a larger tail cannot take the

@@ -1,6 +1,6 @@
 package io.balsa.raft.internal.host;
 
-import io.balsa.raft.spi.GroupId;
+import io.balsa.raft.shared.GroupId;
 import io.balsa.raft.wire.NoticeKind;
 
 /**

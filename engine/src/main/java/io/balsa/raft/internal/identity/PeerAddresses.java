@@ -6,6 +6,7 @@ import java.util.TreeMap;
 import io.balsa.raft.core.Rows;
 import io.balsa.raft.internal.peer.Links;
 import io.balsa.raft.internal.status.Members;
+import io.balsa.raft.shared.SharedTransport;
 import io.balsa.raft.spi.Membership.Member;
 import io.balsa.raft.spi.Transport;
 import org.agrona.collections.IntHashSet;
@@ -139,7 +140,8 @@ public final class PeerAddresses {
      */
     void redirect(int peer, String address, long nowNs) {
         final String own = transport.addressOf(peer);
-        if (redirected == NONE && !own.isEmpty() && !transport.isShared() && trySetAddress(peer, address)) {
+        if (redirected == NONE && !own.isEmpty() && !(transport instanceof SharedTransport)
+            && trySetAddress(peer, address)) {
             redirected = peer;
             redirection = new Move(own, transport.addressOf(peer));
             redirectedNs = nowNs;

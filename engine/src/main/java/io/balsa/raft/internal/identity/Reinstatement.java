@@ -5,9 +5,9 @@ import io.balsa.raft.core.RaftCore;
 import io.balsa.raft.internal.peer.Links;
 import io.balsa.raft.internal.status.Members;
 import io.balsa.raft.internal.thread.NodeThread;
+import io.balsa.raft.shared.Threads;
 import io.balsa.raft.spi.Storage;
 import io.balsa.raft.spi.Storage.Standing;
-import io.balsa.raft.spi.Threads;
 
 /**
  * Finds out whether this member's directory is {@linkplain Stranding stranded}, and cures it if the start asked for a

@@ -2,7 +2,7 @@ package io.balsa.raft.internal.peer;
 
 import java.util.Arrays;
 
-import io.balsa.raft.spi.Shrinkable;
+import io.balsa.raft.shared.Shrinkable;
 import org.agrona.BitUtil;
 import org.agrona.DirectBuffer;
 import org.agrona.concurrent.UnsafeBuffer;

@@ -5,7 +5,7 @@ import java.util.Queue;
 import java.util.concurrent.atomic.AtomicLong;
 
 import io.balsa.raft.RaftMetrics;
-import io.balsa.raft.spi.MemoryBudget;
+import io.balsa.raft.shared.MemoryBudget;
 
 /**
  * Bounds the bytes of the replies that one member keeps, in its {@link SessionTable} and in the views of it that are

@@ -5,7 +5,7 @@ import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
 
 import io.balsa.raft.shared.ThreadGuard;
-import io.balsa.raft.spi.Threads;
+import io.balsa.raft.shared.Threads;
 import org.jspecify.annotations.Nullable;
 
 /**

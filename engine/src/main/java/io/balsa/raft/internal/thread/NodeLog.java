@@ -1,6 +1,6 @@
 package io.balsa.raft.internal.thread;
 
-import io.balsa.raft.spi.GuardedLogger;
+import io.balsa.raft.shared.GuardedLogger;
 
 /** Logs for one node, under its name. Any thread may call it. */
 public final class NodeLog {

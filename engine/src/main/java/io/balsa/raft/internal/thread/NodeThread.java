@@ -6,7 +6,7 @@ import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.stream.Stream;
 
-import io.balsa.raft.spi.Threads;
+import io.balsa.raft.shared.Threads;
 import org.jspecify.annotations.Nullable;
 
 /**

@@ -3,10 +3,10 @@ package io.balsa.raft.internal.thread;
 import java.util.Optional;
 import java.util.concurrent.locks.LockSupport;
 
+import io.balsa.raft.shared.Causes;
 import io.balsa.raft.shared.ThreadGuard;
-import io.balsa.raft.spi.Causes;
+import io.balsa.raft.shared.Threads;
 import io.balsa.raft.spi.StorageException;
-import io.balsa.raft.spi.Threads;
 import io.balsa.raft.spi.Transport;
 import io.balsa.raft.spi.VoteStore;
 

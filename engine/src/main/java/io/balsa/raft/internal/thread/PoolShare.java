@@ -5,7 +5,7 @@ import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.Executor;
 import java.util.concurrent.atomic.AtomicBoolean;
 
-import io.balsa.raft.spi.Threads;
+import io.balsa.raft.shared.Threads;
 
 /**
  * Runs one group's tasks on a pool that groups share. The group has one place in the pool's queue at most, so a

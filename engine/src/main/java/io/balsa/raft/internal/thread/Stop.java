@@ -1,7 +1,7 @@
 package io.balsa.raft.internal.thread;
 
+import io.balsa.raft.shared.BufferGrowth;
 import io.balsa.raft.shared.ThreadGuard;
-import io.balsa.raft.spi.BufferGrowth;
 import io.balsa.raft.spi.RaftException;
 
 /**

@@ -1,6 +1,6 @@
 package io.balsa.raft.internal.thread;
 
-import io.balsa.raft.spi.VirtualStandby;
+import io.balsa.raft.shared.VirtualStandby;
 
 /** Plays the watcher of a {@link LoopOwner} in a simulation, which has only one thread. */
 public final class VirtualLoop implements VirtualStandby.Loop {

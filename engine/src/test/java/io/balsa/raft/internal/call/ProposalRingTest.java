@@ -16,8 +16,8 @@ import java.util.concurrent.TimeUnit;
 import java.util.logging.Logger;
 
 import io.balsa.raft.internal.thread.NodeThread;
-import io.balsa.raft.spi.BufferGrowth;
-import io.balsa.raft.spi.MemoryBudget;
+import io.balsa.raft.shared.BufferGrowth;
+import io.balsa.raft.shared.MemoryBudget;
 import org.agrona.concurrent.ControlledMessageHandler;
 import org.junit.jupiter.api.Test;
 

@@ -6,7 +6,7 @@ import java.nio.file.DirectoryStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
 
-import io.balsa.raft.spi.Trees;
+import io.balsa.raft.shared.Trees;
 import org.jspecify.annotations.NullMarked;
 
 /**

@@ -1,6 +1,6 @@
 package io.balsa.raft.internal;
 
-import io.balsa.raft.spi.MemoryBudget;
+import io.balsa.raft.shared.MemoryBudget;
 
 /** Stands for a host whose other groups have taken all memory. */
 public final class SpentBudget {

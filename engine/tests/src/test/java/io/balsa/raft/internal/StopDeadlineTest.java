@@ -8,7 +8,7 @@ import java.util.List;
 import java.util.stream.Stream;
 
 import io.balsa.raft.internal.thread.NodeLog;
-import io.balsa.raft.spi.GuardedLogger;
+import io.balsa.raft.shared.GuardedLogger;
 import org.junit.jupiter.api.Test;
 
 /** Gives the preparation of a stop its times. No loop runs, so each write hangs. */

@@ -15,7 +15,7 @@ import io.balsa.kv.store.KvStateMachine;
 import io.balsa.kv.store.User;
 import io.balsa.kv.store.Users;
 import io.balsa.kv.store.UsersChange;
-import io.balsa.raft.spi.GuardedLogger;
+import io.balsa.raft.shared.GuardedLogger;
 
 /** Answers one connection's {@code ACL} requests that show and change users. For threads that may wait. */
 public final class AclCommands {

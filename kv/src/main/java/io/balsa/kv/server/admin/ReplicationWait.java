@@ -20,9 +20,9 @@ import io.balsa.kv.server.net.ClientSocket;
 import io.balsa.raft.Leadership;
 import io.balsa.raft.RaftStatus;
 import io.balsa.raft.core.Role;
+import io.balsa.raft.shared.Threads;
 import io.balsa.raft.spi.Durability;
 import io.balsa.raft.spi.Membership;
-import io.balsa.raft.spi.Threads;
 
 /**
  * Answers {@code WAIT} and {@code WAITAOF} with the number of followers that are known to hold the client's writes. An

@@ -15,7 +15,7 @@ import io.balsa.kv.server.forward.PeerPorts;
 import io.balsa.kv.server.net.Response;
 import io.balsa.raft.Leadership;
 import io.balsa.raft.RaftStatus;
-import io.balsa.raft.spi.Threads;
+import io.balsa.raft.shared.Threads;
 
 /**
  * Answers as a Redis Sentinel would: the leader is the master, and every member is a sentinel. The list of replicas is

@@ -26,7 +26,7 @@ import io.balsa.kv.server.route.ReplyRoom;
 import io.balsa.kv.server.route.SharedReads;
 import io.balsa.raft.Outcome;
 import io.balsa.raft.RaftStatus;
-import io.balsa.raft.spi.GuardedLogger;
+import io.balsa.raft.shared.GuardedLogger;
 
 /**
  * Serves one client: reads a batch of requests, answers them in order, and repeats. The next batch begins only when all

@@ -12,8 +12,8 @@ import java.util.function.BiConsumer;
 import io.balsa.kv.resp.DeniedException;
 import io.balsa.kv.resp.HostPort;
 import io.balsa.kv.resp.OtherClusterException;
-import io.balsa.raft.spi.Causes;
-import io.balsa.raft.spi.GuardedLogger;
+import io.balsa.raft.shared.Causes;
+import io.balsa.raft.shared.GuardedLogger;
 
 /**
  * Tracks the outages of peers' client ports, and explains their likely cause. It logs a lasting outage once, and once

@@ -15,7 +15,7 @@ import io.balsa.kv.resp.CallClock;
 import io.balsa.kv.resp.HostPort;
 import io.balsa.kv.resp.RespConnection;
 import io.balsa.kv.server.net.RareWarning;
-import io.balsa.raft.spi.Causes;
+import io.balsa.raft.shared.Causes;
 
 /**
  * Keeps idle connections to other members, which any thread may borrow for one round. A round sends a batch of requests

@@ -2,7 +2,7 @@ package io.balsa.kv.server.net;
 
 import java.util.concurrent.TimeUnit;
 
-import io.balsa.raft.spi.GuardedLogger;
+import io.balsa.raft.shared.GuardedLogger;
 
 /** Logs an event that clients can cause at will, at most once a minute. For any thread. */
 public final class RareWarning {

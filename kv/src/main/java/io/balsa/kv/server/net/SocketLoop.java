@@ -10,9 +10,9 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Consumer;
 
+import io.balsa.raft.shared.Causes;
+import io.balsa.raft.shared.GuardedLogger;
 import io.balsa.raft.shared.ThreadGuard;
-import io.balsa.raft.spi.Causes;
-import io.balsa.raft.spi.GuardedLogger;
 import io.balsa.raft.spi.RaftException;
 import org.agrona.CloseHelper;
 

@@ -7,7 +7,7 @@ import io.balsa.kv.store.Command;
 import io.balsa.kv.store.Footprint;
 import io.balsa.kv.store.HeapShare;
 import io.balsa.kv.store.KvStateMachine;
-import io.balsa.raft.spi.GuardedLogger;
+import io.balsa.raft.shared.GuardedLogger;
 
 /**
  * Refuses commands by which the state would outgrow the heap of this member or of a follower. The gate is asked before

@@ -10,9 +10,9 @@ import java.util.Optional;
 import java.util.zip.CRC32C;
 
 import io.balsa.mmap.internal.disk.Disk;
+import io.balsa.raft.shared.Causes;
 import io.balsa.raft.shared.FileFailures;
-import io.balsa.raft.spi.Causes;
-import io.balsa.raft.spi.GuardedLogger;
+import io.balsa.raft.shared.GuardedLogger;
 import io.balsa.raft.spi.Storage;
 import io.balsa.raft.spi.Storage.Committed;
 import io.balsa.raft.spi.Storage.Standing;

@@ -10,7 +10,7 @@ import java.util.Optional;
 import java.util.zip.CRC32C;
 
 import io.balsa.mmap.internal.disk.Disk;
-import io.balsa.raft.spi.GroupId;
+import io.balsa.raft.shared.GroupId;
 
 /** Keeps a generation, its cluster id and a checksum in one line: in a member's directory, or as a tombstone. */
 public final class GenerationFile {

@@ -13,9 +13,9 @@ import java.util.zip.CRC32C;
 
 import io.balsa.mmap.internal.disk.Disk;
 import io.balsa.mmap.internal.tail.Progress;
+import io.balsa.raft.shared.Causes;
 import io.balsa.raft.shared.FileFailures;
-import io.balsa.raft.spi.Causes;
-import io.balsa.raft.spi.GuardedLogger;
+import io.balsa.raft.shared.GuardedLogger;
 import org.agrona.IoUtil;
 import org.agrona.concurrent.UnsafeBuffer;
 import org.jspecify.annotations.Nullable;

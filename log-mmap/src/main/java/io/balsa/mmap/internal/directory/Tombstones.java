@@ -11,7 +11,7 @@ import java.util.Optional;
 
 import io.balsa.mmap.internal.disk.Disk;
 import io.balsa.mmap.shared.Presence;
-import io.balsa.raft.spi.GroupId;
+import io.balsa.raft.shared.GroupId;
 import io.balsa.raft.spi.RaftException;
 
 /** Names and reads the files in {@code folder}, each of which holds the last deleted generation of a group. */

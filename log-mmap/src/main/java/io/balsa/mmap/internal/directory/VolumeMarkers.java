@@ -9,8 +9,8 @@ import java.nio.file.StandardOpenOption;
 import io.balsa.mmap.internal.disk.Disk;
 import io.balsa.mmap.shared.DataFolder;
 import io.balsa.mmap.shared.Mounts;
-import io.balsa.raft.spi.Causes;
-import io.balsa.raft.spi.GuardedLogger;
+import io.balsa.raft.shared.Causes;
+import io.balsa.raft.shared.GuardedLogger;
 
 /**
  * Notes which folders lead to mount points, for {@link DataFolder#requireVolume}. The marker on the volume comes first

@@ -11,7 +11,7 @@ import io.balsa.mmap.internal.disk.Disk;
 import io.balsa.mmap.internal.disk.ForwardingDisk;
 import io.balsa.raft.shared.FileFailures;
 import io.balsa.raft.shared.HeapReserve;
-import io.balsa.raft.spi.Threads;
+import io.balsa.raft.shared.Threads;
 
 /**
  * Sets a flag in the node's directory as soon as the force of any file fails, and rethrows the error. The next start

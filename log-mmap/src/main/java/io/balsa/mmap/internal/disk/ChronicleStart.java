@@ -6,7 +6,7 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.concurrent.atomic.AtomicReference;
 
-import io.balsa.raft.spi.Threads;
+import io.balsa.raft.shared.Threads;
 
 /** Initialises Chronicle's shared classes once, on a thread that inherits nothing from the caller. */
 public final class ChronicleStart {

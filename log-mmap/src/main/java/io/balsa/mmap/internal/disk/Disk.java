@@ -18,7 +18,7 @@ import java.util.Set;
 
 import io.balsa.mmap.shared.Mounts;
 import io.balsa.mmap.shared.OwnerOnly;
-import io.balsa.raft.spi.Trees;
+import io.balsa.raft.shared.Trees;
 
 /**
  * Performs the log's file operations, so that tests can make them fail. Chronicle Queue's own operations bypass it:

@@ -27,7 +27,8 @@ import io.balsa.mmap.internal.writer.SegmentPreparer;
 import io.balsa.mmap.internal.writer.SegmentReuse;
 import io.balsa.mmap.internal.writer.WriterIdle;
 import io.balsa.mmap.internal.writer.ZeroedAhead;
-import io.balsa.raft.spi.BufferGrowth;
+import io.balsa.raft.shared.BufferGrowth;
+import io.balsa.raft.shared.GuardedIdleStrategy;
 import io.balsa.raft.spi.Durability;
 import io.balsa.raft.spi.Storage.Identity;
 import io.balsa.raft.spi.ThreadOptions;
@@ -109,7 +110,8 @@ public final class LogWiring {
                                      SpareSpace disk,
                                      LogTiming timing)
         throws IOException {
-        final WriterIdle idle = new WriterIdle(progress, logThread.newIdleStrategy(name + "-log"), timing.idleNanos());
+        final WriterIdle idle =
+            new WriterIdle(progress, GuardedIdleStrategy.of(logThread, name + "-log"), timing.idleNanos());
         final int firstSegment = recovered.lastSegment() + 1;
         final Tail tail = pools.isPresent() ? TailGrowth.firstPooledTail() : TailGrowth.firstTail(config);
         if (pools.isEmpty()) {

@@ -7,8 +7,8 @@ import io.balsa.mmap.MmapConfig;
 import io.balsa.mmap.internal.segment.Records;
 import io.balsa.mmap.internal.tail.SpareBuffers;
 import io.balsa.mmap.internal.tail.Tail;
-import io.balsa.raft.spi.BufferGrowth;
-import io.balsa.raft.spi.MemoryBudget;
+import io.balsa.raft.shared.BufferGrowth;
+import io.balsa.raft.shared.MemoryBudget;
 import org.agrona.BitUtil;
 
 /**

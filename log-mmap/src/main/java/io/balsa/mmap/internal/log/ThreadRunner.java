@@ -8,8 +8,8 @@ import io.balsa.mmap.internal.tail.Progress;
 import io.balsa.mmap.internal.writer.LogWriter;
 import io.balsa.mmap.internal.writer.SegmentPreparer;
 import io.balsa.raft.shared.ThreadGuard;
+import io.balsa.raft.shared.Threads;
 import io.balsa.raft.spi.Durability;
-import io.balsa.raft.spi.Threads;
 
 /**
  * Runs the writer on the log thread. The {@linkplain SegmentPreparer preparer} then has a thread too, which wakes

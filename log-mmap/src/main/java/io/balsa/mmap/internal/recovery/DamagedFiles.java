@@ -15,8 +15,8 @@ import io.balsa.mmap.internal.snapshot.SnapshotDirectory;
 import io.balsa.mmap.shared.DataFolder;
 import io.balsa.mmap.shared.Presence;
 import io.balsa.mmap.shared.Strangers;
+import io.balsa.raft.shared.Trees;
 import io.balsa.raft.spi.LogCorruptException;
-import io.balsa.raft.spi.Trees;
 
 /**
  * Sets aside the files that a rebuild gives up, each on its own volume, in place of those of the rebuild before.

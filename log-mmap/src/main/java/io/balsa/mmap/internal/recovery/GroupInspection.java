@@ -24,7 +24,7 @@ import io.balsa.mmap.shared.DataFolder;
 import io.balsa.mmap.shared.GroupFolder;
 import io.balsa.mmap.shared.Presence;
 import io.balsa.raft.shared.FileFailures;
-import io.balsa.raft.spi.GroupId;
+import io.balsa.raft.shared.GroupId;
 import io.balsa.raft.spi.RaftException;
 import io.balsa.raft.spi.Storage;
 

@@ -7,7 +7,7 @@ import io.balsa.mmap.internal.disk.Disk;
 import io.balsa.mmap.internal.snapshot.SnapshotDirectory;
 import io.balsa.mmap.internal.snapshot.SnapshotReader;
 import io.balsa.raft.shared.FileFailures;
-import io.balsa.raft.spi.GuardedLogger;
+import io.balsa.raft.shared.GuardedLogger;
 import io.balsa.raft.spi.LogCorruptException;
 
 /** Sets aside the snapshots that a sound directory can do without and that its start would fail to read. */

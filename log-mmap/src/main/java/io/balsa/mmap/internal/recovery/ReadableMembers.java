@@ -41,7 +41,7 @@ public final class ReadableMembers {
     }
 
     /**
-     * Takes the members of a snapshot or of a {@linkplain io.balsa.raft.spi.StateMark mark}, unless newer ones are
+     * Takes the members of a snapshot or of a {@linkplain io.balsa.raft.shared.StateMark mark}, unless newer ones are
      * known.
      */
     void take(Membership.Entry entry) {

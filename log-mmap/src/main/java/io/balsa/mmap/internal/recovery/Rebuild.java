@@ -26,11 +26,11 @@ import io.balsa.mmap.shared.DataFolder;
 import io.balsa.mmap.shared.Presence;
 import io.balsa.mmap.shared.Strangers;
 import io.balsa.raft.shared.FileFailures;
+import io.balsa.raft.shared.GuardedLogger;
+import io.balsa.raft.shared.StateMark;
 import io.balsa.raft.spi.Durability;
-import io.balsa.raft.spi.GuardedLogger;
 import io.balsa.raft.spi.LogCorruptException;
 import io.balsa.raft.spi.RaftException;
-import io.balsa.raft.spi.StateMark;
 import io.balsa.raft.spi.Storage.Identity;
 import io.balsa.raft.spi.Storage.Standing;
 

@@ -3,7 +3,7 @@ package io.balsa.mmap.internal.segment;
 import java.io.IOException;
 import java.nio.file.Path;
 
-import io.balsa.raft.spi.Causes;
+import io.balsa.raft.shared.Causes;
 import io.balsa.raft.spi.RaftException;
 
 /** Reports that damage to a segment or its device has failed a read, with the offset and the cause. */

@@ -15,7 +15,7 @@ import io.balsa.mmap.internal.snapshot.SnapshotFormat.Digest;
 import io.balsa.mmap.internal.snapshot.SnapshotFormat.Footer;
 import io.balsa.mmap.internal.snapshot.SnapshotFormat.Header;
 import io.balsa.mmap.internal.snapshot.SnapshotFormat.Summary;
-import io.balsa.raft.spi.Causes;
+import io.balsa.raft.shared.Causes;
 import io.balsa.raft.spi.LogCorruptException;
 import io.balsa.raft.spi.RaftException;
 

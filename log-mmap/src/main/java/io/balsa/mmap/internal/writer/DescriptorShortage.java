@@ -8,7 +8,7 @@ import java.util.function.LongSupplier;
 
 import io.balsa.mmap.internal.tail.Progress;
 import io.balsa.raft.shared.FileFailures;
-import io.balsa.raft.spi.GuardedLogger;
+import io.balsa.raft.shared.GuardedLogger;
 
 /**
  * Lets a running log wait while the process has no free file descriptor, and warns once for all of the log's threads.

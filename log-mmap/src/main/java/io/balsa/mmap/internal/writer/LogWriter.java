@@ -27,15 +27,15 @@ import io.balsa.mmap.record.RecordHeaderEncoder;
 import io.balsa.mmap.record.ResetDecoder;
 import io.balsa.mmap.record.SegmentHeaderEncoder;
 import io.balsa.mmap.record.TruncateDecoder;
+import io.balsa.raft.shared.Causes;
 import io.balsa.raft.shared.HeapReserve;
 import io.balsa.raft.shared.ThreadGuard;
-import io.balsa.raft.spi.Causes;
+import io.balsa.raft.shared.TimerSlack;
 import io.balsa.raft.spi.Durability;
 import io.balsa.raft.spi.Durations;
 import io.balsa.raft.spi.RaftException;
 import io.balsa.raft.spi.Storage.Identity;
 import io.balsa.raft.spi.StorageException;
-import io.balsa.raft.spi.TimerSlack;
 import org.agrona.concurrent.UnsafeBuffer;
 
 /**

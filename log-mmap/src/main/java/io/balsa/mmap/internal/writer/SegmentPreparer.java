@@ -24,11 +24,11 @@ import io.balsa.mmap.internal.segment.SegmentSpace;
 import io.balsa.mmap.internal.segment.SegmentTable;
 import io.balsa.mmap.internal.segment.SegmentView;
 import io.balsa.mmap.internal.tail.Progress;
+import io.balsa.raft.shared.Causes;
 import io.balsa.raft.shared.FileFailures;
+import io.balsa.raft.shared.GuardedLogger;
 import io.balsa.raft.shared.ThreadGuard;
-import io.balsa.raft.spi.Causes;
-import io.balsa.raft.spi.GuardedLogger;
-import io.balsa.raft.spi.Threads;
+import io.balsa.raft.shared.Threads;
 
 /**
  * Allocates the next segment while the current one is being filled. A full disk therefore fails an allocation, which is

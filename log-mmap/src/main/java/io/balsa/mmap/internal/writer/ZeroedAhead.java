@@ -10,8 +10,8 @@ import java.util.function.LongSupplier;
 
 import io.balsa.mmap.internal.disk.Disk;
 import io.balsa.mmap.internal.tail.Progress;
-import io.balsa.raft.spi.Causes;
-import io.balsa.raft.spi.Threads;
+import io.balsa.raft.shared.Causes;
+import io.balsa.raft.shared.Threads;
 import org.agrona.BitUtil;
 import org.agrona.IoUtil;
 

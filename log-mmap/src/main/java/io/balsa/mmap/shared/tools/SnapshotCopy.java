@@ -23,7 +23,7 @@ import io.balsa.mmap.internal.snapshot.SnapshotFormat.Header;
 import io.balsa.mmap.internal.snapshot.SnapshotFormat.Summary;
 import io.balsa.mmap.internal.snapshot.SnapshotReader;
 import io.balsa.mmap.internal.snapshot.SnapshotWriter;
-import io.balsa.raft.spi.Causes;
+import io.balsa.raft.shared.Causes;
 import io.balsa.raft.spi.LogCorruptException;
 import io.balsa.raft.spi.Membership;
 import io.balsa.raft.spi.SnapshotStore.Snapshot;

@@ -22,7 +22,7 @@ import io.balsa.mmap.ChildJvm;
 import io.balsa.mmap.Directories;
 import io.balsa.mmap.MmapStorage;
 import io.balsa.mmap.Seams;
-import io.balsa.raft.spi.GuardedLogger;
+import io.balsa.raft.shared.GuardedLogger;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;

@@ -16,7 +16,7 @@ import io.balsa.mmap.MmapConfig;
 import io.balsa.mmap.MmapStorage;
 import io.balsa.mmap.Seams;
 import io.balsa.mmap.StalledDisk;
-import io.balsa.raft.spi.MemoryBudget;
+import io.balsa.raft.shared.MemoryBudget;
 import io.balsa.raft.spi.RaftLog;
 import org.agrona.concurrent.UnsafeBuffer;
 import org.junit.jupiter.api.Tag;

@@ -22,7 +22,7 @@ import io.balsa.mmap.Seams;
 import io.balsa.mmap.StalledDisk;
 import io.balsa.mmap.internal.segment.IndexMap;
 import io.balsa.mmap.internal.tail.Tail;
-import io.balsa.raft.spi.BufferGrowth;
+import io.balsa.raft.shared.BufferGrowth;
 import io.balsa.raft.spi.RaftLog;
 import org.agrona.concurrent.UnsafeBuffer;
 import org.junit.jupiter.api.Tag;

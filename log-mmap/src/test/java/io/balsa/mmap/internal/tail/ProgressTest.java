@@ -2,7 +2,7 @@ package io.balsa.mmap.internal.tail;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
-import io.balsa.raft.spi.Threads;
+import io.balsa.raft.shared.Threads;
 import org.junit.jupiter.api.Test;
 
 /** What the log thread tells the loop without a lock. */

@@ -20,7 +20,7 @@ import io.balsa.mapreduce.internal.JobSpec;
 import io.balsa.mapreduce.task.FileStamp;
 import io.balsa.mapreduce.task.JobFiles;
 import io.balsa.mapreduce.task.Split;
-import io.balsa.raft.spi.GuardedLogger;
+import io.balsa.raft.shared.GuardedLogger;
 
 /** Cuts a job's input into splits: once, when it is submitted, since files may come and go later. */
 public final class Splits {

@@ -5,7 +5,7 @@ import java.io.InputStream;
 
 import io.balsa.mapreduce.data.scope.Reason;
 import io.balsa.mapreduce.task.TaskControl;
-import io.balsa.raft.spi.Causes;
+import io.balsa.raft.shared.Causes;
 
 /** Reads a file for a task: lets other tasks compute while the disk works, and names the file if it cannot be read. */
 final class TaskInput {

@@ -29,7 +29,7 @@ import io.balsa.mapreduce.task.Run;
 import io.balsa.mapreduce.task.Sums;
 import io.balsa.mapreduce.task.TaskControl;
 import io.balsa.mapreduce.task.TaskException;
-import io.balsa.raft.spi.Causes;
+import io.balsa.raft.shared.Causes;
 
 /** One attempt of a reduce task. */
 public final class ReduceRun {

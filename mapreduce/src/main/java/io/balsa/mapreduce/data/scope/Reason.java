@@ -5,8 +5,8 @@ import java.io.UncheckedIOException;
 import java.nio.file.FileSystemException;
 import java.nio.file.NoSuchFileException;
 
+import io.balsa.raft.shared.Causes;
 import io.balsa.raft.shared.ThreadGuard;
-import io.balsa.raft.spi.Causes;
 
 /** What an exception says, in one line. */
 public final class Reason {

@@ -11,9 +11,9 @@ import java.util.function.UnaryOperator;
 
 import io.balsa.aeron.AeronConfig;
 import io.balsa.aeron.Profile;
-import io.balsa.raft.spi.Causes;
+import io.balsa.raft.shared.Causes;
+import io.balsa.raft.shared.Trees;
 import io.balsa.raft.spi.TransportException;
-import io.balsa.raft.spi.Trees;
 
 /**
  * Where the driver's files go: in memory if there is room, else in the {@link Fallback} on disk. They lie in a

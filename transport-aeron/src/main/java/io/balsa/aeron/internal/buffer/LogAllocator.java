@@ -12,7 +12,7 @@ import io.aeron.driver.buffer.LogFactory;
 import io.aeron.driver.buffer.RawLog;
 import io.aeron.driver.status.SystemCounterDescriptor;
 import io.balsa.raft.shared.ThreadGuard;
-import io.balsa.raft.spi.Trees;
+import io.balsa.raft.shared.Trees;
 
 /**
  * Makes a driver's logs from files whose pages are reserved. Aeron's own factory knows one folder, and gets its pages

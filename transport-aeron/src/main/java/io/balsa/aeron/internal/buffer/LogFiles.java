@@ -11,8 +11,8 @@ import java.util.Optional;
 import java.util.function.Consumer;
 
 import io.balsa.raft.shared.FileFailures;
+import io.balsa.raft.shared.Trees;
 import io.balsa.raft.spi.TransportException;
-import io.balsa.raft.spi.Trees;
 
 /** Creates the file of each log where its pages can be reserved: beside the driver, or else in the fallback. */
 public final class LogFiles {

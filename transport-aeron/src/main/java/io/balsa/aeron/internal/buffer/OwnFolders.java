@@ -11,7 +11,7 @@ import java.nio.file.attribute.PosixFilePermission;
 import java.nio.file.attribute.PosixFilePermissions;
 import java.util.Set;
 
-import io.balsa.raft.spi.Trees;
+import io.balsa.raft.shared.Trees;
 
 /** Makes and deletes this account's folders in a place where all accounts may write, such as {@code /dev/shm}. */
 public final class OwnFolders {

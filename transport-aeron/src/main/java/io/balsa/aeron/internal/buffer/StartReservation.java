@@ -7,7 +7,7 @@ import java.nio.file.LinkOption;
 import java.nio.file.Path;
 import java.util.concurrent.TimeUnit;
 
-import io.balsa.raft.spi.Threads;
+import io.balsa.raft.shared.Threads;
 
 /**
  * Holds the room for a driver's own files while the driver starts. Aeron insists on creating its control file, and

@@ -16,8 +16,8 @@ import io.balsa.aeron.internal.buffer.BufferDirectory;
 import io.balsa.aeron.internal.buffer.BufferPlan;
 import io.balsa.aeron.internal.buffer.Space;
 import io.balsa.aeron.internal.buffer.StartReservation;
+import io.balsa.raft.shared.Causes;
 import io.balsa.raft.shared.FileFailures;
-import io.balsa.raft.spi.Causes;
 import io.balsa.raft.spi.TransportException;
 import org.agrona.CloseHelper;
 

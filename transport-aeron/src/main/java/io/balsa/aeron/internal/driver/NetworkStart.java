@@ -5,7 +5,7 @@ import java.util.Objects;
 import java.util.function.Supplier;
 
 import io.balsa.raft.shared.FileFailures;
-import io.balsa.raft.spi.Threads;
+import io.balsa.raft.shared.Threads;
 import io.balsa.raft.spi.TransportException;
 import org.agrona.concurrent.UnsafeBuffer;
 

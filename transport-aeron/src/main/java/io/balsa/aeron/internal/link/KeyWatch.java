@@ -10,8 +10,8 @@ import java.util.function.Function;
 import io.balsa.aeron.internal.ClientSecret;
 import io.balsa.aeron.internal.TransportThreads;
 import io.balsa.aeron.shared.ClientGrant;
+import io.balsa.raft.shared.Causes;
 import io.balsa.raft.shared.ThreadGuard;
-import io.balsa.raft.spi.Causes;
 
 /** Rereads the file of a port's client keys, on a thread of its own: the link must not wait for a disk. */
 public final class KeyWatch {

@@ -25,9 +25,9 @@ import io.balsa.aeron.internal.buffer.Fallback;
 import io.balsa.aeron.internal.buffer.MemoryLimit;
 import io.balsa.aeron.internal.buffer.OwnFolders;
 import io.balsa.aeron.internal.driver.EmbeddedAeron;
-import io.balsa.raft.spi.Causes;
+import io.balsa.raft.shared.Causes;
+import io.balsa.raft.shared.Trees;
 import io.balsa.raft.spi.TransportException;
-import io.balsa.raft.spi.Trees;
 import org.agrona.CloseHelper;
 
 /**

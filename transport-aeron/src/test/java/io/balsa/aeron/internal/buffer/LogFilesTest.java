@@ -17,7 +17,7 @@ import java.util.Optional;
 
 import io.balsa.aeron.AeronConfig;
 import io.balsa.aeron.Endpoint;
-import io.balsa.raft.spi.Trees;
+import io.balsa.raft.shared.Trees;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;

@@ -27,7 +27,7 @@ import io.balsa.harness.Child;
 import io.balsa.harness.EmulatedDisk;
 import io.balsa.harness.EmulatedDisks;
 import io.balsa.harness.Launch;
-import io.balsa.raft.spi.Trees;
+import io.balsa.raft.shared.Trees;
 
 /** Gives a measuring process its turns, reads its cells, and watches the computer during its open loops. */
 final class JobProcess implements AutoCloseable {

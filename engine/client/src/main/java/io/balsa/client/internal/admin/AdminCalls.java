@@ -17,13 +17,13 @@ import io.balsa.client.ClientException.Kind;
 import io.balsa.client.internal.admin.JobAnswer.Verdict;
 import io.balsa.client.internal.caller.Response;
 import io.balsa.client.internal.message.PortOperation;
-import io.balsa.raft.ChangeFence;
 import io.balsa.raft.ChangeOutcome;
 import io.balsa.raft.OpenSnapshot;
 import io.balsa.raft.Outcome;
 import io.balsa.raft.RaftMetrics.Versions;
 import io.balsa.raft.RaftStatus;
 import io.balsa.raft.shared.ChangeRefusals;
+import io.balsa.raft.shared.call.ChangeFence;
 
 /** Carries out the calls of {@link io.balsa.client.Admin}, each as a sequence of requests. */
 public final class AdminCalls {

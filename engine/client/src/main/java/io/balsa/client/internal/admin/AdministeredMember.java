@@ -4,7 +4,6 @@ import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 
 import io.balsa.client.shared.Downloads;
-import io.balsa.raft.ChangeFence;
 import io.balsa.raft.ChangeOutcome;
 import io.balsa.raft.Leadership;
 import io.balsa.raft.OpenSnapshot;
@@ -13,6 +12,7 @@ import io.balsa.raft.RaftNode;
 import io.balsa.raft.RaftStatus;
 import io.balsa.raft.ReadOutcome;
 import io.balsa.raft.Reading;
+import io.balsa.raft.shared.call.ChangeFence;
 
 /**
  * Makes the calls of administration at a member, which is a {@link RaftNode} or a simulated one. Each is as the node's

@@ -5,7 +5,7 @@ import io.balsa.client.wire.JobRequestDecoder;
 import io.balsa.client.wire.JobRequestEncoder;
 import io.balsa.client.wire.MessageHeaderDecoder;
 import io.balsa.client.wire.MessageHeaderEncoder;
-import io.balsa.raft.ChangeFence;
+import io.balsa.raft.shared.call.ChangeFence;
 import org.agrona.ExpandableArrayBuffer;
 
 /**

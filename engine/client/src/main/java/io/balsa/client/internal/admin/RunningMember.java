@@ -12,11 +12,9 @@ import java.util.function.Supplier;
 
 import io.balsa.client.internal.IdleFirstPool;
 import io.balsa.client.shared.Downloads;
-import io.balsa.raft.ChangeFence;
 import io.balsa.raft.ChangeOutcome;
 import io.balsa.raft.Leadership;
 import io.balsa.raft.OpenSnapshot;
-import io.balsa.raft.RaftHost;
 import io.balsa.raft.RaftMetrics;
 import io.balsa.raft.RaftNode;
 import io.balsa.raft.RaftStatus;
@@ -24,6 +22,8 @@ import io.balsa.raft.ReadOutcome;
 import io.balsa.raft.Reading;
 import io.balsa.raft.shared.PoolGuard;
 import io.balsa.raft.shared.ThreadGuard;
+import io.balsa.raft.shared.call.ChangeFence;
+import io.balsa.raft.shared.member.RaftHost;
 import io.balsa.raft.spi.RaftException;
 
 /** Administers a {@link RaftNode}. Its threads begin with a request, and end when they are idle. */

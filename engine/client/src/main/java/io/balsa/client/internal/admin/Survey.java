@@ -7,9 +7,9 @@ import io.balsa.client.wire.LeaderSurveyDecoder;
 import io.balsa.client.wire.LeaderSurveyEncoder;
 import io.balsa.client.wire.MessageHeaderDecoder;
 import io.balsa.client.wire.MessageHeaderEncoder;
-import io.balsa.raft.ChangeFence;
 import io.balsa.raft.RaftMetrics;
 import io.balsa.raft.RaftStatus;
+import io.balsa.raft.shared.call.ChangeFence;
 import org.agrona.ExpandableArrayBuffer;
 
 /**

@@ -15,10 +15,10 @@ import io.balsa.aeron.shared.RequestLink;
 import io.balsa.client.ClientException;
 import io.balsa.client.ClientException.Kind;
 import io.balsa.client.shared.HostAddresses;
-import io.balsa.raft.FuturePool;
 import io.balsa.raft.shared.Cleanup;
 import io.balsa.raft.shared.ThreadGuard;
-import io.balsa.raft.spi.Threads;
+import io.balsa.raft.shared.Threads;
+import io.balsa.raft.shared.member.FuturePool;
 
 /** Holds what the clients of several groups share: a link, ports, a thread for timers, and a pool for futures. */
 public final class ClientLink {

@@ -22,13 +22,13 @@ import io.balsa.client.ClientException.Kind;
 import io.balsa.client.internal.Cancellation;
 import io.balsa.client.internal.FirstFault;
 import io.balsa.client.shared.HostAddresses;
-import io.balsa.raft.FuturePool;
+import io.balsa.raft.shared.Causes;
+import io.balsa.raft.shared.GuardedLogger;
 import io.balsa.raft.shared.HeapReserve;
 import io.balsa.raft.shared.ThreadGuard;
-import io.balsa.raft.spi.Causes;
-import io.balsa.raft.spi.GuardedLogger;
+import io.balsa.raft.shared.Threads;
+import io.balsa.raft.shared.member.FuturePool;
 import io.balsa.raft.spi.RaftException;
-import io.balsa.raft.spi.Threads;
 import io.balsa.raft.spi.TransportException;
 import org.jspecify.annotations.Nullable;
 

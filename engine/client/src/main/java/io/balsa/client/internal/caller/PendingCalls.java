@@ -8,7 +8,7 @@ import java.util.function.BiConsumer;
 import io.balsa.client.ClientException;
 import io.balsa.client.ClientException.Kind;
 import io.balsa.client.internal.FirstFault;
-import io.balsa.raft.spi.Causes;
+import io.balsa.raft.shared.Causes;
 import org.jspecify.annotations.Nullable;
 
 /**

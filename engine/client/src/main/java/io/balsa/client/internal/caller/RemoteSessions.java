@@ -15,8 +15,8 @@ import io.balsa.raft.CommandId;
 import io.balsa.raft.SubmitOutcome;
 import io.balsa.raft.SubmitOutcome.Cause;
 import io.balsa.raft.SubmitOutcome.Reason;
+import io.balsa.raft.shared.GuardedLogger;
 import io.balsa.raft.spi.Codec;
-import io.balsa.raft.spi.GuardedLogger;
 import org.jspecify.annotations.Nullable;
 
 /**

@@ -2,8 +2,8 @@ package io.balsa.client.internal.caller;
 
 import io.balsa.client.internal.message.StreamMessages.Reply;
 import io.balsa.raft.SubmitOutcome;
+import io.balsa.raft.shared.GuardedLogger;
 import io.balsa.raft.spi.Codec;
-import io.balsa.raft.spi.GuardedLogger;
 import org.jspecify.annotations.Nullable;
 
 /** Turns the replies of applied commands into outcomes, and logs the first that it cannot read. */

@@ -17,7 +17,7 @@ import io.balsa.client.wire.RepliesEncoder;
 import io.balsa.client.wire.SessionDecoder;
 import io.balsa.client.wire.SessionEncoder;
 import io.balsa.raft.CommandId;
-import io.balsa.raft.StreamAgent;
+import io.balsa.raft.shared.member.StreamAgent;
 import org.agrona.concurrent.UnsafeBuffer;
 
 /** Writes and reads the bodies of a stream's requests and results. Reading throws {@link MalformedException}. */

@@ -25,9 +25,9 @@ import io.balsa.client.internal.message.PortRequest;
 import io.balsa.client.internal.message.Result;
 import io.balsa.client.internal.message.StreamMessages;
 import io.balsa.raft.PortMetrics;
+import io.balsa.raft.shared.GroupFate;
 import io.balsa.raft.shared.PortHealth;
 import io.balsa.raft.shared.ThreadGuard;
-import io.balsa.raft.spi.GroupFate;
 import io.balsa.raft.spi.RaftException;
 import org.jspecify.annotations.Nullable;
 

@@ -4,7 +4,7 @@ import java.util.LinkedHashMap;
 import java.util.Optional;
 import java.util.SequencedMap;
 
-import io.balsa.raft.spi.GroupFate;
+import io.balsa.raft.shared.GroupFate;
 
 /** Remembers the members that a port has served before, so that their clients learn of a deletion. Any thread. */
 final class EndedGroups {

@@ -15,7 +15,7 @@ import io.balsa.client.internal.message.Result;
 import io.balsa.raft.Feed;
 import io.balsa.raft.LookOutcome;
 import io.balsa.raft.Reading;
-import io.balsa.raft.spi.Causes;
+import io.balsa.raft.shared.Causes;
 import io.balsa.raft.spi.Codec;
 import io.balsa.raft.spi.RaftException;
 import org.jspecify.annotations.Nullable;

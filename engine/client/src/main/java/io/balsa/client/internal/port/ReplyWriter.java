@@ -6,9 +6,9 @@ import java.util.function.IntConsumer;
 import io.balsa.client.internal.message.Result;
 import io.balsa.client.internal.message.StreamMessages;
 import io.balsa.client.internal.message.StreamMessages.Reply;
-import io.balsa.raft.spi.Causes;
+import io.balsa.raft.shared.Causes;
+import io.balsa.raft.shared.GuardedLogger;
 import io.balsa.raft.spi.Codec;
-import io.balsa.raft.spi.GuardedLogger;
 import org.jspecify.annotations.Nullable;
 
 /**

@@ -19,7 +19,7 @@ import io.balsa.client.internal.message.PortRequest;
 import io.balsa.client.internal.message.ReplyEstimate;
 import io.balsa.client.internal.message.Result;
 import io.balsa.raft.Leadership;
-import io.balsa.raft.spi.GroupFate;
+import io.balsa.raft.shared.GroupFate;
 import org.jspecify.annotations.Nullable;
 
 /** Holds the operations that a port offers for one group. They are added before the port serves it. */

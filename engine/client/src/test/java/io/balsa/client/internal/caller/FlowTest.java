@@ -17,8 +17,8 @@ import io.balsa.client.ClientException;
 import io.balsa.client.ClientException.Kind;
 import io.balsa.client.internal.port.ScriptedMember;
 import io.balsa.raft.Reading;
-import io.balsa.raft.StreamAgent;
 import io.balsa.raft.SubmitOutcome;
+import io.balsa.raft.shared.member.StreamAgent;
 import io.balsa.raft.spi.Codec;
 import org.junit.jupiter.api.Test;
 

@@ -13,7 +13,7 @@ import io.balsa.client.internal.message.KeepAlive;
 import io.balsa.client.internal.message.PortRequest;
 import io.balsa.client.internal.port.ScriptedMember;
 import io.balsa.raft.Reading;
-import io.balsa.raft.StreamAgent;
+import io.balsa.raft.shared.member.StreamAgent;
 import io.balsa.raft.spi.Codec;
 import io.balsa.raft.testkit.internal.Schedule;
 import io.balsa.raft.testkit.internal.SimWire;

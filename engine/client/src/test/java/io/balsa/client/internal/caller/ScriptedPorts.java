@@ -19,7 +19,7 @@ import io.balsa.client.ClientException.Kind;
 import io.balsa.client.internal.message.PortAnswer;
 import io.balsa.client.internal.message.Result;
 import io.balsa.client.internal.port.ScriptedMember;
-import io.balsa.raft.StreamAgent;
+import io.balsa.raft.shared.member.StreamAgent;
 import io.balsa.raft.spi.Codec;
 import io.balsa.raft.testkit.internal.Schedule;
 

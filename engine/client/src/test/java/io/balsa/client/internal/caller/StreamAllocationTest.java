@@ -11,8 +11,8 @@ import java.util.concurrent.CompletableFuture;
 import java.util.stream.Stream;
 
 import com.sun.management.ThreadMXBean;
-import io.balsa.raft.StreamAgent;
 import io.balsa.raft.SubmitOutcome;
+import io.balsa.raft.shared.member.StreamAgent;
 import io.balsa.raft.spi.Codec;
 import org.junit.jupiter.api.Test;
 

@@ -9,8 +9,8 @@ import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.logging.Logger;
 
 import io.balsa.client.internal.message.StreamMessages.Reply;
+import io.balsa.raft.shared.GuardedLogger;
 import io.balsa.raft.spi.Codec;
-import io.balsa.raft.spi.GuardedLogger;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;

@@ -29,10 +29,10 @@ import io.balsa.raft.Outcome;
 import io.balsa.raft.PortMetrics;
 import io.balsa.raft.RaftConfig;
 import io.balsa.raft.Reading;
-import io.balsa.raft.StreamAgent;
 import io.balsa.raft.SubmitOutcome;
 import io.balsa.raft.shared.PortBatch;
 import io.balsa.raft.shared.PortLook;
+import io.balsa.raft.shared.member.StreamAgent;
 import io.balsa.raft.spi.Codec;
 import io.balsa.raft.spi.Levels;
 

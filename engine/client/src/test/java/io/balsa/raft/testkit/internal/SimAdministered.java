@@ -7,7 +7,6 @@ import java.util.function.Supplier;
 
 import io.balsa.client.internal.admin.AdministeredMember;
 import io.balsa.client.internal.admin.WantedChange;
-import io.balsa.raft.ChangeFence;
 import io.balsa.raft.ChangeOutcome;
 import io.balsa.raft.Leadership;
 import io.balsa.raft.LookOutcome;
@@ -16,6 +15,7 @@ import io.balsa.raft.RaftMetrics;
 import io.balsa.raft.RaftStatus;
 import io.balsa.raft.ReadOutcome;
 import io.balsa.raft.Reading;
+import io.balsa.raft.shared.call.ChangeFence;
 
 /** Administers a simulated process. Work aside is an event of its own, which ends with the process. */
 record SimAdministered(SimProcess<?> process, Schedule schedule) implements AdministeredMember {

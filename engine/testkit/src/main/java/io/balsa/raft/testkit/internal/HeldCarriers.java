@@ -4,7 +4,7 @@ import java.util.List;
 import java.util.concurrent.CountDownLatch;
 import java.util.stream.Stream;
 
-import io.balsa.raft.spi.Threads;
+import io.balsa.raft.shared.Threads;
 
 /**
  * Occupies every carrier of virtual threads until it is closed, as callers that wait under a monitor do on JDK 21. It

@@ -7,9 +7,9 @@ import java.io.OutputStream;
 import java.util.Optional;
 
 import io.balsa.raft.shared.KnownVersions;
+import io.balsa.raft.shared.StateMark;
 import io.balsa.raft.spi.OnDisk;
 import io.balsa.raft.spi.StateMachine;
-import io.balsa.raft.spi.StateMark;
 import io.balsa.raft.spi.Timed;
 import io.balsa.raft.spi.Versioned;
 import io.balsa.raft.testkit.checks.Violation;

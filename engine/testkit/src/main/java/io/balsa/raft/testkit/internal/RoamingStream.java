@@ -8,8 +8,8 @@ import java.util.random.RandomGenerator;
 import io.balsa.raft.CommandId;
 import io.balsa.raft.CommandStream;
 import io.balsa.raft.RaftAgent;
-import io.balsa.raft.StreamAgent;
 import io.balsa.raft.SubmitOutcome;
+import io.balsa.raft.shared.member.StreamAgent;
 
 /**
  * Runs a stream outside the group. During the faults its requests are reordered, duplicated or dropped, and its answers

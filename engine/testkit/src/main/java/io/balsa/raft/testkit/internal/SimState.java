@@ -5,8 +5,8 @@ import java.util.List;
 import java.util.Optional;
 import java.util.random.RandomGenerator;
 
+import io.balsa.raft.shared.StateMark;
 import io.balsa.raft.spi.SnapshotStore.Snapshot;
-import io.balsa.raft.spi.StateMark;
 
 /** Models the storage of a state on disk. It outlives the processes, and a power failure loses unforced commits. */
 final class SimState {

@@ -2,7 +2,7 @@ package io.balsa.raft.testkit.internal;
 
 import java.util.concurrent.Executor;
 
-import io.balsa.raft.spi.VirtualStandby;
+import io.balsa.raft.shared.VirtualStandby;
 import io.balsa.raft.testkit.checks.Violation;
 
 /**

@@ -7,7 +7,7 @@ import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
 
-import io.balsa.raft.spi.MemoryBudget;
+import io.balsa.raft.shared.MemoryBudget;
 import io.balsa.raft.wire.AppendEntriesEncoder;
 import io.balsa.raft.wire.AppendPartEncoder;
 import io.balsa.raft.wire.MessageHeaderEncoder;

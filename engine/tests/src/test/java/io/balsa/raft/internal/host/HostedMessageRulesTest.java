@@ -7,7 +7,7 @@ import java.util.List;
 
 import io.balsa.raft.MessageRule;
 import io.balsa.raft.MessageRule.Queued;
-import io.balsa.raft.spi.MemoryBudget;
+import io.balsa.raft.shared.MemoryBudget;
 import org.agrona.DirectBuffer;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;

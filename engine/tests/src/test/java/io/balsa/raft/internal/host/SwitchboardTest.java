@@ -19,8 +19,8 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.function.UnaryOperator;
 
-import io.balsa.raft.spi.GroupFate;
-import io.balsa.raft.spi.GroupId;
+import io.balsa.raft.shared.GroupFate;
+import io.balsa.raft.shared.GroupId;
 import io.balsa.raft.spi.RaftException;
 import io.balsa.raft.spi.Transport;
 import io.balsa.raft.wire.GroupNoticeEncoder;

@@ -2,8 +2,8 @@ package io.balsa.raft.testkit.internal;
 
 import java.util.List;
 
-import io.balsa.raft.spi.MemoryBudget.Share;
-import io.balsa.raft.spi.MemoryShares;
+import io.balsa.raft.shared.MemoryBudget.Share;
+import io.balsa.raft.shared.MemoryShares;
 import io.balsa.raft.testkit.checks.Violation;
 
 /** Checks that a host counts only the memory of members that run, bounds their replies, and gets idle buffers back. */

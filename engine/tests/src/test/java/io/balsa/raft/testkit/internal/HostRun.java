@@ -15,7 +15,7 @@ import java.util.TreeSet;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 
-import io.balsa.raft.spi.GroupId;
+import io.balsa.raft.shared.GroupId;
 import io.balsa.raft.testkit.checks.Violation;
 
 /**

@@ -298,11 +298,6 @@ class HostedFoundingsTest {
     private void start(int id, Set<Integer> given) {
         final Transport transport = new WatchedTransport(network.connect(id)) {
             @Override
-            public boolean isShared() {
-                return !older.contains(id);
-            }
-
-            @Override
             public int offer(int to, int stream, DirectBuffer buffer, int offset, int length) {
                 final MessageHeaderDecoder header = new MessageHeaderDecoder().wrap(buffer, offset);
                 if (helps(header)) {
@@ -316,7 +311,8 @@ class HostedFoundingsTest {
         final RaftConfig config = RaftConfig.builder(id, given).electionTimeout(TIMEOUT)
             .heartbeatInterval(TIMEOUT.dividedBy(5)).maxCommandBytes(960).windowBytes(64 << 10).proposalBytes(8 << 10)
             .maxPending(8).keepLogBytes(0).build();
-        members.put(id, new RaftAgent<>(config, disks.get(id).open(), transport,
+        members.put(id, new RaftAgent<>(config, disks.get(id).open(),
+            older.contains(id) ? transport : new WatchedTransport.Shared(transport),
             ExactlyOnce.of(new Registers(), Codec.LONG), Runnable::run, random, schedule.now()));
     }
 

@@ -48,7 +48,7 @@ final class SimMember implements HostedMember {
         if (run.plan.hasTurnover()) {
             host.loop.groupIds().add(group.founding.id(), this);
         }
-        return new WatchedTransport(transport) {
+        return new WatchedTransport.Shared(transport) {
             @Override
             public int offer(int to, int stream, DirectBuffer buffer, int offset, int length) {
                 killSwitch.onCall();

@@ -2,7 +2,8 @@ package io.balsa.raft.testkit.internal;
 
 import java.util.Optional;
 
-import io.balsa.raft.spi.MemoryShares;
+import io.balsa.raft.shared.MemoryShares;
+import io.balsa.raft.shared.SharedTransport;
 import io.balsa.raft.spi.Transport;
 import org.agrona.DirectBuffer;
 
@@ -80,17 +81,19 @@ abstract class WatchedTransport implements Transport {
     }
 
     @Override
-    public Optional<MemoryShares.Source> hostMemory() {
-        return watched.hostMemory();
-    }
-
-    @Override
-    public boolean isShared() {
-        return watched.isShared();
-    }
-
-    @Override
     public void close() {
         watched.close();
+    }
+
+    /** Passes each call on to a transport, and stands for one that the groups of a host share. */
+    static class Shared extends WatchedTransport implements SharedTransport {
+        Shared(Transport watched) {
+            super(watched);
+        }
+
+        @Override
+        public Optional<MemoryShares.Source> hostMemory() {
+            return SharedTransport.hostMemoryOf(super.watched);
+        }
     }
 }

@@ -24,8 +24,8 @@ import io.balsa.node.BalsaHost;
 import io.balsa.node.BalsaNode;
 import io.balsa.raft.ExactlyOnce;
 import io.balsa.raft.RaftNode;
+import io.balsa.raft.shared.Trees;
 import io.balsa.raft.spi.Codec;
-import io.balsa.raft.spi.Trees;
 import org.agrona.CloseHelper;
 
 /** Measures how much later than their leader the followers apply a lone command. */

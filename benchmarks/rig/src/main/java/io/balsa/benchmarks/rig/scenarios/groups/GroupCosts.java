@@ -32,7 +32,7 @@ import io.balsa.harness.Child;
 import io.balsa.harness.Jvm;
 import io.balsa.harness.Launch;
 import io.balsa.harness.report.Spread;
-import io.balsa.raft.spi.Trees;
+import io.balsa.raft.shared.Trees;
 
 /** Takes three {@link HostProcess}es through a start, a rest, a load, a kill and each {@link Disturbance}. */
 final class GroupCosts implements AutoCloseable {

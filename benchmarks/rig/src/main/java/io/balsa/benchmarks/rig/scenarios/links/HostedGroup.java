@@ -19,7 +19,7 @@ import io.balsa.benchmarks.rig.load.Subject;
 import io.balsa.benchmarks.rig.peers.HostedMembers;
 import io.balsa.benchmarks.rig.peers.Progress;
 import io.balsa.benchmarks.rig.peers.Setting;
-import io.balsa.raft.spi.Trees;
+import io.balsa.raft.shared.Trees;
 import org.HdrHistogram.Histogram;
 
 /** Forms groups of {@link HostedMembers}, and writes at their leader. */
