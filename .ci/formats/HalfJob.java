@@ -3,11 +3,9 @@ import java.io.OutputStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
-import java.util.Map;
 
 import io.balsa.mapreduce.Job;
 import io.balsa.mapreduce.internal.JobSpec;
-import io.balsa.mapreduce.samples.WordCount;
 import io.balsa.mapreduce.task.MapResult;
 import io.balsa.mapreduce.task.Split;
 import io.balsa.mapreduce.wire.AttemptId;
@@ -24,19 +22,11 @@ final class HalfJob {
     static final long JOB = 0xB0B;
     static final Request.Claimant SLOT = new Request.Claimant(7, 0);
 
-    static JobSpec spec(String input) {
-        return spec(new WordCount().define(Map.of()), input);
-    }
-
     /** Returns the job with relative paths. */
     static JobSpec spec(Job definition, String input) {
         final JobSpec job = definition.input(input).spec();
         return new JobSpec(job.name(), job.classes(), job.jars(), job.format(), List.of(input), 2,
             DIR + "/out", DIR + "/work", 1 << 20, 5, false, false, 0, 1, job.taskTimeoutMs(), false, job.options());
-    }
-
-    static void pack(List<Split> splits, EncodedSpec spec, MapResult first, Path file) throws IOException {
-        pack(splits, spec, new Request.Claim(SLOT, 1), first, file);
     }
 
     static void pack(List<Split> splits, EncodedSpec spec, Request.Claim claim, MapResult first, Path file)

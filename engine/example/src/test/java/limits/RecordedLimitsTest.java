@@ -10,19 +10,27 @@ import java.util.HexFormat;
 import java.util.List;
 
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedClass;
+import org.junit.jupiter.params.provider.ValueSource;
 
-/** Checks the commands, replies and snapshot that commit d2ab1c2f wrote for {@link StoredLimits}. */
+/** Checks the commands, replies and snapshot that releases wrote for {@link StoredLimits}. */
+@ParameterizedClass
+@ValueSource(strings = {"d2ab1c2f", "89ba38e8"})
 class RecordedLimitsTest {
-    private static final Path RECORDED = Path.of("src/test/resources/d2ab1c2f/limits.txt");
+    private final List<String> recorded;
+
+    RecordedLimitsTest(String commit) throws IOException {
+        recorded = Files.readAllLines(Path.of("src/test/resources", commit, "limits.txt"));
+    }
 
     @Test
     void theSameCommandsGiveTheSameBytes() throws IOException {
-        assertEquals(Files.readAllLines(RECORDED), StoredLimits.written());
+        assertEquals(recorded, StoredLimits.written());
     }
 
     @Test
     void theSnapshotIsRestoredWithItsHash() throws IOException {
-        final String[] words = Files.readAllLines(RECORDED).getLast().split(" ", -1);
+        final String[] words = recorded.getLast().split(" ", -1);
         final Limits limits = new Limits(StoredLimits.MAX_ACCOUNTS);
         limits.restore(new ByteArrayInputStream(HexFormat.of().parseHex(words[1])));
         assertEquals(List.of(Long.MAX_VALUE, 300L, CopyOnWriteTable.MISSING, 0L),

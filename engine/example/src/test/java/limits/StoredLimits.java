@@ -12,10 +12,7 @@ import java.util.List;
 
 import org.agrona.concurrent.UnsafeBuffer;
 
-/**
- * Writes what a member of {@link Limits} stores: commands with their replies, then a snapshot with its hash.
- * {@code .ci/formats} compiles this class against commit d2ab1c2f as well, so it uses what both have.
- */
+/** Writes what a member of {@link Limits} stores: commands with their replies, then a snapshot with its hash. */
 final class StoredLimits {
     static final int MAX_ACCOUNTS = 3;
 

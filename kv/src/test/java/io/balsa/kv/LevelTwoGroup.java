@@ -27,10 +27,7 @@ import io.balsa.kv.server.RespSocket;
 import io.balsa.monitor.HttpSettings;
 import io.balsa.raft.testkit.FreePorts;
 
-/**
- * Runs nodes with a cluster key and HTTP ports in this JVM, and lists the names that they offer. {@code .ci/formats}
- * compiles this class against commit 98f7ee6 as well, so it uses what both have.
- */
+/** Runs nodes with a cluster key and HTTP ports in this JVM, and lists the names that they offer. */
 final class LevelTwoGroup implements AutoCloseable {
     static final Duration PATIENCE = Poll.PATIENCE;
     private static final ClusterKey KEY = ClusterKey.parse("Q".repeat(43) + "=");

@@ -29,9 +29,11 @@ import org.junit.jupiter.params.provider.CsvSource;
 /** Opens groups and backups from level 2 on that hold all types, expiries, sessions, users and changed members. */
 @ParameterizedClass
 @CsvSource({"98f7ee6, 2", "fcb8a450, 5", "5df88623, 8", "b8e52cdb, 8", "25bf9b79, 9", "e4ef2f68, 9", "7d278b01, 9",
-    "c795d7e9, 9", "d2ab1c2f, 9"})
+    "c795d7e9, 9", "d2ab1c2f, 9", "89ba38e8, 9"})
 @Tag("system")
 class RecordedLevelTwoTest {
+    private static final Path NAMES = Path.of("src/test/resources/89ba38e8/names.txt");
+
     @Parameter(0)
     private String commit;
     @Parameter(1)
@@ -47,14 +49,14 @@ class RecordedLevelTwoTest {
     }
 
     @Test
-    void aKilledGroupGivesTheSameRepliesAndOffersTheSameNames() throws IOException {
+    void aKilledGroupGivesTheSameRepliesAndOffersTheLastReleasesNames() throws IOException {
         try (LevelTwoGroup group = new LevelTwoGroup(3)) {
             group.start(dir, false);
             assertReplies(group, 1); // its snapshot is older than the backup, so it replays the log
             assertEquals(List.of(0, 1, 2), group.nodes.get(1).status().members().membership().members().stream()
                 .map(Membership.Member::id).toList());
 
-            final Set<String> missing = new TreeSet<>(Files.readAllLines(recorded("names.txt")));
+            final Set<String> missing = new TreeSet<>(Files.readAllLines(NAMES));
             assertDoesNotThrow(() -> Poll.await("all names appear", () -> { // the monitors sample at intervals
                 missing.removeAll(group.names());
                 return missing.isEmpty();

@@ -25,7 +25,8 @@ import org.junit.jupiter.params.provider.CsvSource;
 /** Opens logs of former versions that hold batches and end in a reused file. Log 0 was killed, and log 1 stopped. */
 @ParameterizedClass
 @CsvSource({"5df88623, 0", "5df88623, 1", "b8e52cdb, 0", "b8e52cdb, 1", "25bf9b79, 0", "25bf9b79, 1", "e4ef2f68, 0",
-    "e4ef2f68, 1", "7d278b01, 0", "7d278b01, 1", "c795d7e9, 0", "c795d7e9, 1", "d2ab1c2f, 0", "d2ab1c2f, 1"})
+    "e4ef2f68, 1", "7d278b01, 0", "7d278b01, 1", "c795d7e9, 0", "c795d7e9, 1", "d2ab1c2f, 0", "d2ab1c2f, 1",
+    "89ba38e8, 0", "89ba38e8, 1"})
 final class RecordedBatchesTest {
     private static final long FIRST = 306;
     private static final long FIRST_OF_TERM_2 = 596;

@@ -14,10 +14,7 @@ import io.balsa.raft.spi.Transport;
 import org.agrona.CloseHelper;
 import org.agrona.concurrent.UnsafeBuffer;
 
-/**
- * Runs two members as on two hosts, on a clock that each turn advances. Member 0 sends through a {@link Relay}.
- * {@code .ci/formats} compiles this class against commit b8e52cdb as well.
- */
+/** Runs two members as on two hosts, on a clock that each turn advances. Member 0 sends through a {@link Relay}. */
 final class RelayedPair implements AutoCloseable {
     static final int MTU = 576;
     static final long TURN_NS = 100_000;

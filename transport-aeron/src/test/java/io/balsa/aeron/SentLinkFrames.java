@@ -7,10 +7,7 @@ import io.balsa.aeron.internal.link.LinkFrame;
 import io.balsa.aeron.shared.RequestLink;
 import org.agrona.concurrent.UnsafeBuffer;
 
-/**
- * Frames of {@link RequestLink} as lines of text. {@code .ci/formats} compiles this class against an earlier version as
- * well, so it uses what both have.
- */
+/** Frames of {@link RequestLink} as lines of text. */
 public final class SentLinkFrames {
     public static final long ID = 0x0102_0304_0506_0708L;
     public static final int PORT = 40_123;

@@ -23,10 +23,7 @@ import io.balsa.raft.spi.Codec;
 import io.balsa.raft.testkit.FreePorts;
 import org.agrona.CloseHelper;
 
-/**
- * Runs two hosts with one group, and lists the names that they offer. {@code .ci/formats} compiles this class against
- * commit 5df88623 as well, so it uses what both have.
- */
+/** Runs two hosts with one group, and lists the names that they offer. */
 final class HostNames implements AutoCloseable {
     private static final List<String> PATHS = List.of("", "live", "ready", "metrics", "groups/a/", "groups/a/live",
         "groups/a/ready", "groups/a/state", "groups/a/metrics");

@@ -7,6 +7,7 @@ import java.util.function.Consumer;
 import io.balsa.raft.core.Rows;
 import io.balsa.raft.internal.peer.Links;
 import io.balsa.raft.internal.peer.Outbox;
+import io.balsa.raft.internal.status.StateChecks;
 import io.balsa.raft.spi.RaftLog;
 import io.balsa.raft.spi.Transport;
 import io.balsa.raft.wire.BooleanType;
@@ -17,15 +18,16 @@ import org.agrona.DirectBuffer;
 
 /** Writes the frames that a peer would send to a {@link FedNode}. */
 final class ScriptedPeer implements Transport {
+    final Outbox outbox;
+    final StateChecks checks;
     private final List<byte[]> frames = new ArrayList<>();
-    private final Outbox outbox;
 
     ScriptedPeer(int id, RaftLog log) {
         final long boot = 1L << 32 | id;
         final Links links = new Links(new Rows(1), boot, 1, 0);
         links.onHello(0, 2L << 32 | 1, Links.UNKNOWN, 1_001, Links.NO_CLAIM, Links.NO_CLAIM, "");
-        outbox = new Outbox(this, log, links, AgentGroup.noChecks(id, 1), MemoryStorage.CLUSTER, id, boot, 1_000L + id,
-            true, "x");
+        checks = AgentGroup.noChecks(id, 1);
+        outbox = new Outbox(this, log, links, checks, MemoryStorage.CLUSTER, id, boot, 1_000L + id, true, "x");
     }
 
     ScriptedPeer(int id) {

@@ -4,41 +4,33 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import java.io.IOException;
-import java.io.InputStream;
 import java.nio.ByteOrder;
-import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
 import java.util.HexFormat;
 import java.util.List;
-import java.util.stream.Stream;
 
 import org.agrona.concurrent.UnsafeBuffer;
 import org.junit.jupiter.api.DisplayName;
 import org.junit.jupiter.api.Test;
 
-/** Messages between nodes as earlier versions wrote them. {@code .ci/formats/record} makes them again. */
+/** Reads and writes the messages between members and hosts as the last release does. */
 class SentMessagesTest {
     private static final int HEADER = 8;
 
-    private final List<String> recorded =
-        Stream.of("f1143fa", "98f7ee6", "fcb8a450", "5df88623", "b8e52cdb", "7d278b01", "c795d7e9")
-            .flatMap(SentMessagesTest::recorded).toList();
+    private final List<String> recorded;
 
-    private static Stream<String> recorded(String commit) {
-        try (InputStream lines = SentMessagesTest.class.getResourceAsStream("/" + commit + "/messages.txt")) {
-            return new String(lines.readAllBytes(), StandardCharsets.UTF_8).lines();
-        } catch (IOException e) {
-            throw new AssertionError(e);
-        }
+    SentMessagesTest() throws IOException {
+        recorded = Files.readAllLines(Path.of("src/test/resources/89ba38e8/messages.txt"));
     }
 
     @Test
     @DisplayName("each recorded message is read to the same values")
     void theyAreReadAsBefore() {
-        assertEquals(10 + 7 + 13 + 2 + 4 + 2 + 1, recorded.size());
+        assertEquals(SentMessages.written().size(), recorded.size());
         for (final String line : recorded) {
             final String[] words = line.split(" ", 3);
-            final List<String> now =
-                fields(NoticeMessages.read(new UnsafeBuffer(HexFormat.of().parseHex(words[1]))));
+            final List<String> now = fields(SentMessages.read(bytes(line)));
             assertTrue(now.containsAll(fields(words[2])), () -> words[0] + ": " + words[2] + " is read as " + now);
         }
     }
@@ -53,11 +45,9 @@ class SentMessagesTest {
      * that which it knows.
      */
     @Test
-    @DisplayName("each message is written so that programs of those commits read the same values")
+    @DisplayName("each message is written so that the last release reads the same values")
     void theyAreWrittenSoThatFormerProgramsReadThem() {
-        final List<String> written = Stream.of(SentMessages.written(), LevelTwoMessages.written(),
-            LevelFiveMessages.written(), LevelEightMessages.written(), NoticeMessages.written(),
-            RaiseMessages.written(), CheckMessages.written()).flatMap(List::stream).toList();
+        final List<String> written = SentMessages.written();
         assertEquals(recorded.size(), written.size());
         for (int i = 0; i < recorded.size(); i++) {
             final UnsafeBuffer before = bytes(recorded.get(i));

@@ -17,10 +17,7 @@ import com.fasterxml.jackson.annotation.JsonValue;
 import com.fasterxml.jackson.databind.PropertyNamingStrategies;
 import com.fasterxml.jackson.databind.annotation.JsonNaming;
 
-/**
- * Keeps accounts in records that also serve a JSON API. {@code .ci/formats} compiles this class against commit 98f7ee6
- * as well, so it uses what both have.
- */
+/** Keeps accounts in records that also serve a JSON API. */
 final class Bank implements TypedMachine<Bank.Open, Bank.Account, Map<String, Bank.Account>> {
     static final LocalDateTime OPENED = LocalDateTime.of(2026, 1, 2, 3, 4, 56);
     /** Values whose annotations lose nothing. */

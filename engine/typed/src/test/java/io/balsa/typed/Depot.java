@@ -4,10 +4,7 @@ import io.balsa.raft.spi.StateHash;
 import io.balsa.raft.spi.Versioned;
 import org.pcollections.TreePVector;
 
-/**
- * Lists the parcels that it has received. Their contents make the log long while the state stays small.
- * {@code .ci/formats} compiles this class against commit c795d7e9 as well, so it uses what both have.
- */
+/** Lists the parcels that it has received. Their contents make the log long while the state stays small. */
 final class Depot implements TypedMachine<Depot.Parcel, Integer, Depot.State>, Versioned {
     /** So many parcels fill 65 MiB of the log, which is enough for a snapshot at the stop. */
     static final int LONG_LOG = 130;

@@ -6,10 +6,7 @@ import java.util.stream.Stream;
 
 import io.balsa.raft.spi.Codec;
 
-/**
- * Writes the values of {@link Notebook} and {@link Bank} in the exact form. {@code .ci/formats} compiles this class
- * against commit fcb8a450 as well, so it uses what both have.
- */
+/** Writes the values of {@link Notebook} and {@link Bank} in the exact form. */
 final class ExactValues {
     private ExactValues() {
     }

@@ -13,10 +13,7 @@ import io.balsa.node.BalsaNode;
 import io.balsa.raft.testkit.FreePorts;
 import org.agrona.CloseHelper;
 
-/**
- * Runs three hosts with groups of {@link Loans}. {@code .ci/formats} compiles this class against the commits from
- * 5df88623 on as well, so it uses what all have.
- */
+/** Runs three hosts with groups of {@link Loans}. */
 final class LoanHosts implements AutoCloseable {
     static final String WITH_SNAPSHOT = "snapshot";
     /** The hosts of each group. */

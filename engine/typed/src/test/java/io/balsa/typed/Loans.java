@@ -12,10 +12,7 @@ import io.balsa.raft.CommandStream;
 import io.balsa.raft.SubmitOutcome;
 import io.balsa.raft.spi.Timed;
 
-/**
- * Keeps loans until their lifetimes end, and answers each with its number. {@code .ci/formats} compiles this class
- * against commit fcb8a450 as well, so it uses what both have.
- */
+/** Keeps loans until their lifetimes end, and answers each with its number. */
 final class Loans implements TypedMachine<Loans.Lend, Integer, Loans.State>, Timed {
     static final Duration PATIENCE = Poll.PATIENCE;
     static final Duration LEASE = Duration.ofMillis(250);

@@ -18,10 +18,7 @@ import java.util.UUID;
 
 import io.balsa.raft.spi.Timed;
 
-/**
- * Keeps notes of the storable types, each with its cluster time. {@code .ci/formats} compiles this class against commit
- * 98f7ee6 as well, so it uses what both have.
- */
+/** Keeps notes of the storable types, each with its cluster time. */
 final class Notebook implements TypedMachine<Notebook.Note, Notebook.Entry, Notebook.State>, Timed {
     static final List<Note> NOTES = List.of(new Note.Blank(),
         new Note.Primitives(true, (byte) -2, (short) 300, 'é', -70_000, Long.MAX_VALUE, 1.5f, -0.1),

@@ -43,7 +43,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 /** Opens what older commits stored of lifetimes, streams, the feed, a lease, priorities and a state on disk. */
 @ParameterizedClass
 @CsvSource({"fcb8a450, 5", "5df88623, 8", "b8e52cdb, 8", "25bf9b79, 9", "e4ef2f68, 9", "7d278b01, 9", "c795d7e9, 9",
-    "d2ab1c2f, 9"})
+    "d2ab1c2f, 9", "89ba38e8, 9"})
 @Tag("system")
 class RecordedServicesTest {
     @Parameter(0)

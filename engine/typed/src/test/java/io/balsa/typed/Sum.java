@@ -9,10 +9,7 @@ import java.util.concurrent.atomic.AtomicReference;
 
 import io.balsa.raft.spi.StateMachine;
 
-/**
- * Keeps a sum in a database that outlives it. {@code .ci/formats} compiles this class against commit fcb8a450 as well,
- * so it uses what both have.
- */
+/** Keeps a sum in a database that outlives it. */
 final class Sum implements TypedOnDisk<Sum.Add, Long> {
     record Add(long amount) {
     }

@@ -111,9 +111,7 @@ final class CommandLinesTest {
     }
 
     @ParameterizedTest
-    @CsvFileSource(resources = {"/98f7ee6/options.txt", "/fcb8a450/options.txt", "/5df88623/options.txt",
-        "/b8e52cdb/options.txt", "/25bf9b79/options.txt", "/e4ef2f68/options.txt", "/7d278b01/options.txt",
-        "/c795d7e9/options.txt", "/d2ab1c2f/options.txt"})
+    @CsvFileSource(resources = "/89ba38e8/options.txt")
     void keepsTheRecordedOptions(String line) {
         CommandLine command = ALL_COMMANDS;
         for (final String word : line.substring("balsa ".length()).split(" ")) {
@@ -127,12 +125,10 @@ final class CommandLinesTest {
         }
     }
 
-    @ParameterizedTest
-    @ValueSource(strings = {"98f7ee6", "fcb8a450", "5df88623", "b8e52cdb", "25bf9b79", "e4ef2f68", "7d278b01",
-        "c795d7e9", "d2ab1c2f"})
-    void keepsTheRecordedSettingsAndExitStatuses(String commit) throws Exception {
+    @Test
+    void keepsTheRecordedSettingsAndExitStatuses() throws Exception {
         final List<String> now = NodeNames.written();
-        for (final String line : Files.readAllLines(Path.of("src/test/resources", commit, "settings.txt"))) {
+        for (final String line : Files.readAllLines(Path.of("src/test/resources/89ba38e8/settings.txt"))) {
             assertTrue(now.contains(line), line);
         }
     }

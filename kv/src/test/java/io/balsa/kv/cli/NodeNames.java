@@ -7,10 +7,7 @@ import java.util.List;
 import io.balsa.aeron.ClusterKey;
 import io.balsa.node.shared.ExitStatus;
 
-/**
- * Lists the settings, variables and exit statuses of a node. {@code .ci/formats} compiles this class against commit
- * 98f7ee6 as well, so it uses what both have.
- */
+/** Lists the settings, variables and exit statuses of a node. */
 final class NodeNames {
     private NodeNames() {
     }

@@ -14,8 +14,7 @@ import io.balsa.harness.Poll;
 
 /** A plain client: sends what a test writes, and shows replies as {@code +OK}, {@code -ERR ...}, numbers and lists. */
 public final class RespSocket implements AutoCloseable {
-    /** The patience of the harness, which is absent where {@code .ci/formats} compiles this class. */
-    private static final int READ_TIMEOUT_MS = 1_000 * Integer.getInteger("test.patience", 60);
+    private static final int READ_TIMEOUT_MS = Math.toIntExact(Poll.PATIENCE.toMillis());
 
     private final Socket socket;
     private final InputStream in;

@@ -20,7 +20,7 @@ import org.agrona.DirectBuffer;
 /**
  * Applies a fixed log of level 2, and notes digests of the replies, the state and its snapshots. The values grow and
  * shrink across the sizes at which their layout in memory changes, and transactions end just before and behind the
- * bounds on work and replies. {@code .ci/formats/record} compiles this class against 98f7ee6, which had one layout.
+ * bounds on work and replies. The recording is of 98f7ee6, which had one layout.
  */
 public final class LayoutLog {
     private static final long SESSION = 2;

@@ -14,10 +14,7 @@ import io.balsa.kv.wire.OpCode;
 import org.agrona.DirectBuffer;
 import org.agrona.concurrent.UnsafeBuffer;
 
-/**
- * Commands of every kind, what a store answers them, and what it holds then, as lines of text. {@code .ci/formats}
- * compiles this class against an earlier version as well, so it uses what both have.
- */
+/** Commands of every kind, what a store answers them, and what it holds then, as lines of text. */
 final class StoredCommands {
     private static final HexFormat HEX = HexFormat.of();
     private static final int RANDOM_COMMANDS = 20_000;

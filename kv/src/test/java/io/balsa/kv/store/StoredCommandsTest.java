@@ -13,9 +13,7 @@ import java.util.List;
 import org.junit.jupiter.api.DisplayName;
 import org.junit.jupiter.api.Test;
 
-/**
- * Commands, replies, digests and snapshots as commit f1143fa wrote them. {@code .ci/formats/record} makes them again.
- */
+/** Commands, replies, digests and snapshots as commit f1143fa wrote them. */
 class StoredCommandsTest {
     private final List<String> recorded = recorded();
 

@@ -19,9 +19,7 @@ final class CommandLinesTest {
         + "--encoding windows-1252 -D NAME=VALUE";
 
     @ParameterizedTest
-    @CsvFileSource(resources = {"/98f7ee6/options.txt", "/fcb8a450/options.txt", "/5df88623/options.txt",
-        "/b8e52cdb/options.txt", "/25bf9b79/options.txt", "/e4ef2f68/options.txt", "/7d278b01/options.txt",
-        "/c795d7e9/options.txt", "/d2ab1c2f/options.txt"})
+    @CsvFileSource(resources = "/89ba38e8/options.txt")
     void keepsTheRecordedOptions(String line) {
         CommandLine command = ALL_COMMANDS;
         for (final String word : line.substring("mr ".length()).split(" ")) {

@@ -39,7 +39,7 @@ final class OlderWorkersTest {
 
     /** Returns the claim that all versions up to fcb8a450 write. */
     private static byte[] recordedClaim() throws IOException {
-        return HexFormat.of().parseHex(Files.readAllLines(Path.of("src/test/resources/f1143fa/messages.txt")).stream()
+        return HexFormat.of().parseHex(Files.readAllLines(Path.of("src/test/resources/f1143fa/commands.txt")).stream()
             .filter(line -> line.startsWith("claim ")).findFirst().orElseThrow().substring("claim ".length()));
     }
 

@@ -7,49 +7,45 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.HexFormat;
 import java.util.LinkedHashMap;
-import java.util.List;
 import java.util.Map;
 
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.params.ParameterizedClass;
-import org.junit.jupiter.params.provider.Arguments;
-import org.junit.jupiter.params.provider.MethodSource;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
-/** Requests and answers as older commits wrote them. {@code .ci/formats/record} makes them again. */
-@ParameterizedClass(name = "{0}")
-@MethodSource("commits")
+/** Reads and writes the messages of the last release, and reads the commands that older ones have logged. */
 class JobMessagesTest {
-    private final List<String> recorded;
-    private final Map<String, Request> requests;
-    private final Map<String, Answer> answers;
+    private static final Path RECORDED = Path.of("src/test/resources");
+    private static final Path MESSAGES = RECORDED.resolve("89ba38e8/messages.txt");
 
-    JobMessagesTest(String commit, Map<String, Request> requests, Map<String, Answer> answers) throws IOException {
-        recorded = Files.readAllLines(Path.of("src/test/resources", commit, "messages.txt"));
-        this.requests = requests;
-        this.answers = answers;
-    }
-
-    static List<Arguments> commits() {
-        return List.of(Arguments.of("f1143fa", JobMessages.requests(), JobMessages.answers()),
-            Arguments.of("fcb8a450", PlannedJobMessages.requests(), PlannedJobMessages.answers()),
-            Arguments.of("5df88623", HadoopJobMessages.requests(), HadoopJobMessages.answers()),
-            Arguments.of("b8e52cdb", WorkerMessages.requests(), WorkerMessages.answers()));
+    @Test
+    void theyAreWrittenAsBefore() throws IOException {
+        assertEquals(String.join("\n", Files.readAllLines(MESSAGES)), String.join("\n", JobMessages.written()));
     }
 
     @Test
-    void theyAreWrittenAsBefore() {
-        assertEquals(String.join("\n", recorded), String.join("\n", JobMessages.lines(requests, answers)));
+    void recordedOnesAreReadToTheSameValues() throws IOException {
+        final Map<String, byte[]> messages = byName(MESSAGES);
+        JobMessages.requests()
+            .forEach((name, request) -> assertEquals(request, RequestCodec.decode(messages.get(name)), name));
+        JobMessages.answers()
+            .forEach((name, answer) -> assertEquals(answer, AnswerCodec.decode(messages.get(name)), name));
     }
 
-    @Test
-    void recordedOnesAreReadToTheSameValues() {
+    @ParameterizedTest
+    @CsvSource({"f1143fa, 10", "fcb8a450, 2", "5df88623, 2"})
+    void loggedCommandsAreReadToTheSameValues(String commit, int count) throws IOException {
+        final Map<String, byte[]> commands = byName(RECORDED.resolve(commit).resolve("commands.txt"));
+        assertEquals(count, commands.size());
+        commands.forEach((name, bytes) -> assertEquals(JobMessages.requests().get(name), RequestCodec.decode(bytes)));
+    }
+
+    private static Map<String, byte[]> byName(Path file) throws IOException {
         final Map<String, byte[]> messages = new LinkedHashMap<>();
-        for (final String line : recorded) {
+        for (final String line : Files.readAllLines(file)) {
             final String[] words = line.split(" ", 2);
             messages.put(words[0], HexFormat.of().parseHex(words[1]));
         }
-        requests.forEach((name, request) -> assertEquals(request, RequestCodec.decode(messages.remove(name)), name));
-        answers.forEach((name, answer) -> assertEquals(answer, AnswerCodec.decode(messages.remove(name)), name));
-        assertEquals(Map.of(), messages);
+        return messages;
     }
 }

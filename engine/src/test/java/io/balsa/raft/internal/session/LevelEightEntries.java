@@ -7,10 +7,7 @@ import java.util.function.ToIntFunction;
 
 import io.balsa.raft.CommandId;
 
-/**
- * Writes the session entries of the levels 6 to 8, as a follower forwards them and the log holds them.
- * {@code .ci/formats} compiles this class against commit 5df88623 as well, so it uses what both have.
- */
+/** Writes the session entries of the levels 6 to 8, as a follower forwards them and the log holds them. */
 final class LevelEightEntries {
     private static final long ORIGIN = 0x0102_0304_0506_0708L;
     private static final long TICKET = 300;

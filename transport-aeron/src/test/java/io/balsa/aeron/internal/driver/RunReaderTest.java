@@ -35,9 +35,7 @@ class RunReaderTest {
     });
 
     @ParameterizedTest
-    @ValueSource(strings = {"b8e52cdb/unsealed", "b8e52cdb/sealed", "25bf9b79/unsealed", "25bf9b79/sealed",
-        "e4ef2f68/unsealed", "e4ef2f68/sealed", "7d278b01/unsealed", "7d278b01/sealed", "c795d7e9/unsealed",
-        "c795d7e9/sealed", "d2ab1c2f/unsealed", "d2ab1c2f/sealed"})
+    @ValueSource(strings = {"89ba38e8/unsealed", "89ba38e8/sealed"})
     void intactDatagramsComeOutAsSentInAnyOrder(String name) throws IOException {
         final List<byte[]> datagrams = new ArrayList<>(recorded(name));
         for (int seed = 0; seed < SEEDS; seed++) {
@@ -51,8 +49,8 @@ class RunReaderTest {
     /** The tag guards sealed pieces, so only unsealed data could mislead Aeron. */
     @Test
     void amongForeignAndDamagedDatagramsOnlySentDataComesOut() throws IOException {
-        final List<byte[]> unsealed = recorded("b8e52cdb/unsealed");
-        final List<byte[]> sealed = recorded("b8e52cdb/sealed");
+        final List<byte[]> unsealed = recorded("89ba38e8/unsealed");
+        final List<byte[]> sealed = recorded("89ba38e8/sealed");
         final List<ByteBuffer> sent = wrapped(unsealed);
         long delivered = 0;
         for (int seed = 0; seed < SEEDS; seed++) {
@@ -89,7 +87,7 @@ class RunReaderTest {
     @Test
     void aPayloadThatLooksLikeDatagramsStaysWhole() throws IOException {
         final byte[] outer = frame(0, 224, 1);
-        ByteBuffer.wrap(outer).position(64).put(frame(64, 64, 2)).put(recorded("b8e52cdb/sealed").getFirst());
+        ByteBuffer.wrap(outer).position(64).put(frame(64, 64, 2)).put(recorded("89ba38e8/sealed").getFirst());
         assertEquals(List.of(ByteBuffer.wrap(outer)), cut(List.of(outer)));
     }
 

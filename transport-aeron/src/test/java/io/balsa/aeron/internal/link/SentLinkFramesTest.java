@@ -14,12 +14,12 @@ import io.balsa.aeron.SentLinkFrames;
 import org.agrona.concurrent.UnsafeBuffer;
 import org.junit.jupiter.api.Test;
 
-/** Frames of {@code RequestLink} as commit f1143fa wrote them. {@code .ci/formats/record} makes them again. */
+/** Reads and writes the frames of {@code RequestLink} as the last release does. */
 class SentLinkFramesTest {
     private final List<String> recorded = recorded();
 
     private static List<String> recorded() {
-        try (InputStream lines = SentLinkFramesTest.class.getResourceAsStream("/f1143fa/link-frames.txt")) {
+        try (InputStream lines = SentLinkFramesTest.class.getResourceAsStream("/89ba38e8/link-frames.txt")) {
             return new String(lines.readAllBytes(), StandardCharsets.UTF_8).lines().toList();
         } catch (IOException e) {
             throw new AssertionError(e);

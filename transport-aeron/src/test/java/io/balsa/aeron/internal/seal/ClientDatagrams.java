@@ -4,10 +4,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 
 import java.util.List;
 
-/**
- * Writes the lines of {@link SealedDatagrams} under a client key. {@code .ci/formats} compiles this class against
- * commit fcb8a450 as well, so it uses what both have.
- */
+/** Writes the lines of {@link SealedDatagrams} under a client key. */
 final class ClientDatagrams {
     /** A client key covers only its own stream, so each datagram begins as a frame of Aeron that names it. */
     static final String HEAD = "\0".repeat(16) + "DCBA";

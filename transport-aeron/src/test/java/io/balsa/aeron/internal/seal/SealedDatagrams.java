@@ -8,10 +8,7 @@ import java.util.List;
 
 import io.balsa.aeron.ClusterKey;
 
-/**
- * Writes a handshake and the first datagrams of its session as lines of text. {@code .ci/formats} compiles this class
- * against commit 98f7ee6 as well, so it uses what both have.
- */
+/** Writes a handshake and the first datagrams of its session as lines of text. */
 final class SealedDatagrams {
     static final Handshake HELLO =
         new Handshake(0x0102_0304, new Handshake.Nonce(11, 12), new Handshake.Nonce(0, 0), 0, PortName.UNKNOWN);

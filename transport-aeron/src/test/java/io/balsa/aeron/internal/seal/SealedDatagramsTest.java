@@ -16,9 +16,9 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedClass;
 import org.junit.jupiter.params.provider.CsvSource;
 
-/** Reads and writes the handshake and the sealed datagrams of older commits, under a cluster key and a client key. */
+/** Reads and writes the last release's handshake and sealed datagrams, under a cluster key and a client key. */
 @ParameterizedClass
-@CsvSource({"98f7ee6/datagrams.txt, false", "fcb8a450/client-datagrams.txt, true"})
+@CsvSource({"89ba38e8/datagrams.txt, false", "89ba38e8/client-datagrams.txt, true"})
 class SealedDatagramsTest {
     private final List<String> recorded;
     private final HandshakeKey key;

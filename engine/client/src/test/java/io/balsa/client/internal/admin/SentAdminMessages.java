@@ -5,11 +5,14 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.OptionalInt;
 import java.util.stream.Stream;
 
 import io.balsa.client.internal.admin.JobAnswer.Verdict;
 import io.balsa.client.internal.message.SentMessage;
 import io.balsa.raft.Change;
+import io.balsa.raft.ChangeOutcome;
+import io.balsa.raft.RaftMetrics.Versions;
 import io.balsa.raft.RaftStatus;
 import io.balsa.raft.core.Role;
 import io.balsa.raft.shared.call.ChangeFence;
@@ -18,10 +21,7 @@ import io.balsa.raft.spi.Levels;
 import io.balsa.raft.spi.Membership;
 import io.balsa.raft.spi.SnapshotStore.Snapshot;
 
-/**
- * Holds a sample of each message of administration. {@code .ci/formats} compiles this class against commit fcb8a450 as
- * well, so it uses what both have.
- */
+/** Holds a sample of each message of administration. */
 public final class SentAdminMessages {
     private static final Membership.Entry MEMBERS = new Membership.Entry(40, new Membership(Levels.LEADER_POLICY,
         List.of(new Membership.Member(1, true, false, false, 41, "a:1", 2)), Duration.ofMillis(42)));
@@ -67,6 +67,40 @@ public final class SentAdminMessages {
         for (final WantedChange change : CHANGES) {
             all.add(SentMessage.of("wanted-change", change, WantedChange::encode, WantedChange::decode));
         }
+        all.addAll(withFounding());
+        all.addAll(withVersions());
         return all;
+    }
+
+    private static List<SentMessage> withFounding() {
+        final RaftStatus plain = SURVEY.status();
+        final Membership.Entry members = new Membership.Entry(40,
+            MEMBERS.membership().withLevel(Levels.FOUNDING).withFounding(0x0102_0304_0506_0708L));
+        final RaftStatus status = new RaftStatus(1, plain.role(), 2, 3, 4, 5, 6, 7, true, 8, plain.durability(),
+            Optional.empty(), 9, List.of(), 16, 17, plain.snapshots(), plain.stateCheck(), plain.slowApplies(),
+            List.of(), Optional.empty(), members, false);
+        return List.of(SentMessage.of("status", status, StatusMessage::encode, StatusMessage::decode),
+            changed("job-answer-changed", members.membership()), offer(members.membership()));
+    }
+
+    private static List<SentMessage> withVersions() {
+        final Membership raised = MEMBERS.membership().withLevel(Levels.VERSIONS).withFounding(401).withVersion(504);
+        final Versions versions =
+            new Versions(504, 505, Map.of(1, new Versions.Member(501, 506, 503)), OptionalInt.of(502));
+        final WantedChange raise = new WantedChange.OfVersion(505);
+        return List.of(SentMessage.of("wanted-raise", raise, WantedChange::encode, WantedChange::decode),
+            SentMessage.of("survey", new Survey(SURVEY.fence(), SURVEY.status(), Optional.of(versions)),
+                Survey::encode, Survey::decode),
+            changed("job-answer-raised", raised), offer(raised));
+    }
+
+    private static SentMessage changed(String name, Membership members) {
+        return SentMessage.of(name, new ChangeOutcome.Done(41, members), done -> JobAnswer.changed(done).encode(),
+            bytes -> JobAnswer.decode(bytes).change());
+    }
+
+    private static SentMessage offer(Membership members) {
+        return SentMessage.of("backup-offer", new BackupOffer(1, OFFER.snapshot(), new Membership.Entry(40, members)),
+            BackupOffer::encode, BackupOffer::decode);
     }
 }

@@ -12,11 +12,9 @@ import io.balsa.client.internal.message.StreamMessages.Reply;
 import io.balsa.raft.CommandId;
 import io.balsa.raft.Feed;
 import io.balsa.raft.Reading;
+import io.balsa.raft.SubmitOutcome.Reason;
 
-/**
- * Writes every message of {@code client.xml}, each field with a value of its own. {@code .ci/formats} compiles this
- * class against commit fcb8a450 as well, so it uses what both have.
- */
+/** Writes every message of {@code client.xml}, each field with a value of its own. */
 final class SentMessages {
     private static final byte[] BODY = {0x11, 0x22, 0x33};
 
@@ -29,6 +27,7 @@ final class SentMessages {
 
     static List<SentMessage> all() {
         final List<SentMessage> all = new ArrayList<>(envelopes());
+        all.addAll(envelopesWithTails());
         all.addAll(queries());
         all.addAll(streamsAndFeed());
         all.addAll(SentAdminMessages.all());
@@ -40,18 +39,52 @@ final class SentMessages {
             SentMessage.request("open-stream", PortOperation.OPEN_STREAM),
             SentMessage.request("submit", PortOperation.SUBMIT),
             SentMessage.request("feed", PortOperation.FEED),
+            SentMessage.request("close-stream", PortOperation.CLOSE_STREAM),
+            SentMessage.request("open-session", PortOperation.OPEN_SESSION),
+            SentMessage.request("close-session", PortOperation.CLOSE_SESSION),
+            SentMessage.request("poll", PortOperation.POLL),
+            SentMessage.request("version-at", PortOperation.VERSION_AT),
             SentMessage.of("request-unpinned", new PortRequest(1, "", OptionalLong.empty(), 0, BODY),
                 PortRequest::encode, PortRequest::decode),
             answer("done", Status.DONE, Role.LEADS),
             answer("elsewhere", Status.ELSEWHERE, Role.FOLLOWS),
             answer("not-here", Status.NOT_HERE, Role.LEADERLESS),
             answer("refused", Status.REFUSED, Role.LEADS),
-            answer("gone", Status.GONE, Role.FOLLOWS));
+            answer("gone", Status.GONE, Role.FOLLOWS),
+            answer("overloaded", new PortAnswer(Result.overloaded("why"), 301, 302, Role.LEADS, "a:1")),
+            answer("not-upgraded",
+                new PortAnswer(Result.rejectedBecause("why", Reason.NOT_UPGRADED), 301, 302, Role.LEADS, "a:1")),
+            SentMessage.of("tombstone", PortAnswer.tombstone(Result.notHere("why"), 301), PortAnswer::encode,
+                PortAnswer::decode),
+            SentMessage.of("roll-call", KeepAlive.of(201, List.of(1L, 2L, 300L, 1L << 40)), KeepAlive::encode,
+                KeepAlive::decode));
+    }
+
+    /** Returns the envelopes that have a ticket, or a list of ports. */
+    private static List<SentMessage> envelopesWithTails() {
+        final PortRequest withTicket = new PortRequest(KeepAlive.OPERATION, "orders-17", OptionalLong.of(101), 102,
+            new byte[] {1, 2}, new Ticket(103, 104, 105));
+        final PortRequest withDigest = new PortRequest(PortOperation.SUBMIT_ONCE.number(), "orders-17",
+            OptionalLong.of(101), 102, new byte[] {1, 2}, new Ticket(103, 104, 105), PortList.UNKNOWN);
+        return List.of(SentMessage.of("request-roll-call", withTicket, PortRequest::encode, PortRequest::decode),
+            SentMessage.of("request-submit-once", withDigest, PortRequest::encode, PortRequest::decode),
+            answerWithPorts("rejected", Result.rejected(Reason.TOO_LARGE, true)),
+            answerWithPorts("closing", Result.CLOSING),
+            answerWithPorts("deleted", Result.ofDeleted("orders-17")),
+            answerWithPorts("nothing", PollRounds.NOTHING));
+    }
+
+    private static SentMessage answerWithPorts(String name, Result result) {
+        final PortList ports = PortList.of(List.of("a:1", "[::1]:2"), true);
+        return answer(name, new PortAnswer(result, 301, 302, Role.LEADS, "a:1", ports));
     }
 
     private static SentMessage answer(String name, Status status, Role role) {
-        return SentMessage.of("answer-" + name, new PortAnswer(new Result(status, 201, BODY), 202, 203, role, "a:1"),
-            PortAnswer::encode, PortAnswer::decode);
+        return answer(name, new PortAnswer(new Result(status, 201, BODY), 202, 203, role, "a:1"));
+    }
+
+    private static SentMessage answer(String name, PortAnswer answer) {
+        return SentMessage.of("answer-" + name, answer, PortAnswer::encode, PortAnswer::decode);
     }
 
     private static List<SentMessage> queries() {

@@ -7,30 +7,23 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.util.ArrayList;
 import java.util.HexFormat;
 import java.util.List;
-import java.util.stream.Stream;
 
-import io.balsa.client.internal.admin.VersionMessages;
 import org.junit.jupiter.api.Test;
 
-/** Reads and writes the messages between clients and ports of former versions. */
+/** Reads and writes the messages between clients and ports as the last release does. */
 class SentMessagesTest {
-    private final List<String> recorded = new ArrayList<>();
-    private final List<SentMessage> samples =
-        Stream.of(SentMessages.all(), LevelEightMessages.all(), PortListMessages.all(), PollMessages.all(),
-            VersionMessages.all()).flatMap(List::stream).toList();
+    private final List<SentMessage> samples = SentMessages.all();
+    private final List<String> recorded;
 
     SentMessagesTest() throws IOException {
-        for (final String commit : List.of("fcb8a450", "5df88623", "b8e52cdb", "e4ef2f68", "7d278b01")) {
-            recorded.addAll(Files.readAllLines(Path.of("src/test/resources", commit, "messages.txt")));
-        }
+        recorded = Files.readAllLines(Path.of("src/test/resources/89ba38e8/messages.txt"));
     }
 
     @Test
     void theyAreWrittenAsBefore() {
-        assertEquals(recorded, samples.stream().map(SentMessage::line).toList());
+        assertEquals(recorded, SentMessages.written());
     }
 
     /** Older clients ignore the cluster id of an answer whose election timeout is 0. */
@@ -43,7 +36,7 @@ class SentMessagesTest {
     }
 
     @Test
-    void formerPortsSendNoTombstone() {
+    void noOtherAnswerIsATombstone() {
         final List<PortAnswer> answers = recorded.stream().filter(line -> line.startsWith("answer-"))
             .map(line -> PortAnswer.decode(HexFormat.of().parseHex(line.substring(line.indexOf(' ') + 1)))).toList();
         assertEquals(List.of(false),
