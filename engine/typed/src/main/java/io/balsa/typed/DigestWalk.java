@@ -40,9 +40,9 @@ final class DigestWalk {
     }
 
     /** Counts entries whose digest is known. They still have a cost, since commands copy the pages of a frozen tree. */
-    void countEntries(PageTree tree) {
+    void countEntries(EncodedEntries entries) {
         if (this != NONE) {
-            add(2L * tree.size() + tree.estimateBytes() / BYTES_PER_VALUE);
+            add(2L * entries.size() + entries.estimateBytes() / BYTES_PER_VALUE);
         }
     }
 

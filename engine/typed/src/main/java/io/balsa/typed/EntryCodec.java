@@ -2,7 +2,6 @@ package io.balsa.typed;
 
 import java.util.Objects;
 
-import com.fasterxml.jackson.databind.JavaType;
 import org.jspecify.annotations.Nullable;
 
 /** Encodes, digests and decodes the entries of a {@link PageTree}. It keeps no buffer, so any thread may use it. */
@@ -21,11 +20,6 @@ record EntryCodec(EntryType keys, EntryType values, KeyOrder order) {
 
     EntryCodec(EntryType keys, EntryType values) {
         this(keys, values, KeyOrder.of(keys.raw()));
-    }
-
-    /** Returns whether the entries have the bytes that a map of this declared type stores. */
-    boolean hasTypes(JavaType keyType, JavaType valueType) {
-        return keys.type().equals(keyType) && values.type().equals(valueType);
     }
 
     /** Returns {@code key}, or throws {@code NullPointerException} or {@code ClassCastException} as a TreeMap does. */

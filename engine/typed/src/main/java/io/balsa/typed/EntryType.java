@@ -7,6 +7,7 @@ import java.util.IdentityHashMap;
 import java.util.Map;
 import java.util.Set;
 import java.util.WeakHashMap;
+import java.util.function.Function;
 
 import com.fasterxml.jackson.databind.JavaType;
 import org.jspecify.annotations.Nullable;
@@ -42,20 +43,21 @@ final class EntryType {
     /**
      * Returns the type of a {@link StateMap}'s keys or values.
      *
+     * @param frozenShapes as for {@link StorableTypes}
      * @throws IllegalArgumentException that says why such a map cannot hold the type
      */
-    static EntryType of(Class<?> given) {
+    static EntryType of(Class<?> given, Function<MapShape, FrozenShape> frozenShapes) {
         final WeakReference<EntryType> reference = KNOWN.get(given);
         final EntryType known = reference == null ? null : reference.get();
         if (known != null) {
             return known;
         }
-        final EntryType made = check(MethodType.methodType(given).wrap().returnType());
+        final EntryType made = check(MethodType.methodType(given).wrap().returnType(), frozenShapes);
         KNOWN.put(given, new WeakReference<>(made));
         return made;
     }
 
-    private static EntryType check(Class<?> raw) {
+    private static EntryType check(Class<?> raw, Function<MapShape, FrozenShape> frozenShapes) {
         Class<?> element = raw;
         while (element.isArray()) {
             element = element.getComponentType();
@@ -66,7 +68,7 @@ final class EntryType {
                 + " record Tags(List<String> all)");
         }
         final JavaType type = Jackson.types().constructType(raw);
-        final StorableTypes types = new StorableTypes(type);
+        final StorableTypes types = new StorableTypes(type, frozenShapes);
         if (!types.mutablePlaces().isEmpty()) {
             throw new IllegalArgumentException("a StateMap cannot hold " + types.mutablePlaces().getFirst()
                 + ": it hands out copies, so a change to that collection would be lost; declare an interface, such as"

@@ -7,6 +7,7 @@ import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.function.Function;
 
 import com.fasterxml.jackson.annotation.JsonAutoDetect;
 import com.fasterxml.jackson.annotation.JsonInclude;
@@ -65,10 +66,12 @@ final class FormerCodec {
      * Makes the codec of a type.
      *
      * @param sealed each sealed interface within {@code type}, with its records and enums by their stored names
+     * @param frozenShapes as for {@link StorableTypes}
      * @param closesGaps whether to add {@link FormerGaps}, which also leaves computed properties out when writing
      */
-    FormerCodec(JavaType type, Map<Class<?>, Map<String, Class<?>>> sealed, boolean closesGaps) {
-        final ObjectMapper mapper = closesGaps ? mapper().registerModule(new FormerGaps()) : mapper();
+    FormerCodec(JavaType type, Map<Class<?>, Map<String, Class<?>>> sealed,
+                Function<MapShape, FrozenShape> frozenShapes, boolean closesGaps) {
+        final ObjectMapper mapper = closesGaps ? mapper().registerModule(new FormerGaps(frozenShapes)) : mapper();
         sealed.forEach((parent, records) -> {
             mapper.addMixIn(parent, Named.class);
             records.forEach((stored, record) -> mapper.addMixIn(record, Unnamed.class)

@@ -2,6 +2,7 @@ package io.balsa.typed;
 
 import java.util.AbstractMap;
 import java.util.Set;
+import java.util.function.Function;
 
 import com.fasterxml.jackson.databind.BeanDescription;
 import com.fasterxml.jackson.databind.DeserializationConfig;
@@ -20,6 +21,12 @@ import org.jspecify.annotations.Nullable;
 
 /** Lets Jackson read a {@link FrozenMap} from the former form, into a {@link TreeLoader}. */
 final class FormerFrozenMaps extends Deserializers.Base {
+    private final Function<MapShape, FrozenShape> frozenShapes;
+
+    FormerFrozenMaps(Function<MapShape, FrozenShape> frozenShapes) {
+        this.frozenShapes = frozenShapes;
+    }
+
     @Override
     @SuppressWarnings("unchecked") // Jackson passes its deserializers without their type arguments
     public @Nullable JsonDeserializer<?> findMapDeserializer(MapType type, DeserializationConfig config,
@@ -28,11 +35,11 @@ final class FormerFrozenMaps extends Deserializers.Base {
         if (!type.hasRawClass(FrozenMap.class)) {
             return null;
         }
-        final EntryCodec codec = ((FrozenShape) new StorableTypes(type).shape()).codec();
+        final FrozenShape shape = (FrozenShape) new StorableTypes(type, frozenShapes).shape();
         final JavaType sinkType =
             config.getTypeFactory().constructMapType(Sink.class, type.getKeyType(), type.getContentType());
-        return new StdDelegatingDeserializer<>(new FromSink(), sinkType,
-            new MapDeserializer(sinkType, new Sinks(codec), keys, (JsonDeserializer<Object>) values, types));
+        return new StdDelegatingDeserializer<>(new FromSink(shape), sinkType,
+            new MapDeserializer(sinkType, new Sinks(shape.codec()), keys, (JsonDeserializer<Object>) values, types));
     }
 
     /** Poses as an empty map that Jackson fills, and passes all on to a loader. */
@@ -76,9 +83,15 @@ final class FormerFrozenMaps extends Deserializers.Base {
     }
 
     private static final class FromSink extends StdConverter<Object, Object> {
+        private final FrozenShape shape;
+
+        FromSink(FrozenShape shape) {
+            this.shape = shape;
+        }
+
         @Override
         public Object convert(Object sink) {
-            return new FrozenMap<>(((Sink<?, ?>) sink).loader.build());
+            return shape.factory().apply(((Sink<?, ?>) sink).loader.build());
         }
     }
 }

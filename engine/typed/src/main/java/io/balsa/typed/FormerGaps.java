@@ -5,6 +5,7 @@ import java.lang.reflect.RecordComponent;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
+import java.util.function.Function;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
@@ -33,15 +34,18 @@ import org.jspecify.annotations.Nullable;
 final class FormerGaps extends SimpleModule {
     private static final long serialVersionUID = 1L;
 
-    FormerGaps() {
+    private final transient FormerFrozenMaps frozenMaps;
+
+    FormerGaps(Function<MapShape, FrozenShape> frozenShapes) {
         super("former-gaps");
+        frozenMaps = new FormerFrozenMaps(frozenShapes);
     }
 
     @Override
     public void setupModule(SetupContext context) {
         final ObjectMapper mapper = context.getOwner();
         context.addDeserializers(new FormerPersistents());
-        context.addDeserializers(new FormerFrozenMaps());
+        context.addDeserializers(frozenMaps);
         context.addKeyDeserializers(FormerGaps::newKeys);
         context.addBeanDeserializerModifier(new BeanDeserializerModifier() {
             @Override

@@ -14,6 +14,11 @@ package io.balsa.typed;
  */
 public final class FrozenMap<K, V> extends RangeMap<K, V> {
     FrozenMap(PageTree frozen) {
-        super(frozen, KeyRange.ALL, false);
+        super(frozen);
+    }
+
+    /** Returns the shape of frozen maps with the types of {@code plain}. */
+    static FrozenShape shape(MapShape plain) {
+        return new FrozenShape(plain, FrozenMap::new);
     }
 }

@@ -1,13 +1,19 @@
 package io.balsa.typed;
 
 import java.util.Map;
+import java.util.function.Function;
 import java.util.random.RandomGenerator;
 
-/** Stores a {@link FrozenMap} as the sorted map {@code plain}, and builds its pages while it reads. */
-record FrozenShape(MapShape plain, EntryCodec codec) implements Shape {
-    FrozenShape(MapShape plain) {
+/**
+ * Stores a {@link FrozenMap} as the sorted map {@code plain}, and builds its pages while it reads.
+ *
+ * @param factory is the constructor of {@link FrozenMap}, which is not public
+ */
+record FrozenShape(MapShape plain, EntryCodec codec, Function<PageTree, FrozenMap<?, ?>> factory)
+    implements Shape {
+    FrozenShape(MapShape plain, Function<PageTree, FrozenMap<?, ?>> factory) {
         this(plain, new EntryCodec(EntryType.ofDecoded(plain.type().getKeyType(), plain.keys()),
-            EntryType.ofDecoded(plain.type().getContentType(), plain.values())));
+            EntryType.ofDecoded(plain.type().getContentType(), plain.values())), factory);
     }
 
     @Override
@@ -22,7 +28,7 @@ record FrozenShape(MapShape plain, EntryCodec codec) implements Shape {
         while (in.hasNext()) {
             loader.add(plain.keys().readPresent(in), plain.values().read(in));
         }
-        return new FrozenMap<>(loader.build());
+        return factory.apply(loader.build());
     }
 
     @Override
@@ -45,6 +51,6 @@ record FrozenShape(MapShape plain, EntryCodec codec) implements Shape {
                 // A StateMap could not hold this entry either, as when its value is null.
             }
         }
-        return new FrozenMap<>(loader.build());
+        return factory.apply(loader.build());
     }
 }

@@ -12,11 +12,10 @@ final class LiveMaps {
 
     /** Throws {@code IllegalArgumentException} if {@code value} is a {@link StateMap}, or a view of one. */
     static void refuse(String place, @Nullable Object value) {
-        final RangeMap<?, ?> map = value instanceof RangeMap<?, ?> range ? range
-            : value instanceof RangeKeys<?> keys ? keys.map
-                : value instanceof RangeValues<?> values ? values.map
-                    : value instanceof RangeEntries<?, ?> entries ? entries.map : null;
-        if (map != null && !map.tree.isFrozen()) {
+        final EncodedEntries entries = value instanceof EncodedMap<?, ?> map ? map.entries
+            : value instanceof EncodedMap.SetView<?> set ? set.entries
+                : value instanceof EncodedMap.ValuesView<?> values ? values.entries : null;
+        if (entries != null && !entries.isFrozen()) {
             throw refusal(place + " is");
         }
     }
@@ -30,8 +29,8 @@ final class LiveMaps {
         IS_WRITING.remove();
     }
 
-    static void requireWalkable(PageTree tree) {
-        if (!tree.isFrozen() && IS_WRITING.get() != null) {
+    static void requireWalkable(EncodedEntries entries) {
+        if (!entries.isFrozen() && IS_WRITING.get() != null) {
             throw refusal("it holds");
         }
     }

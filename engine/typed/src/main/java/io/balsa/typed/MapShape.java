@@ -23,7 +23,8 @@ record MapShape(String place, JavaType type, Shape keys, Shape values,
     implements Shape {
     @Override
     public void writePresent(Object value, CborOutput out) {
-        if (value instanceof FrozenMap<?, ?> frozen && hasTypesOf(frozen) && frozen.tree.tryCopyTo(out)) {
+        final EncodedEntries frozen = frozenEntriesOf(value);
+        if (frozen != null && frozen.tryCopyTo(out)) {
             return;
         }
         LiveMaps.refuse(place, value);
@@ -50,9 +51,10 @@ record MapShape(String place, JavaType type, Shape keys, Shape values,
 
     @Override
     public long digestPresent(Object value, DigestWalk walk) {
-        if (value instanceof FrozenMap<?, ?> frozen && hasTypesOf(frozen)) {
-            walk.countEntries(frozen.tree);
-            return walk.count(frozen.tree.digest());
+        final EncodedEntries frozen = frozenEntriesOf(value);
+        if (frozen != null) {
+            walk.countEntries(frozen);
+            return walk.count(frozen.digest());
         }
         walk.enter(place, value);
         long sum = 0;
@@ -71,8 +73,10 @@ record MapShape(String place, JavaType type, Shape keys, Shape values,
         return key;
     }
 
-    private boolean hasTypesOf(FrozenMap<?, ?> frozen) {
-        return frozen.tree.codec.hasTypes(type.getKeyType(), type.getContentType());
+    /** Returns the entries of a {@link FrozenMap} of this shape's types, and null for any other map. */
+    private @Nullable EncodedEntries frozenEntriesOf(Object value) {
+        return value instanceof FrozenMap && value instanceof EncodedMap<?, ?> map
+            && map.entries.hasTypes(type.getKeyType(), type.getContentType()) ? map.entries : null;
     }
 
     /** A frozen map stays itself here and in {@link #view}, so that the check of a constructor does not walk it. */

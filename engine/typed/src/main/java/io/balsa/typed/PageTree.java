@@ -2,6 +2,7 @@ package io.balsa.typed;
 
 import java.util.concurrent.atomic.AtomicLong;
 
+import com.fasterxml.jackson.databind.JavaType;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -15,7 +16,7 @@ import org.jspecify.annotations.Nullable;
  * <p>A change does all that can throw, allocation included, before it alters an entry. A read changes only
  * {@code lastPath} and {@code lastSlot}.
  */
-final class PageTree {
+final class PageTree implements EncodedEntries {
     private static final long FROZEN = 0;
     private static final int SAMPLED_ENTRIES = 16;
     private static final AtomicLong EPOCHS = new AtomicLong(FROZEN);
@@ -48,6 +49,11 @@ final class PageTree {
         this.epoch = epoch;
     }
 
+    /** Returns the tree that {@code map} shows. A member of the map would become part of the API. */
+    static PageTree of(RangeMap<?, ?> map) {
+        return map.tree;
+    }
+
     /** Returns a tree with the present entries that never changes. */
     PageTree freeze() {
         final PageTree frozen = new PageTree(codec, FROZEN);
@@ -74,8 +80,14 @@ final class PageTree {
         replaceBy(Leaf.EMPTY, 0, 0, 1);
     }
 
-    boolean isFrozen() {
+    @Override
+    public boolean isFrozen() {
         return epoch == FROZEN;
+    }
+
+    @Override
+    public boolean hasTypes(JavaType keyType, JavaType valueType) {
+        return codec.keys().type().equals(keyType) && codec.values().type().equals(valueType);
     }
 
     void requireWritable() {
@@ -93,7 +105,8 @@ final class PageTree {
         return root;
     }
 
-    int size() {
+    @Override
+    public int size() {
         return size;
     }
 
@@ -105,13 +118,14 @@ final class PageTree {
         return shifts;
     }
 
-    /** Returns the digest that {@link MapShape} gives any map with these entries. */
-    long digest() {
+    @Override
+    public long digest() {
         return ValueDigest.unordered(digestSum);
     }
 
-    /** Estimates the bytes of all keys and values from a few entries. The layout of the pages has no influence. */
-    long estimateBytes() {
+    /** Takes the estimate from a few entries, which it picks by rank. */
+    @Override
+    public long estimateBytes() {
         final int samples = Math.min(size, SAMPLED_ENTRIES);
         long bytes = 0;
         for (int sample = 0; sample < samples; sample++) {
@@ -254,11 +268,8 @@ final class PageTree {
         }
     }
 
-    /**
-     * Writes the entries' bytes as a map. If they might nest too deep there, it writes nothing and returns false; only
-     * encoding them anew tells whether they do.
-     */
-    boolean tryCopyTo(CborOutput out) {
+    @Override
+    public boolean tryCopyTo(CborOutput out) {
         if (!out.tryReach(depth)) {
             return false;
         }

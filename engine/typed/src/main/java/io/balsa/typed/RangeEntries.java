@@ -1,7 +1,6 @@
 package io.balsa.typed;
 
 import java.util.AbstractMap;
-import java.util.AbstractSet;
 import java.util.Iterator;
 import java.util.Map;
 import java.util.SequencedSet;
@@ -11,8 +10,9 @@ import java.util.Spliterators;
 import org.jspecify.annotations.Nullable;
 
 /** Shows the entries of a {@link RangeMap}. */
-final class RangeEntries<K, V> extends AbstractSet<Map.Entry<K, V>> implements SequencedSet<Map.Entry<K, V>> {
-    final RangeMap<K, V> map;
+final class RangeEntries<K, V> extends EncodedMap.SetView<Map.Entry<K, V>>
+    implements SequencedSet<Map.Entry<K, V>> {
+    private final RangeMap<K, V> map;
 
     /** Holds a decoded entry, and passes a new value on to the map unless its key has been removed. */
     @SuppressWarnings("serial") // as its map, it is not meant to be serialized
@@ -29,6 +29,7 @@ final class RangeEntries<K, V> extends AbstractSet<Map.Entry<K, V>> implements S
     }
 
     RangeEntries(RangeMap<K, V> map) {
+        super(map);
         this.map = map;
     }
 

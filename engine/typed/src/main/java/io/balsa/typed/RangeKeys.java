@@ -1,6 +1,5 @@
 package io.balsa.typed;
 
-import java.util.AbstractSet;
 import java.util.Comparator;
 import java.util.Iterator;
 import java.util.Map;
@@ -9,10 +8,11 @@ import java.util.NavigableSet;
 import org.jspecify.annotations.Nullable;
 
 /** Shows the keys of a {@link RangeMap}. Its iterator decodes no value. */
-final class RangeKeys<K> extends AbstractSet<K> implements NavigableSet<K> {
-    final RangeMap<K, ?> map;
+final class RangeKeys<K> extends EncodedMap.SetView<K> implements NavigableSet<K> {
+    private final RangeMap<K, ?> map;
 
     RangeKeys(RangeMap<K, ?> map) {
+        super(map);
         this.map = map;
     }
 

@@ -1,6 +1,5 @@
 package io.balsa.typed;
 
-import java.util.AbstractMap;
 import java.util.Collection;
 import java.util.Collections;
 import java.util.Comparator;
@@ -22,7 +21,7 @@ import org.jspecify.annotations.Nullable;
  * whole tree, and each of their views is an instance of this class.
  */
 @SuppressWarnings("unchecked") // the codec decodes only keys of K and values of V
-class RangeMap<K, V> extends AbstractMap<K, V> implements NavigableMap<K, V> {
+class RangeMap<K, V> extends EncodedMap<K, V> implements NavigableMap<K, V> {
     /** Stands for the rank of an entry that does not exist. */
     private static final int NONE = -1;
 
@@ -30,7 +29,13 @@ class RangeMap<K, V> extends AbstractMap<K, V> implements NavigableMap<K, V> {
     private final KeyRange range;
     private final boolean isDescending;
 
-    RangeMap(PageTree tree, KeyRange range, boolean isDescending) {
+    /** Shows all of {@code tree}, in ascending order. */
+    protected RangeMap(PageTree tree) {
+        this(tree, KeyRange.ALL, false);
+    }
+
+    private RangeMap(PageTree tree, KeyRange range, boolean isDescending) {
+        super(tree);
         this.tree = tree;
         this.range = range;
         this.isDescending = isDescending;

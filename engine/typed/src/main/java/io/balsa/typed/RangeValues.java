@@ -1,6 +1,5 @@
 package io.balsa.typed;
 
-import java.util.AbstractCollection;
 import java.util.Iterator;
 import java.util.SequencedCollection;
 import java.util.Spliterator;
@@ -9,10 +8,11 @@ import java.util.Spliterators;
 import org.jspecify.annotations.Nullable;
 
 /** Shows the values of a {@link RangeMap}, and decodes no key. */
-final class RangeValues<V> extends AbstractCollection<V> implements SequencedCollection<V> {
-    final RangeMap<?, V> map;
+final class RangeValues<V> extends EncodedMap.ValuesView<V> implements SequencedCollection<V> {
+    private final RangeMap<?, V> map;
 
     RangeValues(RangeMap<?, V> map) {
+        super(map);
         this.map = map;
     }
 

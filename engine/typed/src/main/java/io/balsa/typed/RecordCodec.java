@@ -86,7 +86,7 @@ public final class RecordCodec<T> implements Codec<T> {
     RecordCodec(JavaType type) {
         this.type = type;
         name = type.getRawClass().getSimpleName();
-        types = new StorableTypes(type);
+        types = new StorableTypes(type, FrozenMap::shape);
         if (types.isAnnotated()) {
             Jackson.requireForAnnotations(name);
         }
@@ -412,7 +412,7 @@ public final class RecordCodec<T> implements Codec<T> {
     private FormerCodec former() {
         FormerCodec codec = former;
         if (codec == null) { // two threads may each make one, and either will do
-            codec = new FormerCodec(type, types.sealed(), true);
+            codec = new FormerCodec(type, types.sealed(), FrozenMap::shape, true);
             former = codec;
         }
         return codec;
@@ -422,7 +422,7 @@ public final class RecordCodec<T> implements Codec<T> {
     private FormerCodec plainFormer() {
         FormerCodec codec = plainFormer;
         if (codec == null) {
-            codec = new FormerCodec(type, types.sealed(), false);
+            codec = new FormerCodec(type, types.sealed(), FrozenMap::shape, false);
             plainFormer = codec;
         }
         return codec;

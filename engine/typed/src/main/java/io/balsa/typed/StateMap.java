@@ -43,7 +43,7 @@ import org.jspecify.annotations.Nullable;
  */
 public final class StateMap<K, V> extends RangeMap<K, V> {
     private StateMap(PageTree tree) {
-        super(tree, KeyRange.ALL, false);
+        super(tree);
     }
 
     /**
@@ -55,13 +55,13 @@ public final class StateMap<K, V> extends RangeMap<K, V> {
      *     such as {@code ArrayList}
      */
     public static <K extends Comparable<? super K>, V> StateMap<K, V> of(Class<K> keys, Class<V> values) {
-        final EntryType keyType = EntryType.of(keys);
+        final EntryType keyType = EntryType.of(keys, FrozenMap::shape);
         if (!Comparable.class.isAssignableFrom(keyType.raw())) {
             throw new IllegalArgumentException(
                 "a StateMap sorts its keys, and " + keys.getSimpleName()
                     + " has no natural order; implement Comparable");
         }
-        return new StateMap<>(new PageTree(new EntryCodec(keyType, EntryType.of(values))));
+        return new StateMap<>(new PageTree(new EntryCodec(keyType, EntryType.of(values, FrozenMap::shape))));
     }
 
     /**
@@ -69,7 +69,7 @@ public final class StateMap<K, V> extends RangeMap<K, V> {
      * one copies a page, of about 1 KiB, before it first changes it. Call it on the state machine's thread.
      */
     public FrozenMap<K, V> freeze() {
-        return new FrozenMap<>(tree.freeze());
+        return new FrozenMap<>(PageTree.of(this).freeze());
     }
 
     /**
@@ -80,12 +80,13 @@ public final class StateMap<K, V> extends RangeMap<K, V> {
      *     entry that cannot be stored
      */
     public void restore(@Nullable Map<? extends K, ? extends V> state) {
+        final PageTree tree = PageTree.of(this);
         final EntryCodec codec = tree.codec;
         if (state == null) {
             tree.clear();
         } else if (state instanceof FrozenMap<?, ?> frozen
-            && frozen.tree.codec.hasTypes(codec.keys().type(), codec.values().type())) {
-            tree.replaceBy(frozen.tree);
+            && PageTree.of(frozen).hasTypes(codec.keys().type(), codec.values().type())) {
+            tree.replaceBy(PageTree.of(frozen));
         } else {
             final TreeLoader loader = new TreeLoader(codec, "the state to restore into " + codec.name());
             state.forEach(loader::add);
@@ -104,7 +105,7 @@ public final class StateMap<K, V> extends RangeMap<K, V> {
      * gains a default or a normalisation, and for a further map in the state's hash.
      */
     public long hash() {
-        final long digest = tree.digest();
+        final long digest = PageTree.of(this).digest();
         return digest == 0 ? 1 : digest;
     }
 }

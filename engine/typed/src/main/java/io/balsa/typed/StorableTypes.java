@@ -25,6 +25,7 @@ import java.util.SortedSet;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.UUID;
+import java.util.function.Function;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
 
@@ -64,6 +65,7 @@ final class StorableTypes {
     private final Set<String> losses = new LinkedHashSet<>();
     private final List<String> mutablePlaces = new ArrayList<>();
     private final Set<String> aliasedNames = new LinkedHashSet<>();
+    private final Function<MapShape, ? extends Shape> frozenShapes;
     private final Shape root;
     private boolean isAnnotated;
     private Mark latestMark = Mark.NONE;
@@ -71,9 +73,11 @@ final class StorableTypes {
     /**
      * Checks a type.
      *
+     * @param frozenShapes makes the shape of a {@link FrozenMap} from that of a sorted map with its types
      * @throws IllegalArgumentException that names the component whose type cannot be stored
      */
-    StorableTypes(JavaType type) {
+    StorableTypes(JavaType type, Function<MapShape, ? extends Shape> frozenShapes) {
+        this.frozenShapes = frozenShapes;
         root = shapeOf(type, type.getRawClass().getSimpleName());
     }
 
@@ -145,7 +149,7 @@ final class StorableTypes {
             return map(type, place, raw == Map.class);
         }
         if (raw == FrozenMap.class) {
-            return new FrozenShape(map(Persistent.MAP.plain(type, types), place, true));
+            return frozenShapes.apply(map(Persistent.MAP.plain(type, types), place, true));
         }
         final Persistent kind = Persistent.of(type);
         if (kind != null) {

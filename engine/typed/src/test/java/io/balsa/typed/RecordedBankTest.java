@@ -179,7 +179,7 @@ class RecordedBankTest {
     }
 
     private static List<String> lossesOf(Class<?> type) {
-        return new StorableTypes(Jackson.types().constructType(type)).losses();
+        return new StorableTypes(Jackson.types().constructType(type), FrozenMap::shape).losses();
     }
 
     @Test

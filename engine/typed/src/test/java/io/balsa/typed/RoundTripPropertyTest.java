@@ -76,7 +76,7 @@ class RoundTripPropertyTest {
     }
 
     private static void checkHash(Class<?> type, RandomGenerator random) {
-        if (new StorableTypes(Jackson.types().constructType(type)).mutablePlaces().isEmpty()) {
+        if (new StorableTypes(Jackson.types().constructType(type), FrozenMap::shape).mutablePlaces().isEmpty()) {
             SampleMaps.assertOneHash(type, VALUES, random);
         }
     }

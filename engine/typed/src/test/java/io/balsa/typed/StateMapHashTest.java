@@ -111,8 +111,8 @@ class StateMapHashTest {
         final StateMap<String, Long> map = StateMap.of(String.class, Long.class);
         assertNotEquals(0, map.hash());
         final long sum = -((5 ^ 0x9E3779B97F4A7C15L) * 0xBF58476D1CE4E5B9L); // cancels what the mixing adds
-        map.tree.replaceBy(map.tree.root(), 0, sum, 1);
-        assertEquals(0, map.tree.digest());
+        PageTree.of(map).replaceBy(PageTree.of(map).root(), 0, sum, 1);
+        assertEquals(0, PageTree.of(map).digest());
         assertEquals(1, map.hash());
     }
 
