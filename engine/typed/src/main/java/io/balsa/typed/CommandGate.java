@@ -14,6 +14,7 @@ import io.balsa.raft.RaftNode;
 import io.balsa.raft.SubmitOutcome;
 import io.balsa.raft.SubmitOutcome.Reason;
 import io.balsa.raft.spi.Levels;
+import io.balsa.typed.internal.codec.CborOutput;
 import org.jspecify.annotations.Nullable;
 
 /**

@@ -21,6 +21,9 @@ import io.balsa.raft.spi.StateMachine;
 import io.balsa.raft.spi.StorageException;
 import io.balsa.raft.spi.Timed;
 import io.balsa.raft.spi.Versioned;
+import io.balsa.typed.internal.codec.CborInput;
+import io.balsa.typed.internal.codec.CborOutput;
+import io.balsa.typed.internal.codec.LiveMaps;
 import org.agrona.DirectBuffer;
 import org.jspecify.annotations.Nullable;
 

@@ -1,5 +1,10 @@
 package io.balsa.typed;
 
+import io.balsa.typed.internal.codec.MapShape;
+import io.balsa.typed.internal.tree.FrozenShape;
+import io.balsa.typed.internal.tree.PageTree;
+import io.balsa.typed.internal.tree.RangeMap;
+
 /**
  * Holds the entries that a {@link StateMap} had when it was {@linkplain StateMap#freeze frozen}. It never changes, and
  * any number of threads may read it. It is a {@link java.util.NavigableMap} in the keys' natural order, which hands out

@@ -16,6 +16,18 @@ import io.balsa.raft.spi.Codec;
 import io.balsa.raft.spi.Levels;
 import io.balsa.raft.spi.MachineCodecs;
 import io.balsa.raft.spi.RaftException;
+import io.balsa.typed.internal.codec.Cbor;
+import io.balsa.typed.internal.codec.CborInput;
+import io.balsa.typed.internal.codec.CborItems;
+import io.balsa.typed.internal.codec.CborOutput;
+import io.balsa.typed.internal.codec.Differences;
+import io.balsa.typed.internal.codec.Jackson;
+import io.balsa.typed.internal.codec.Mark;
+import io.balsa.typed.internal.codec.RecordShape;
+import io.balsa.typed.internal.codec.Shape;
+import io.balsa.typed.internal.codec.StorableTypes;
+import io.balsa.typed.internal.codec.StoredNames;
+import io.balsa.typed.internal.former.FormerCodec;
 import org.jspecify.annotations.Nullable;
 
 /**

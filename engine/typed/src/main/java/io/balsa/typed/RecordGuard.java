@@ -2,6 +2,8 @@ package io.balsa.typed;
 
 import io.balsa.raft.shared.CommandGuard;
 import io.balsa.raft.spi.Levels;
+import io.balsa.typed.internal.codec.CborItems;
+import io.balsa.typed.internal.codec.StoredNames;
 
 /**
  * Checks that raw bytes decode to a command of a typed state machine, and re-encodes them if some member might be

@@ -2,6 +2,7 @@ package io.balsa.typed;
 
 import io.balsa.raft.ExactlyOnce;
 import io.balsa.raft.spi.StateMachine;
+import io.balsa.typed.internal.codec.CborOutput;
 
 /** Counts the sample commands with which a JVM's warm-up exercises the record codec. */
 final class SampleMachine implements TypedMachine<SampleMachine.Command, Long, Long> {

@@ -2,6 +2,11 @@ package io.balsa.typed;
 
 import java.util.Map;
 
+import io.balsa.typed.internal.tree.EntryCodec;
+import io.balsa.typed.internal.tree.EntryType;
+import io.balsa.typed.internal.tree.PageTree;
+import io.balsa.typed.internal.tree.RangeMap;
+import io.balsa.typed.internal.tree.TreeLoader;
 import org.jspecify.annotations.Nullable;
 
 /**

@@ -6,6 +6,10 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 
 import io.balsa.raft.shared.StateContents;
+import io.balsa.typed.internal.codec.DigestWalk;
+import io.balsa.typed.internal.codec.LiveMaps;
+import io.balsa.typed.internal.codec.RecordShape;
+import io.balsa.typed.internal.codec.ValueDigest;
 import org.jspecify.annotations.Nullable;
 
 /** Digests the snapshots of a typed machine by the rules of {@link ValueDigest}. */

@@ -23,6 +23,7 @@ import io.balsa.raft.shared.member.WarmUp;
 import io.balsa.raft.spi.Codec;
 import io.balsa.raft.spi.RaftException;
 import io.balsa.raft.spi.StateMachine;
+import io.balsa.typed.internal.codec.LiveMaps;
 import org.jspecify.annotations.Nullable;
 
 /**

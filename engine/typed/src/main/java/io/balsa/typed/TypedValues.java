@@ -10,6 +10,16 @@ import java.util.TreeMap;
 
 import io.balsa.raft.shared.StoredValues;
 import io.balsa.raft.spi.Codec;
+import io.balsa.typed.internal.codec.ArrayShape;
+import io.balsa.typed.internal.codec.CollectionShape;
+import io.balsa.typed.internal.codec.Differences;
+import io.balsa.typed.internal.codec.MapShape;
+import io.balsa.typed.internal.codec.OptionalShape;
+import io.balsa.typed.internal.codec.PersistentShape;
+import io.balsa.typed.internal.codec.Scalar;
+import io.balsa.typed.internal.codec.Shape;
+import io.balsa.typed.internal.codec.StoredNames;
+import io.balsa.typed.internal.tree.FrozenShape;
 import org.jspecify.annotations.Nullable;
 
 /**

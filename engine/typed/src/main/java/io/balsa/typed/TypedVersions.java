@@ -5,6 +5,7 @@ import java.util.stream.Stream;
 
 import io.balsa.raft.shared.GuardedLogger;
 import io.balsa.raft.spi.Versioned;
+import io.balsa.typed.internal.codec.Mark;
 import org.agrona.DirectBuffer;
 import org.jspecify.annotations.Nullable;
 

@@ -9,6 +9,10 @@ import java.util.HexFormat;
 import java.util.concurrent.Callable;
 import java.util.random.RandomGenerator;
 
+import io.balsa.typed.internal.codec.CodecInsides;
+import io.balsa.typed.internal.codec.DigestWalk;
+import io.balsa.typed.internal.codec.RecordShape;
+
 /**
  * Requires that a type's compiled codec gives the bytes, digests, values and errors of the one that uses reflection.
  */
@@ -22,8 +26,8 @@ final class BothCodecs<T> {
         reflecting = RecordCodec.of(type);
         compiled = RecordCodec.of(type);
         for (final RecordShape shape : compiled.records()) {
-            shape.compile();
-            assertTrue(shape.isCompiled());
+            CodecInsides.compile(shape);
+            assertTrue(CodecInsides.isCompiled(shape));
         }
     }
 

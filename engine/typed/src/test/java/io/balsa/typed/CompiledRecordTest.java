@@ -14,6 +14,10 @@ import java.util.SplittableRandom;
 import com.fasterxml.jackson.annotation.JsonAlias;
 import com.sun.management.ThreadMXBean;
 import io.balsa.harness.Poll;
+import io.balsa.typed.internal.codec.Cbor;
+import io.balsa.typed.internal.codec.CborInput;
+import io.balsa.typed.internal.codec.CodecInsides;
+import io.balsa.typed.internal.codec.RecordShape;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
@@ -125,10 +129,10 @@ class CompiledRecordTest {
     void aRecordInFrequentUseIsCompiledAndThenAllocatesOnlyItself() {
         final RecordCodec<Before> codec = RecordCodec.of(Before.class);
         final RecordShape shape = codec.records().getFirst();
-        bytesForEachReading(codec, RecordShape.USES_BEFORE_COMPILING - 1);
-        assertFalse(shape.isCompiled());
+        bytesForEachReading(codec, CodecInsides.USES_BEFORE_COMPILING - 1);
+        assertFalse(CodecInsides.isCompiled(shape));
         bytesForEachReading(codec, 1);
-        Poll.await("the compiled record", shape::isCompiled);
+        Poll.await("the compiled record", () -> CodecInsides.isCompiled(shape));
         bytesForEachReading(codec, 1_000); // links the handles
         final long bytes = bytesForEachReading(codec, 10_000);
         assertTrue(bytes <= 48, bytes + " bytes for a record of 40");

@@ -29,6 +29,8 @@ import io.balsa.raft.spi.StateMachine;
 import io.balsa.raft.testkit.internal.DirectoryArchive;
 import io.balsa.typed.Bank.Account;
 import io.balsa.typed.Bank.Open;
+import io.balsa.typed.internal.codec.Jackson;
+import io.balsa.typed.internal.codec.StorableTypes;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;

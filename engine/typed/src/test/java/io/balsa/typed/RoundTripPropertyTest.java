@@ -26,6 +26,8 @@ import java.util.Set;
 import java.util.SplittableRandom;
 import java.util.random.RandomGenerator;
 import java.util.stream.IntStream;
+import io.balsa.typed.internal.codec.Jackson;
+import io.balsa.typed.internal.codec.StorableTypes;
 import javax.tools.ToolProvider;
 
 import com.fasterxml.jackson.annotation.JsonProperty;

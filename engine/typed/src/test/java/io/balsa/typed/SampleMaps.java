@@ -9,6 +9,7 @@ import java.util.Map;
 import java.util.random.RandomGenerator;
 
 import com.fasterxml.jackson.databind.JavaType;
+import io.balsa.typed.internal.codec.Jackson;
 import org.junit.jupiter.api.function.Executable;
 
 /** Makes frozen maps and their codecs for the tests of their hashes and stored bytes. */

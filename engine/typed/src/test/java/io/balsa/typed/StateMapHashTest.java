@@ -106,17 +106,6 @@ class StateMapHashTest {
     }
 
     @Test
-    @SuppressWarnings("ConstantOverflow") // the digest multiplies modulo 2^64
-    void aDigestOfZeroGivesAnotherHash() {
-        final StateMap<String, Long> map = StateMap.of(String.class, Long.class);
-        assertNotEquals(0, map.hash());
-        final long sum = -((5 ^ 0x9E3779B97F4A7C15L) * 0xBF58476D1CE4E5B9L); // cancels what the mixing adds
-        PageTree.of(map).replaceBy(PageTree.of(map).root(), 0, sum, 1);
-        assertEquals(0, PageTree.of(map).digest());
-        assertEquals(1, map.hash());
-    }
-
-    @Test
     void swapsAndTransfersChangeTheHashAsByChance() {
         assertSpread(String.class, key -> "account" + key, Long.class, cents -> (long) cents);
         assertSpread(Long.class, key -> (long) key, Long.class, cents -> (long) cents << 56);

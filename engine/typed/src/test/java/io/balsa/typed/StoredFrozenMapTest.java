@@ -36,6 +36,8 @@ import java.util.stream.IntStream;
 import com.fasterxml.jackson.annotation.JsonCreator;
 import com.fasterxml.jackson.annotation.JsonProperty;
 import com.fasterxml.jackson.annotation.JsonValue;
+import io.balsa.typed.internal.codec.Cbor;
+import io.balsa.typed.internal.codec.CodecInsides;
 import org.junit.jupiter.api.Test;
 import org.pcollections.TreePMap;
 
@@ -196,8 +198,8 @@ class StoredFrozenMapTest {
             new Sorting(all, all, all, new ArrayList<>(List.of("b", "a"))));
         final RecordCodec<Both> codec = RecordCodec.of(Both.class);
         assertEquals(0, constructionsIn(() -> codec.encodeExact(both)));
-        codec.records().forEach(RecordShape::compile);
-        assertTrue(codec.records().stream().allMatch(RecordShape::isCompiled));
+        codec.records().forEach(CodecInsides::compile);
+        assertTrue(codec.records().stream().allMatch(CodecInsides::isCompiled));
         assertEquals(0, constructionsIn(() -> codec.encodeExact(both)));
         assertEquals(both, codec.decode(codec.encodeExact(both)));
     }

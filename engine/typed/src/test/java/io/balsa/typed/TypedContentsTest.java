@@ -35,6 +35,7 @@ import com.fasterxml.jackson.annotation.JsonProperty;
 import com.fasterxml.jackson.annotation.JsonValue;
 import io.balsa.raft.shared.StateContents;
 import io.balsa.raft.shared.StateContents.Digest;
+import io.balsa.typed.internal.codec.Cbor;
 import org.junit.jupiter.api.Test;
 import org.pcollections.TreePMap;
 

@@ -30,6 +30,7 @@ import com.fasterxml.jackson.core.JsonParser;
 import com.fasterxml.jackson.databind.DeserializationContext;
 import com.fasterxml.jackson.databind.JsonDeserializer;
 import com.fasterxml.jackson.databind.annotation.JsonDeserialize;
+import io.balsa.typed.internal.codec.Cbor;
 import org.junit.jupiter.api.Test;
 
 /** Keeps programs running that lost nothing in the former form, below level 4 and at it. */

@@ -1,0 +1,26 @@
+package io.balsa.typed.internal.codec;
+
+import com.fasterxml.jackson.databind.JavaType;
+
+/** Holds the entries of an {@link EncodedMap} in their stored bytes, so that a shape need not walk them. */
+public interface EncodedEntries {
+    /** Returns whether the entries never change. */
+    boolean isFrozen();
+
+    /** Returns whether the entries have the bytes that a map of these declared types stores. */
+    boolean hasTypes(JavaType keyType, JavaType valueType);
+
+    int size();
+
+    /** Estimates the bytes of all keys and values. The layout of the entries has no influence. */
+    long estimateBytes();
+
+    /** Returns the digest that {@link MapShape} gives any map with these entries. */
+    long digest();
+
+    /**
+     * Writes the entries' bytes as a map. If they might nest too deep there, it writes nothing and returns false; only
+     * encoding them anew tells whether they do.
+     */
+    boolean tryCopyTo(CborOutput out);
+}

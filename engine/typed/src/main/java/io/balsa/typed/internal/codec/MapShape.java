@@ -1,0 +1,124 @@
+package io.balsa.typed.internal.codec;
+
+import java.util.Collections;
+import java.util.Map;
+import java.util.NavigableMap;
+import java.util.SequencedMap;
+import java.util.SortedMap;
+import java.util.function.Supplier;
+import java.util.random.RandomGenerator;
+
+import com.fasterxml.jackson.databind.JavaType;
+import io.balsa.typed.FrozenMap;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Stores a map in iteration order. A key is written as any other value is. Writing throws for a null key, and for a
+ * custom comparator where the declared type is sorted.
+ *
+ * @param place names the component in error messages, as in {@code Bank.accounts}
+ * @param factory makes the empty map that reading fills
+ */
+public record MapShape(String place, JavaType type, Shape keys, Shape values,
+                       Supplier<Map<Object, @Nullable Object>> factory)
+    implements Shape {
+    @Override
+    public void writePresent(Object value, CborOutput out) {
+        final EncodedEntries frozen = frozenEntriesOf(value);
+        if (frozen != null && frozen.tryCopyTo(out)) {
+            return;
+        }
+        LiveMaps.refuse(place, value);
+        if (SortedMap.class.isAssignableFrom(type.getRawClass())) {
+            CollectionShape.requireNaturalOrder(place, ((SortedMap<?, ?>) value).comparator());
+        }
+        out.begin(Cbor.OPEN_MAP);
+        for (final Map.Entry<?, ?> entry : ((Map<?, ?>) value).entrySet()) {
+            keys.writePresent(keyOf(entry), out);
+            values.write(entry.getValue(), out);
+        }
+        out.end();
+    }
+
+    @Override
+    public Object readPresent(CborInput in) {
+        in.begin(Cbor.OPEN_MAP);
+        final Map<Object, @Nullable Object> all = factory.get();
+        while (in.hasNext()) {
+            all.put(keys.readPresent(in), values.read(in));
+        }
+        return in.guarded(all, type.getRawClass(), this);
+    }
+
+    @Override
+    public long digestPresent(Object value, DigestWalk walk) {
+        final EncodedEntries frozen = frozenEntriesOf(value);
+        if (frozen != null) {
+            walk.countEntries(frozen);
+            return walk.count(frozen.digest());
+        }
+        walk.enter(place, value);
+        long sum = 0;
+        for (final Map.Entry<?, ?> entry : ((Map<?, ?>) value).entrySet()) {
+            sum += ValueDigest.pair(keys.digestPresent(keyOf(entry), walk), values.digest(entry.getValue(), walk));
+        }
+        walk.leave();
+        return walk.count(ValueDigest.unordered(sum));
+    }
+
+    private Object keyOf(Map.Entry<?, ?> entry) {
+        final Object key = entry.getKey();
+        if (key == null) {
+            throw new IllegalArgumentException(place + " has a null key; remove it, and refuse it where it enters");
+        }
+        return key;
+    }
+
+    /** Returns the entries of a {@link FrozenMap} of this shape's types, and null for any other map. */
+    private @Nullable EncodedEntries frozenEntriesOf(Object value) {
+        return value instanceof FrozenMap && value instanceof EncodedMap<?, ?> map
+            && map.entries.hasTypes(type.getKeyType(), type.getContentType()) ? map.entries : null;
+    }
+
+    /** A frozen map stays itself here and in {@link #view}, so that the check of a constructor does not walk it. */
+    @Override
+    public Object copy(Object value) {
+        if (value instanceof FrozenMap) {
+            return value;
+        }
+        final Map<Object, @Nullable Object> all = factory.get();
+        all.putAll((Map<?, ?>) value);
+        return all;
+    }
+
+    @Override
+    public Object view(Object value) {
+        final Class<?> declared = type.getRawClass();
+        return !declared.isInterface() || value instanceof FrozenMap ? copy(value) : switch (value) {
+            case NavigableMap<?, ?> map when declared != Map.class -> Collections.unmodifiableNavigableMap(map);
+            case SortedMap<?, ?> map when declared != Map.class -> Collections.unmodifiableSortedMap(map);
+            case SequencedMap<?, ?> map -> Collections.unmodifiableSequencedMap(map);
+            default -> Collections.unmodifiableMap((Map<?, ?>) value);
+        };
+    }
+
+    @Override
+    public void findMarks(Object value, Mark.Search search) {
+        for (final Map.Entry<?, ?> entry : ((Map<?, ?>) value).entrySet()) {
+            search.visit(entry.getKey(), keys);
+            search.visit(entry.getValue(), values);
+        }
+    }
+
+    @Override
+    public Object sample(RandomGenerator random, int room) {
+        final Map<Object, @Nullable Object> all = factory.get();
+        for (int left = room > 0 ? random.nextInt(4) : 0; left > 0; left--) {
+            final Object key = keys.sample(random, room - 1);
+            if (key != null) {
+                all.put(key, values.sampleOrNull(random, room - 1));
+            }
+        }
+        return all;
+    }
+}

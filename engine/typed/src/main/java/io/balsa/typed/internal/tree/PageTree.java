@@ -1,0 +1,300 @@
+package io.balsa.typed.internal.tree;
+
+import java.util.concurrent.atomic.AtomicLong;
+
+import com.fasterxml.jackson.databind.JavaType;
+import io.balsa.typed.FrozenMap;
+import io.balsa.typed.StateMap;
+import io.balsa.typed.internal.codec.Cbor;
+import io.balsa.typed.internal.codec.CborOutput;
+import io.balsa.typed.internal.codec.EncodedEntries;
+import io.balsa.typed.internal.codec.ValueDigest;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Keeps the encoded entries of a {@link StateMap} or a {@link FrozenMap} in a B+tree, whose pages are {@link Branch}es
+ * and {@link Leaf} arrays. An entry's <i>rank</i> is the number of entries before it.
+ *
+ * <p>Each page has the <i>epoch</i> in which it was made. A tree changes the pages of its own epoch in place, and
+ * copies any other before its first change. A freeze shares the root and begins a new epoch, so no page of a frozen
+ * tree ever changes. Trees share pages through {@link #replaceBy} too, which is why epochs are unique in the JVM.
+ *
+ * <p>A change does all that can throw, allocation included, before it alters an entry. A read changes only
+ * {@code lastPath} and {@code lastSlot}.
+ */
+public final class PageTree implements EncodedEntries {
+    private static final long FROZEN = 0;
+    private static final int SAMPLED_ENTRIES = 16;
+    private static final AtomicLong EPOCHS = new AtomicLong(FROZEN);
+
+    public final EntryCodec codec;
+    private long epoch;
+    private Object root = Leaf.EMPTY;
+    private int size;
+    private long digestSum;
+    /** Bounds the nesting of the stored map from above. It stays when the deepest entry leaves. */
+    private int depth = 1;
+    private int lastEntryLength;
+    private int writes;
+    /** Counts the writes that moved entries to other ranks. */
+    private int shifts;
+    /**
+     * Where the last search ended, since a put often follows a get of its key. A search only tries that slot first, so
+     * a stray thread that writes these does no harm.
+     */
+    private long lastPath = -1;
+    private int lastSlot;
+
+    /** Creates an empty tree that can be changed. */
+    public PageTree(EntryCodec codec) {
+        this(codec, EPOCHS.incrementAndGet());
+    }
+
+    private PageTree(EntryCodec codec, long epoch) {
+        this.codec = codec;
+        this.epoch = epoch;
+    }
+
+    /** Returns the tree that {@code map} shows. A member of the map would become part of the API. */
+    public static PageTree of(RangeMap<?, ?> map) {
+        return map.tree;
+    }
+
+    /** Returns a tree with the present entries that never changes. */
+    public PageTree freeze() {
+        final PageTree frozen = new PageTree(codec, FROZEN);
+        frozen.replaceBy(this);
+        epoch = EPOCHS.incrementAndGet();
+        return frozen;
+    }
+
+    /** Takes the entries of {@code other}, which must have the same types and must not change its pages again. */
+    public void replaceBy(PageTree other) {
+        replaceBy(other.root, other.size, other.digestSum, other.depth);
+    }
+
+    void replaceBy(Object newRoot, int newSize, long newDigestSum, int newDepth) {
+        root = newRoot;
+        size = newSize;
+        digestSum = newDigestSum;
+        depth = newDepth;
+        writes++;
+        shifts++;
+    }
+
+    public void clear() {
+        replaceBy(Leaf.EMPTY, 0, 0, 1);
+    }
+
+    @Override
+    public boolean isFrozen() {
+        return epoch == FROZEN;
+    }
+
+    @Override
+    public boolean hasTypes(JavaType keyType, JavaType valueType) {
+        return codec.keys().type().equals(keyType) && codec.values().type().equals(valueType);
+    }
+
+    void requireWritable() {
+        if (isFrozen()) {
+            throw new UnsupportedOperationException(
+                "a FrozenMap never changes; pass it to the restore of a StateMap, and change that");
+        }
+    }
+
+    long epoch() {
+        return epoch;
+    }
+
+    Object root() {
+        return root;
+    }
+
+    @Override
+    public int size() {
+        return size;
+    }
+
+    int writes() {
+        return writes;
+    }
+
+    int shifts() {
+        return shifts;
+    }
+
+    @Override
+    public long digest() {
+        return ValueDigest.unordered(digestSum);
+    }
+
+    /** Takes the estimate from a few entries, which it picks by rank. */
+    @Override
+    public long estimateBytes() {
+        final int samples = Math.min(size, SAMPLED_ENTRIES);
+        long bytes = 0;
+        for (int sample = 0; sample < samples; sample++) {
+            final Position at = at((int) ((long) size * sample / samples));
+            bytes += Leaf.valueEnd(at.leaf(), at.slot()) - Leaf.start(at.leaf(), at.slot());
+        }
+        return samples == 0 ? 0 : bytes / samples * size;
+    }
+
+    /** Searches for a key that {@link EntryCodec#requireKey} has passed. */
+    Position find(Object key) {
+        Object page = root;
+        long path = 0;
+        for (int shift = 0; page instanceof Branch branch; shift += Branch.INDEX_BITS) {
+            final int index = branch.indexOf(key);
+            path |= (long) index << shift;
+            page = branch.children[index];
+        }
+        final byte[] leaf = (byte[]) page;
+        final int found = codec.order().search(leaf, key, codec.keys().shape(), path == lastPath ? lastSlot : -1);
+        final int slot = found < 0 ? ~found : found;
+        if (!isFrozen()) { // its readers would contend for the cache line
+            lastPath = path;
+            lastSlot = slot;
+        }
+        return new Position(leaf, slot, found >= 0, path, writes);
+    }
+
+    /** Returns the position of the entry with this rank, which must exist. */
+    Position at(int rank) {
+        Object page = root;
+        long path = 0;
+        int rest = rank;
+        for (int shift = 0; page instanceof Branch branch; shift += Branch.INDEX_BITS) {
+            int index = 0;
+            while (rest >= branch.sizes[index]) {
+                rest -= branch.sizes[index++];
+            }
+            path |= (long) index << shift;
+            page = branch.children[index];
+        }
+        return new Position((byte[]) page, rest, true, path, writes);
+    }
+
+    /** Returns the number of keys before {@code key}, and with {@code countsEqual} also of that key. */
+    int countBefore(Object key, boolean countsEqual) {
+        final Position at = find(key);
+        int count = at.slot() + (countsEqual && at.isFound() ? 1 : 0);
+        Object page = root;
+        for (long path = at.path(); page instanceof Branch branch; path = Position.below(path)) {
+            for (int index = 0; index < Position.index(path); index++) {
+                count += branch.sizes[index];
+            }
+            page = branch.children[Position.index(path)];
+        }
+        return count;
+    }
+
+    /** Adds or replaces the entry of {@code key}, which was searched for, and returns the value as it is handed out. */
+    Object put(Position at, Object key, Object value) {
+        Object keptKey = key;
+        if (codec.order() == KeyOrder.DECODED && at.isFound()) {
+            keptKey = codec.key(at.leaf(), at.slot());
+        } else if (codec.order() == KeyOrder.DECODED) {
+            // Which keys meet depends on the pages, which differ between members. So a key that cannot be compared
+            // must fail here, on all of them.
+            KeyOrder.compare(key, key);
+        }
+        final EntryCodec.Encoded entry = codec.encode(keptKey, value, lastEntryLength);
+        change(at, entry.slice());
+        digestSum += entry.digest();
+        depth = Math.max(depth, entry.depth());
+        lastEntryLength = entry.slice().length();
+        return entry.value();
+    }
+
+    void remove(Position at) {
+        change(at, null);
+    }
+
+    private void change(Position at, @Nullable Slice entry) {
+        final byte[] leaf = at.leaf();
+        final int growth = (entry == null ? 0 : 1) - (at.isFound() ? 1 : 0);
+        final int newSize = Math.addExact(size, growth);
+        final long oldDigest = at.isFound() ? Leaf.digest(leaf, at.slot()) : 0;
+        final int sizeBefore = Leaf.size(leaf);
+        final long sizeAfter = (long) sizeBefore + (entry == null ? 0 : Leaf.sizeOfEntry(entry.length()))
+            - (at.isFound() ? Leaf.sizeOfEntry(Leaf.end(leaf, at.slot()) - Leaf.start(leaf, at.slot())) : 0);
+
+        final boolean splits = sizeAfter > Leaf.MAX_SIZE && Leaf.count(leaf) + growth > 1;
+        final boolean joins = sizeAfter < Leaf.MIN_SIZE && sizeAfter < sizeBefore && root != leaf;
+        if (splits || joins) {
+            root = new Rebalancing(codec, epoch, at, entry).applyTo(root);
+        } else if (root instanceof Branch top) {
+            changeWithinLeaf(top, at, entry, growth);
+        } else {
+            root = Leaf.splice(leaf, at.slot(), at.isFound() ? 1 : 0, entry, epoch);
+        }
+        size = newSize;
+        digestSum -= oldDigest;
+        writes++;
+        shifts += Math.abs(growth);
+    }
+
+    private void changeWithinLeaf(Branch top, Position at, @Nullable Slice entry, int growth) {
+        final Object nextKey = entry == null && at.slot() == 0 && at.path() != 0 ? codec.key(at.leaf(), 1) : null;
+
+        // An unchanged reference is not stored again, since each store into an old object is work for the collector.
+        Branch parent = top.writable(epoch);
+        if (parent != top) {
+            root = parent;
+        }
+        long rest = at.path();
+        for (; parent.children[Position.index(rest)] instanceof Branch child; rest = Position.below(rest)) {
+            final Branch writable = child.writable(epoch);
+            if (writable != child) {
+                parent.children[Position.index(rest)] = writable;
+            }
+            parent = writable;
+        }
+        final byte[] changed = Leaf.splice(at.leaf(), at.slot(), at.isFound() ? 1 : 0, entry, epoch);
+        if (changed != at.leaf()) {
+            parent.children[Position.index(rest)] = changed;
+        }
+        if (growth != 0) {
+            recount(at.path(), growth, nextKey);
+        }
+    }
+
+    /** Corrects the branches on {@code path}. {@code newFirstKey} is null unless the leaf has lost its first key. */
+    private void recount(long path, int growth, @Nullable Object newFirstKey) {
+        Object page = root;
+        for (long rest = path; page instanceof Branch branch; rest = Position.below(rest)) {
+            final int index = Position.index(rest);
+            branch.sizes[index] += growth;
+            if (newFirstKey != null && index > 0 && Position.below(rest) == 0) {
+                branch.setFirstKey(index, newFirstKey);
+            }
+            page = branch.children[index];
+        }
+    }
+
+    @Override
+    public boolean tryCopyTo(CborOutput out) {
+        if (!out.tryReach(depth)) {
+            return false;
+        }
+        out.begin(Cbor.OPEN_MAP);
+        copy(root, out);
+        out.end();
+        return true;
+    }
+
+    private static void copy(Object page, CborOutput out) {
+        if (page instanceof Branch branch) {
+            for (final Object child : branch.children) {
+                copy(child, out);
+            }
+            return;
+        }
+        final byte[] leaf = (byte[]) page;
+        for (int slot = 0; slot < Leaf.count(leaf); slot++) {
+            out.putAll(leaf, Leaf.start(leaf, slot), Leaf.valueEnd(leaf, slot));
+        }
+    }
+}
