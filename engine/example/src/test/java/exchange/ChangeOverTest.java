@@ -26,7 +26,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Changes members between a persistent map, {@link LargeTally} and a {@code StateMap}, on their directories. */
+/** Changes members between a persistent map, a plain one and a {@code StateMap}, on their directories. */
 @Tag("system")
 @Timeout(300)
 class ChangeOverTest {
@@ -56,7 +56,7 @@ class ChangeOverTest {
     void aTallyWithoutAHashChangesOverAndBack(@TempDir Path dir) {
         for (int run = 0; run < 3; run++) {
             try (TypedNode<Add, Long> node =
-                run == 1 ? start(BalsaNode.development(dir), new LargeTally())
+                run == 1 ? start(BalsaNode.development(dir), new MapTally())
                     : start(BalsaNode.development(dir), new PersistentTally())) {
                 addSome(node);
                 node.raft().takeSnapshot().join();
@@ -68,7 +68,7 @@ class ChangeOverTest {
 
     @Test
     void aStateMapNeedsARaiseWhereThereWasAHash(@TempDir Path dir) {
-        try (TypedNode<Add, Long> node = start(BalsaNode.development(dir), new LargeTally())) {
+        try (TypedNode<Add, Long> node = start(BalsaNode.development(dir), new MapTally())) {
             addSome(node);
             node.raft().takeSnapshot().join();
         }
@@ -82,8 +82,8 @@ class ChangeOverTest {
     }
 
     @Test
-    void aGroupChangesFromAPersistentMapToOwnPartsWithTheSameHash(@TempDir Path dir) {
-        changeOverAndBack(dir, HashedTally::new, LargeTally::new, true);
+    void aGroupChangesFromAPersistentMapToAPlainMapWithTheSameHash(@TempDir Path dir) {
+        changeOverAndBack(dir, HashedTally::new, MapTally::new, true);
     }
 
     @Test
@@ -92,8 +92,8 @@ class ChangeOverTest {
     }
 
     @Test
-    void aGroupChangesFromOwnPartsWithAHashToAStateMap(@TempDir Path dir) {
-        changeOverAndBack(dir, LargeTally::new, RaisedTally::new, false);
+    void aGroupChangesFromAPlainMapWithAHashToAStateMap(@TempDir Path dir) {
+        changeOverAndBack(dir, MapTally::new, RaisedTally::new, false);
     }
 
     /** Restarts a running group twice, member by member. Each kind sends a snapshot to the other. */
