@@ -43,8 +43,8 @@ final class LevelTwoRecorder {
         final int level = Integer.parseInt(arguments[2]);
         try (LevelTwoGroup group = new LevelTwoGroup(4)) {
             group.start(dir, true);
-            group.admin().change(Change.upgrade());
-            group.admin().change(Change.remove(3));
+            group.admin().apply(Change.upgrade());
+            group.admin().apply(Change.remove(3));
             group.nodes.removeLast().close();
             group.members.remove(3);
 

@@ -160,7 +160,8 @@ final class StoreRecorder {
         }
         final KvNode.Options options = KvNode.Options.of(node, members, port + node, dir.resolve("" + node));
         nodes[node] = KvNode.start(options.withBootstrap(bootstrap).withDurability(durability)
-            .withDisk(new KvNode.DiskUse(0, 0, SEGMENT, options.disk().stallTimeout())));
+            .withDisk(new KvNode.DiskUse(0, 0, SEGMENT, options.disk().stallTimeout(), options.disk().logWriter(),
+                options.disk().forcePause(), options.disk().batchInterval())));
     }
 
     private int leader() {

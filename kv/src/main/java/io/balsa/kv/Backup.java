@@ -25,9 +25,9 @@ import io.balsa.kv.store.KvStateMachine;
 import io.balsa.kv.store.MalformedStateException;
 import io.balsa.kv.store.Sessions;
 import io.balsa.mmap.shared.tools.SnapshotCopy;
-import io.balsa.node.BackupFile;
 import io.balsa.node.Rescue;
 import io.balsa.node.Restore;
+import io.balsa.node.shared.NewBackup;
 import io.balsa.raft.shared.FileFailures;
 import io.balsa.raft.spi.LogCorruptException;
 import io.balsa.raft.spi.RaftException;
@@ -80,21 +80,15 @@ public final class Backup {
      * @throws RaftException           when the node or this computer cannot do it, or the node is of another cluster
      */
     public static Contents save(Path file, List<String> cluster, String node, Duration timeout) {
-        return save(file, cluster, node, timeout, Credentials.NONE);
+        return save(file, cluster, node, timeout, Credentials.NONE, Progress.NONE);
     }
 
-    /** Has a node take a snapshot and fetches it, with TLS or authentication. */
-    public static Contents save(Path file, List<String> cluster, String node, Duration timeout,
-                                Credentials credentials) {
-        return save(file, cluster, node, timeout, credentials, Progress.NONE);
-    }
-
-    /** Has a node take a snapshot, fetches it, and reports how far it is. */
+    /** Has a node take a snapshot, fetches it with TLS or authentication, and reports how far it is. */
     public static Contents save(Path file, List<String> cluster, String node, Duration timeout,
                                 Credentials credentials, Progress progress) {
         final List<HostPort> nodes = cluster.stream().map(HostPort::parse).toList();
         final Connector connector = credentials.connector();
-        return BackupFile.create(file, unfinished -> fetch(unfinished, nodes, node, timeout, connector, progress))
+        return NewBackup.create(file, unfinished -> fetch(unfinished, nodes, node, timeout, connector, progress))
             .in(file);
     }
 
@@ -215,8 +209,8 @@ public final class Backup {
 
     /**
      * Makes the directories of members of a new cluster, durably, each a voter that holds the backup's state: all of
-     * them, or the first ones, where the others are made elsewhere by {@link #restoreMore}. The cluster has an id that
-     * no other has.
+     * them, or the first ones, where the others are made elsewhere with their {@code founding}. The cluster has an id
+     * that no other has.
      *
      * @param directories by member; they must not exist or be empty. All are made or none, unless this process is
      *                    killed while it gives them their names
@@ -234,20 +228,15 @@ public final class Backup {
     }
 
     /**
-     * Makes further members of a cluster that {@link #restore} began, before any of it has started. <b>A member of a
-     * cluster that has started must never be restored</b>: it would vote as one that has promised nothing yet, and the
-     * cluster could lose what it acknowledged. Such a member is rebuilt, see {@link KvNode.Options#rebuild()}.
+     * Restores the first members of a cluster or further ones, and reports how far it is. <b>A member of a cluster that
+     * has started must never be restored</b>: it would vote as one that has promised nothing yet, and the cluster could
+     * lose what it acknowledged. Such a member is rebuilt, see {@link KvNode.Options#rebuild()}.
      *
-     * @param founding {@link RestoredCluster#founding()} of the first ones. Those made with another, from another
-     *                 backup or with other members or name are of another cluster, and take no notice of each other
-     * @see #restore
+     * @param founding empty for the first members, and their {@link RestoredCluster#founding()} for further ones. Those
+     *                 made with another, from another backup or with other members or name are of another cluster, and
+     *                 take no notice of each other
+     * @see #restore(Path, Map, SortedMap, String)
      */
-    public static RestoredCluster restoreMore(Path file, Map<Integer, Path> directories,
-                                              SortedMap<Integer, String> members, String clusterName, long founding) {
-        return restore(file, directories, members, clusterName, OptionalLong.of(founding), Progress.NONE);
-    }
-
-    /** Restores the first members, or with a {@code founding} as {@link #restoreMore}, and reports how far it is. */
     public static RestoredCluster restore(Path file, Map<Integer, Path> directories, SortedMap<Integer, String> members,
                                           String clusterName, OptionalLong founding, Progress progress) {
         final Contents backup = verify(file, progress);

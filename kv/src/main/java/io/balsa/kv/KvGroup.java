@@ -58,22 +58,12 @@ public final class KvGroup {
 
     /** Returns the members as the leader knows them. */
     public GroupMembers list() {
-        return Json.read(members(), GroupMembers.class);
-    }
-
-    /** Changes the members, and waits until that is complete. */
-    public GroupMembers apply(Change change) {
-        return Json.read(change(change), GroupMembers.class);
+        return ask(GroupWords.list(), false);
     }
 
     /** Transfers leadership to this member, or else to the best successor. */
     public GroupMembers handOver(OptionalInt to) {
-        return Json.read(moveLeader(to), GroupMembers.class);
-    }
-
-    /** Returns the members as the leader knows them, as JSON. */
-    public String members() {
-        return ask(GroupWords.list(), false);
+        return ask(GroupWords.moveLeader(to), true);
     }
 
     /** Returns the users of this cluster, for an admin. */
@@ -81,8 +71,8 @@ public final class KvGroup {
         return new KvUsers(calls);
     }
 
-    /** Changes the members as {@link #apply} does, and answers in JSON. */
-    public String change(Change change) {
+    /** Changes the members, and waits until that is complete. */
+    public GroupMembers apply(Change change) {
         try {
             return ask(GroupWords.of(change), true);
         } catch (KvException.Unknown e) {
@@ -108,14 +98,10 @@ public final class KvGroup {
         }
     }
 
-    /** Transfers leadership as {@link #handOver} does, and answers in JSON. */
-    public String moveLeader(OptionalInt to) {
-        return ask(GroupWords.moveLeader(to), true);
-    }
-
-    private String ask(List<byte[]> words, boolean changes) {
+    private GroupMembers ask(List<byte[]> words, boolean changes) {
         try {
-            return new String(calls.ask(words, changes, KvReply.Bulk.class).value(), UTF_8);
+            final byte[] json = calls.ask(words, changes, KvReply.Bulk.class).value();
+            return Json.read(new String(json, UTF_8), GroupMembers.class);
         } catch (CallException e) {
             throw KvException.of(e);
         }

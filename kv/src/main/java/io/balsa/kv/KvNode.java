@@ -120,54 +120,6 @@ public final class KvNode implements AutoCloseable {
                     + "nor rebuilds nor recovers it: not both");
         }
 
-        /** Describes a node with {@code handOverWhenStalled} and {@code crashHints} on. */
-        public Options(int id, SortedMap<Integer, String> members, Optional<String> raftBind, String respHost,
-                       int respPort, Optional<String> respAdvertised, Path dir, boolean bootstrap, String clusterName,
-                       Duration electionTimeout, Duration heartbeatInterval, Duration requestDeadline,
-                       int maxConnections, Optional<Path> aeronDirectory, DiskUse disk, boolean rebuild,
-                       OptionalLong clusterId, Optional<Durability> durability, boolean unsafeRecovery, boolean joining,
-                       Optional<ClusterKey> clusterKey, Optional<NodeTls> tls, Optional<HttpSettings> http, int mtu,
-                       boolean udpOffload) {
-            this(id, members, raftBind, respHost, respPort, respAdvertised, dir, bootstrap, clusterName,
-                electionTimeout, heartbeatInterval, requestDeadline, maxConnections, aeronDirectory, disk, rebuild,
-                clusterId, durability, unsafeRecovery, joining, clusterKey, tls, http, mtu, udpOffload, true, true);
-        }
-
-        /** Describes a node that uses UDP offload where it can. */
-        public Options(int id, SortedMap<Integer, String> members, Optional<String> raftBind, String respHost,
-                       int respPort, Optional<String> respAdvertised, Path dir, boolean bootstrap, String clusterName,
-                       Duration electionTimeout, Duration heartbeatInterval, Duration requestDeadline,
-                       int maxConnections, Optional<Path> aeronDirectory, DiskUse disk, boolean rebuild,
-                       OptionalLong clusterId, Optional<Durability> durability, boolean unsafeRecovery, boolean joining,
-                       Optional<ClusterKey> clusterKey, Optional<NodeTls> tls, Optional<HttpSettings> http, int mtu) {
-            this(id, members, raftBind, respHost, respPort, respAdvertised, dir, bootstrap, clusterName,
-                electionTimeout, heartbeatInterval, requestDeadline, maxConnections, aeronDirectory, disk, rebuild,
-                clusterId, durability, unsafeRecovery, joining, clusterKey, tls, http, mtu, true);
-        }
-
-        /** Describes a node with the default MTU. */
-        public Options(int id, SortedMap<Integer, String> members, Optional<String> raftBind, String respHost,
-                       int respPort, Optional<String> respAdvertised, Path dir, boolean bootstrap, String clusterName,
-                       Duration electionTimeout, Duration heartbeatInterval, Duration requestDeadline,
-                       int maxConnections, Optional<Path> aeronDirectory, DiskUse disk, boolean rebuild,
-                       OptionalLong clusterId, Optional<Durability> durability, boolean unsafeRecovery, boolean joining,
-                       Optional<ClusterKey> clusterKey, Optional<NodeTls> tls, Optional<HttpSettings> http) {
-            this(id, members, raftBind, respHost, respPort, respAdvertised, dir, bootstrap, clusterName,
-                electionTimeout, heartbeatInterval, requestDeadline, maxConnections, aeronDirectory, disk, rebuild,
-                clusterId, durability, unsafeRecovery, joining, clusterKey, tls, http, AeronConfig.DEFAULT_MTU);
-        }
-
-        /** Describes a node that has no cluster key and does not join a cluster which runs. */
-        public Options(int id, SortedMap<Integer, String> members, Optional<String> raftBind, String respHost,
-                       int respPort, Optional<String> respAdvertised, Path dir, boolean bootstrap, String clusterName,
-                       Duration electionTimeout, Duration heartbeatInterval, Duration requestDeadline,
-                       int maxConnections, Optional<Path> aeronDirectory, DiskUse disk, boolean rebuild,
-                       OptionalLong clusterId, Optional<Durability> durability, boolean unsafeRecovery) {
-            this(id, members, raftBind, respHost, respPort, respAdvertised, dir, bootstrap, clusterName,
-                electionTimeout, heartbeatInterval, requestDeadline, maxConnections, aeronDirectory, disk, rebuild,
-                clusterId, durability, unsafeRecovery, false, Optional.empty(), Optional.empty(), Optional.empty());
-        }
-
         /**
          * Returns a builder that holds the defaults. Clients are listened to on loopback only, since there is no
          * password.
@@ -191,22 +143,9 @@ public final class KvNode implements AutoCloseable {
             return toBuilder().bootstrap(bootstrap).build();
         }
 
-        /**
-         * Returns these options for a node that listens elsewhere than it is reached; an empty value keeps the default.
-         */
-        public Options withAddresses(Optional<String> raftBind, String respHost, Optional<String> respAdvertised) {
-            return toBuilder().raftBind(raftBind).respHost(respHost).respAdvertised(respAdvertised).build();
-        }
-
         /** Returns these options with another name of the group. */
         public Options withClusterName(String clusterName) {
             return toBuilder().clusterName(clusterName).build();
-        }
-
-        /** Returns these options with other timeouts. */
-        public Options withTimeouts(Duration electionTimeout, Duration heartbeatInterval, Duration requestDeadline) {
-            return toBuilder().electionTimeout(electionTimeout).heartbeatInterval(heartbeatInterval)
-                .requestDeadline(requestDeadline).build();
         }
 
         /** Returns these options with another limit on clients. */
@@ -275,26 +214,10 @@ public final class KvNode implements AutoCloseable {
                 "logSegment: at least " + SMALLEST_SEGMENT + " bytes, not " + logSegment);
         }
 
-        /** Without an interval between batches. */
-        public DiskUse(long snapshotEvery, long keepLog, int logSegment, Duration stallTimeout,
-                       MmapConfig.Writer logWriter, Duration forcePause) {
-            this(snapshotEvery, keepLog, logSegment, stallTimeout, logWriter, forcePause, Duration.ZERO);
-        }
-
-        /** With the default pause. */
-        public DiskUse(long snapshotEvery, long keepLog, int logSegment, Duration stallTimeout,
-                       MmapConfig.Writer logWriter) {
-            this(snapshotEvery, keepLog, logSegment, stallTimeout, logWriter, MmapConfig.defaults().forcePause());
-        }
-
-        /** With the default writer. */
-        public DiskUse(long snapshotEvery, long keepLog, int logSegment, Duration stallTimeout) {
-            this(snapshotEvery, keepLog, logSegment, stallTimeout, MmapConfig.defaults().writer());
-        }
-
         static DiskUse of(RaftConfig raft) {
-            return new DiskUse(raft.snapshotEveryBytes(), raft.keepLogBytes(), MmapConfig.defaults().segmentBytes(),
-                raft.diskStallTimeout());
+            final MmapConfig log = MmapConfig.defaults();
+            return new DiskUse(raft.snapshotEveryBytes(), raft.keepLogBytes(), log.segmentBytes(),
+                raft.diskStallTimeout(), log.writer(), log.forcePause(), Duration.ZERO);
         }
     }
 

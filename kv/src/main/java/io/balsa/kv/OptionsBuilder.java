@@ -115,11 +115,7 @@ public final class OptionsBuilder {
 
     /** Sets where the node listens for its peers, if that differs from its address among the members. */
     public OptionsBuilder raftBind(String raftBind) {
-        return raftBind(Optional.of(raftBind));
-    }
-
-    OptionsBuilder raftBind(Optional<String> raftBind) {
-        this.raftBind = raftBind;
+        this.raftBind = Optional.of(raftBind);
         return this;
     }
 
@@ -137,11 +133,7 @@ public final class OptionsBuilder {
 
     /** Sets where clients are told to find this node. */
     public OptionsBuilder respAdvertised(String respAdvertised) {
-        return respAdvertised(Optional.of(respAdvertised));
-    }
-
-    OptionsBuilder respAdvertised(Optional<String> respAdvertised) {
-        this.respAdvertised = respAdvertised;
+        this.respAdvertised = Optional.of(respAdvertised);
         return this;
     }
 

@@ -239,8 +239,10 @@ class BackupTest {
         final SortedMap<Integer, String> members = new TreeMap<>(Map.of(0, "127.0.0.1:1", 1, "127.0.0.1:3"));
         final RestoredCluster first = Backup.restore(file, Map.of(0, dir.resolve("0")), members, "new");
         final long founding = first.founding();
-        final RestoredCluster same = Backup.restoreMore(file, Map.of(1, dir.resolve("1")), members, "new", founding);
-        final RestoredCluster other = Backup.restoreMore(newer, Map.of(1, dir.resolve("2")), members, "new", founding);
+        final RestoredCluster same = Backup.restore(file, Map.of(1, dir.resolve("1")), members, "new",
+            OptionalLong.of(founding), Progress.NONE);
+        final RestoredCluster other = Backup.restore(newer, Map.of(1, dir.resolve("2")), members, "new",
+            OptionalLong.of(founding), Progress.NONE);
         assertEquals(first, same);
         assertNotEquals(first.clusterId(), other.clusterId());
     }

@@ -198,9 +198,10 @@ class KvNodeTest {
         final KvNode.DiskUse use = sound.disk();
         final List<KvNode.Options> wrong = List.of(
             sound.withDisk(new KvNode.DiskUse(use.snapshotEvery(), use.keepLog(), use.logSegment(),
-                Duration.ofMillis(1))),
-            sound.withDisk(new KvNode.DiskUse(use.snapshotEvery(), use.keepLog(), 20 << 20, use.stallTimeout())),
-            sound.withAddresses(Optional.of("127.0.0.1:65535"), "127.0.0.1", Optional.empty()));
+                Duration.ofMillis(1), use.logWriter(), use.forcePause(), use.batchInterval())),
+            sound.withDisk(new KvNode.DiskUse(use.snapshotEvery(), use.keepLog(), 20 << 20, use.stallTimeout(),
+                use.logWriter(), use.forcePause(), use.batchInterval())),
+            sound.toBuilder().raftBind("127.0.0.1:65535").build());
         for (final KvNode.Options options : wrong) {
             assertThrows(IllegalArgumentException.class, () -> KvNode.start(options));
             assertFalse(Files.exists(sound.dir()), "not even formatted");
@@ -222,9 +223,9 @@ class KvNodeTest {
         final KvNode.Options options = KvNode.Options.of(0, members, 7400, dir);
         assertEquals("127.0.0.1:7400", NodeParts.advertised(options, "10.1.2.3:9000", 7400).toString());
         assertEquals("10.1.2.3:7400", NodeParts.advertised(
-            options.withAddresses(Optional.empty(), "0.0.0.0", Optional.empty()), "10.1.2.3:9000", 7400).toString());
+            options.toBuilder().respHost("0.0.0.0").build(), "10.1.2.3:9000", 7400).toString());
         assertEquals("kv.example:1", NodeParts.advertised(
-            options.withAddresses(Optional.empty(), "0.0.0.0", Optional.of("kv.example:1")), "10.1.2.3:9000", 7400)
+            options.toBuilder().respHost("0.0.0.0").respAdvertised("kv.example:1").build(), "10.1.2.3:9000", 7400)
             .toString());
     }
 

@@ -24,12 +24,16 @@ import io.balsa.harness.Poll;
 import io.balsa.kv.resp.HostPort;
 import io.balsa.kv.resp.KeyProof;
 import io.balsa.kv.server.RespSocket;
+import io.balsa.mmap.MmapConfig;
 import io.balsa.monitor.HttpSettings;
 import io.balsa.raft.testkit.FreePorts;
 
 /** Runs nodes with a cluster key and HTTP ports in this JVM, and lists the names that they offer. */
 final class LevelTwoGroup implements AutoCloseable {
     static final Duration PATIENCE = Poll.PATIENCE;
+    /** Short segments, and snapshots only on request. */
+    static final KvNode.DiskUse SMALL_DISK = new KvNode.DiskUse(0, 0, 16 << 20, PATIENCE,
+        MmapConfig.Writer.MAPPED, MmapConfig.defaults().forcePause(), Duration.ZERO);
     private static final ClusterKey KEY = ClusterKey.parse("Q".repeat(43) + "=");
     private static final int PORTS_EACH = 3;
 
@@ -47,7 +51,7 @@ final class LevelTwoGroup implements AutoCloseable {
     void start(Path dir, boolean bootstrap) {
         for (final int id : members.keySet()) {
             nodes.add(KvNode.start(KvNode.Options.builder(id, members, 0, dir.resolve("" + id)).bootstrap(bootstrap)
-                .disk(new KvNode.DiskUse(0, 0, 16 << 20, PATIENCE)).clusterKey(KEY).requestDeadline(PATIENCE)
+                .disk(SMALL_DISK).clusterKey(KEY).requestDeadline(PATIENCE)
                 .http(HttpSettings.onPort(httpPort(id))).build()));
         }
     }

@@ -15,6 +15,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
+import java.util.Locale;
 import java.util.Map;
 import java.util.OptionalInt;
 import java.util.TreeMap;
@@ -22,11 +23,12 @@ import java.util.concurrent.ExecutionException;
 import java.util.concurrent.FutureTask;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.stream.Collectors;
 
-import com.google.gson.JsonElement;
 import com.google.gson.JsonObject;
 import com.google.gson.JsonParser;
 import io.balsa.mmap.LogDump;
+import io.balsa.node.GroupMembers;
 import io.balsa.raft.Change;
 import io.balsa.raft.core.Role;
 import io.balsa.raft.spi.Levels;
@@ -89,7 +91,7 @@ class LivingClusterTest {
         final KvGroup group = KvGroup.of(respAddresses(), PATIENCE);
         final KvNode.Options asked = options(3, Map.of(3, addresses.get(3)));
         nodes.put(3, KvNode.start(group.joining(asked, OptionalInt.of(2))));
-        assertEquals("0 voter, 1 voter, 3 voter", members(group.change(Change.replace(2, 3, addresses.get(3)))));
+        assertEquals("0 voter, 1 voter, 3 voter", members(group.apply(Change.replace(2, 3, addresses.get(3)))));
 
         nodes.remove(0).close(); // the new one counts: without it there is no majority
         final long before = acknowledged.get();
@@ -112,7 +114,7 @@ class LivingClusterTest {
         final KvGroup group = KvGroup.of(respAddresses(), PATIENCE);
         final KvNode.Options joining = options(3, Map.of(3, addresses.get(3)));
         nodes.put(3, KvNode.start(group.joining(joining, OptionalInt.of(2))));
-        group.change(Change.replace(2, 3, addresses.get(3)));
+        group.apply(Change.replace(2, 3, addresses.get(3)));
         nodes.remove(2).close();
         await("node 0 knows", () -> nodes.get(0).status().members().membership().find(2).isEmpty());
 
@@ -145,10 +147,10 @@ class LivingClusterTest {
     @Test
     void anotherNodeLeadsWhenItIsToldToAndWhenTheLeaderStops() {
         final KvGroup group = KvGroup.of(respAddresses(), PATIENCE);
-        final int first = leader(group.members());
+        final int first = group.list().leader();
         final int second = (first + 1) % 3;
-        assertEquals(second, leader(group.moveLeader(OptionalInt.of(second))));
-        assertEquals(second, leader(group.moveLeader(OptionalInt.of(second))), "said twice");
+        assertEquals(second, group.handOver(OptionalInt.of(second)).leader());
+        assertEquals(second, group.handOver(OptionalInt.of(second)).leader(), "said twice");
 
         final long elections = nodes.get(second).status().term();
         nodes.remove(second).close();
@@ -161,7 +163,7 @@ class LivingClusterTest {
     @Test
     void aRemovedNodeReportsThatItIsNoVoter() {
         final KvGroup group = KvGroup.of(respAddresses(), PATIENCE);
-        assertEquals("0 voter, 1 voter", members(group.change(Change.remove(2))));
+        assertEquals("0 voter, 1 voter", members(group.apply(Change.remove(2))));
         await("node 2 is told", () -> nodes.get(2).status().removed());
         assertFalse(nodes.get(2).status().voter());
         final JsonObject removed = JsonParser.parseString(KvClient.status(nodes.get(2).respAddress(), PATIENCE))
@@ -174,20 +176,20 @@ class LivingClusterTest {
     @Test
     void whatMakesNoSenseIsRefusedInOneLineAndChangesNothing() {
         final KvGroup group = KvGroup.of(respAddresses(), PATIENCE);
-        assertRefused("node 9 is no member", () -> group.change(Change.replace(9, 3, addresses.get(3))));
-        assertRefused("node 9 is no voter that answers", () -> group.moveLeader(OptionalInt.of(9)));
+        assertRefused("node 9 is no member", () -> group.apply(Change.replace(9, 3, addresses.get(3))));
+        assertRefused("node 9 is no voter that answers", () -> group.handOver(OptionalInt.of(9)));
         final KvNode.Options taken = KvNode.Options.of(1, Map.of(1, addresses.get(3)), 0, dir(3));
         assertRefused("node 1 is a member already", () -> group.joining(taken, OptionalInt.empty()));
-        assertEquals("0 voter, 1 voter, 2 voter", members(group.members()));
+        assertEquals("0 voter, 1 voter, 2 voter", members(group.list()));
     }
 
     @Test
     void whoWaitsForANewcomerIsToldWhenAnotherCallerCancels() throws Exception {
         final KvGroup group = KvGroup.of(respAddresses(), PATIENCE);
-        final FutureTask<String> adding = new FutureTask<>(() -> group.change(Change.add(3, addresses.get(3))));
+        final FutureTask<GroupMembers> adding = new FutureTask<>(() -> group.apply(Change.add(3, addresses.get(3))));
         Thread.ofVirtual().start(adding);
-        await("the group waits for node 3", () -> members(group.members()).contains("3 joining"));
-        assertEquals("0 voter, 1 voter, 2 voter", members(group.change(Change.cancel())));
+        await("the group waits for node 3", () -> members(group.list()).contains("3 joining"));
+        assertEquals("0 voter, 1 voter, 2 voter", members(group.apply(Change.cancel())));
         final Throwable told = assertThrows(ExecutionException.class, adding::get).getCause();
         assertTrue(told instanceof KvException.Refused && told.getMessage().contains("cancelled"), told.toString());
     }
@@ -197,13 +199,13 @@ class LivingClusterTest {
     void anAbsentNewcomerIsNamedAndJoinsOnceItIsStarted() {
         final Change add = Change.add(3, addresses.get(3));
         final KvGroup hurried = KvGroup.of(respAddresses(), Duration.ofSeconds(3));
-        final String advice = assertThrows(KvException.Unknown.class, () -> hurried.change(add)).getMessage();
+        final String advice = assertThrows(KvException.Unknown.class, () -> hurried.apply(add)).getMessage();
         assertTrue(advice.contains("node 3 at " + addresses.get(3) + " does not answer; start it with --join"), advice);
 
         final KvGroup group = KvGroup.of(respAddresses(), PATIENCE);
         final KvNode.Options asked = options(3, Map.of(3, addresses.get(3)));
         nodes.put(3, KvNode.start(group.joining(asked, OptionalInt.empty())));
-        assertEquals("0 voter, 1 voter, 2 voter, 3 voter", members(group.change(add)));
+        assertEquals("0 voter, 1 voter, 2 voter, 3 voter", members(group.apply(add)));
     }
 
     private static void assertRefused(String why, Runnable request) {
@@ -223,16 +225,8 @@ class LivingClusterTest {
         return nodes.values().stream().map(KvNode::respAddress).toList();
     }
 
-    private static int leader(String group) {
-        return JsonParser.parseString(group).getAsJsonObject().get("leader").getAsInt();
-    }
-
-    private static String members(String group) {
-        final List<String> members = new ArrayList<>();
-        for (final JsonElement element : JsonParser.parseString(group).getAsJsonObject().getAsJsonArray("members")) {
-            final JsonObject member = element.getAsJsonObject();
-            members.add(member.get("id") + " " + member.get("role").getAsString());
-        }
-        return String.join(", ", members);
+    private static String members(GroupMembers group) {
+        return group.members().stream().map(member -> member.id() + " " + member.role().name().toLowerCase(Locale.ROOT))
+            .collect(Collectors.joining(", "));
     }
 }

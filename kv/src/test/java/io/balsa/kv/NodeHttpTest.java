@@ -51,7 +51,7 @@ class NodeHttpTest {
         try (KvNode node = KvNode.start(options().tls(tls).clusterKey(key).requestDeadline(PATIENCE).build())) {
             final KvGroup group = KvGroup.of(List.of(node.respAddress()), PATIENCE,
                 Credentials.ofNode(Optional.of(tls), Optional.of(key)));
-            group.change(Change.upgrade());
+            group.apply(Change.upgrade());
             assertEquals(200, status(client, "/metrics", ""));
             assertEquals(403, status(probe, "/metrics", ""));
 
@@ -88,13 +88,13 @@ class NodeHttpTest {
         try (KvNode first = KvNode.start(options().clusterKey(key).requestDeadline(PATIENCE).build())) {
             final KvGroup group = KvGroup.of(List.of(first.respAddress()), PATIENCE,
                 Credentials.ofNode(Optional.empty(), Optional.of(key)));
-            group.change(Change.upgrade());
+            group.apply(Change.upgrade());
             group.users().set("default", "off");
             final KvNode.Options other = KvNode.Options
                 .builder(1, Map.of(1, "127.0.0.1:" + FreePorts.neighbours(2)), 0, dir.resolve("other")).clusterKey(key)
                 .build();
             try (KvNode second = KvNode.start(group.joining(other, OptionalInt.empty()))) {
-                group.change(Change.add(1, second.raftAddress()));
+                group.apply(Change.add(1, second.raftAddress()));
             }
         }
         Files.delete(dir.resolve("data/.committed")); // as after a crash, so the log is not applied without a leader

@@ -17,6 +17,7 @@ import java.util.TreeMap;
 import io.balsa.aeron.ClusterKey;
 import io.balsa.kv.KvNode.DiskUse;
 import io.balsa.kv.KvNode.Options;
+import io.balsa.mmap.MmapConfig.Writer;
 import io.balsa.monitor.HttpSettings;
 import io.balsa.raft.spi.Durability;
 import org.junit.jupiter.api.Test;
@@ -26,16 +27,18 @@ class OptionsBuilderTest {
     private static final Options DEFAULTS = new Options(0, new TreeMap<>(MEMBERS), Optional.empty(), "127.0.0.1", 7400,
         Optional.empty(), Path.of("data"), false, "balsa", Duration.ofMillis(300), Duration.ofMillis(50),
         Duration.ofSeconds(5), 1_024, Optional.empty(),
-        new DiskUse(256 << 20, 64 << 20, 64 << 20, Duration.ofSeconds(5)), false, OptionalLong.empty(),
-        Optional.empty(), false);
+        new DiskUse(256 << 20, 64 << 20, 64 << 20, Duration.ofSeconds(5), Writer.MAPPED, Duration.ofMillis(5),
+            Duration.ZERO),
+        false, OptionalLong.empty(), Optional.empty(), false, false, Optional.empty(), Optional.empty(),
+        Optional.empty(), 1280, true, true, true);
     /** Differs from the defaults in every component, and each of them alone fits the other defaults. */
     private static final Options OTHER = new Options(1, new TreeMap<>(Map.of(0, "a:1", 1, "b:1", 2, "c:1")),
         Optional.of("0.0.0.0:9000"), "0.0.0.0", 0, Optional.of("kv:7400"), Path.of("other"), false, "orders",
         Duration.ofSeconds(1), Duration.ofMillis(100), Duration.ofSeconds(1), 8, Optional.of(Path.of("buffers")),
-        new DiskUse(1 << 20, 0, 16 << 20, Duration.ofSeconds(1)), true, OptionalLong.of(42),
-        Optional.of(Durability.MEMORY_QUORUM), true).toBuilder().clusterKey(ClusterKey.generate())
-        .http(HttpSettings.onPort(8400)).mtu(9000).udpOffload(false).handOverWhenStalled(false).crashHints(false)
-        .tls(new NodeTls(Path.of("node.pem"), Path.of("node.key"), Path.of("ca.pem"), true)).build();
+        new DiskUse(1 << 20, 0, 16 << 20, Duration.ofSeconds(1), Writer.CALLS, Duration.ZERO, Duration.ZERO), true,
+        OptionalLong.of(42), Optional.of(Durability.MEMORY_QUORUM), true, false, Optional.of(ClusterKey.generate()),
+        Optional.of(new NodeTls(Path.of("node.pem"), Path.of("node.key"), Path.of("ca.pem"), true)),
+        Optional.of(HttpSettings.onPort(8400)), 9000, false, false, false);
     /** Options that do not fit the others that differ. */
     private static final Set<String> ALONE = Set.of("bootstrap", "joining");
 
@@ -80,14 +83,10 @@ class OptionsBuilderTest {
 
     @Test
     void theShortFormsSetWhatTheBuilderSets() {
-        final Options built = DEFAULTS.toBuilder().bootstrap(true).raftBind("0.0.0.0:9000").respHost("0.0.0.0")
-            .respAdvertised("kv:7400").clusterName("orders").electionTimeout(Duration.ofSeconds(1))
-            .heartbeatInterval(Duration.ofMillis(100)).requestDeadline(Duration.ofSeconds(1)).maxConnections(8)
+        final Options built = DEFAULTS.toBuilder().bootstrap(true).clusterName("orders").maxConnections(8)
             .aeronDirectory(Path.of("buffers")).disk(OTHER.disk()).clusterId(42).durability(Durability.MEMORY_QUORUM)
             .build();
-        assertEquals(built, DEFAULTS.withBootstrap(true)
-            .withAddresses(Optional.of("0.0.0.0:9000"), "0.0.0.0", Optional.of("kv:7400")).withClusterName("orders")
-            .withTimeouts(Duration.ofSeconds(1), Duration.ofMillis(100), Duration.ofSeconds(1)).withMaxConnections(8)
+        assertEquals(built, DEFAULTS.withBootstrap(true).withClusterName("orders").withMaxConnections(8)
             .withAeronDirectory(Path.of("buffers")).withDisk(OTHER.disk()).withClusterId(42)
             .withDurability(Durability.MEMORY_QUORUM));
         assertEquals(OTHER.toBuilder().rebuild(false).unsafeRecovery(false).build(),

@@ -45,11 +45,11 @@ class ReadsAtAnyNodeTest {
         nodes.add(KvNode.start(
             KvNode.Options.of(0, Map.of(0, "127.0.0.1:" + port), 0, dir.resolve("0")).withBootstrap(true)));
         final KvGroup group = KvGroup.of(List.of(nodes.getFirst().respAddress()), PATIENCE);
-        group.change(Change.upgrade());
+        group.apply(Change.upgrade());
         final String address = "127.0.0.1:" + (port + 2);
         nodes.add(KvNode.start(
             group.joining(KvNode.Options.of(1, Map.of(1, address), 0, dir.resolve("1")), OptionalInt.empty())));
-        group.change(Change.addLearner(1, address));
+        group.apply(Change.addLearner(1, address));
         Poll.await("the learner catches up",
             () -> nodes.getLast().status().appliedIndex() >= nodes.getFirst().status().lastIndex());
     }

@@ -8,7 +8,6 @@ import java.io.InputStream;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -91,8 +90,8 @@ class RecordedStoreTest {
             final Matcher vote = VOTE.matcher(recorded);
             assertTrue(vote.matches(), recorded);
             term = Math.max(term, Long.parseLong(vote.group(1)));
-            options.add(KvNode.Options.of(node, members, 0, dir.resolve("" + node))
-                .withTimeouts(Duration.ofMillis(300), Duration.ofMillis(50), Poll.PATIENCE));
+            options.add(KvNode.Options.builder(node, members, 0, dir.resolve("" + node))
+                .requestDeadline(Poll.PATIENCE).build());
         }
         assertTrue(term >= 2, "there were two leaders at least");
 

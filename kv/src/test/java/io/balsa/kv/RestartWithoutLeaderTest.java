@@ -84,7 +84,7 @@ class RestartWithoutLeaderTest {
         try (KvNode first = KvNode.start(options(0, key).bootstrap(true).build()); RespSocket client = at(first);
              KvClient writer = KvClient.connect(List.of(first.respAddress()), PATIENCE, operator)) {
             final KvGroup group = KvGroup.of(List.of(first.respAddress()), PATIENCE, operator);
-            group.change(Change.upgrade());
+            group.apply(Change.upgrade());
             assertEquals("+OK", client.ask("SET", "k", "early"));
             for (final String command : commands) {
                 assertEquals("+OK", client.ask(command.split(" ")));
@@ -92,7 +92,7 @@ class RestartWithoutLeaderTest {
             snapshotIndex = KvClient.takeSnapshot(first.respAddress(), PATIENCE, operator);
             writer.increment(new byte[] {1}, 1);
             try (KvNode second = KvNode.start(group.joining(options(1, key).build(), OptionalInt.empty()))) {
-                group.change(Change.add(1, second.raftAddress()));
+                group.apply(Change.add(1, second.raftAddress()));
             }
         }
         final KvNode survivor = KvNode.start(options(0, key).build());
@@ -103,7 +103,7 @@ class RestartWithoutLeaderTest {
     private OptionsBuilder options(int id, Optional<ClusterKey> key) {
         final OptionsBuilder options = KvNode.Options
             .builder(id, Map.of(id, "127.0.0.1:" + (port + 2 * id)), 0, dir.resolve(Integer.toString(id)))
-            .requestDeadline(PATIENCE).disk(new KvNode.DiskUse(0, 0, 16 << 20, PATIENCE));
+            .requestDeadline(PATIENCE).disk(LevelTwoGroup.SMALL_DISK);
         return key.map(options::clusterKey).orElse(options);
     }
 

@@ -53,14 +53,9 @@ public record MmapConfig(int segmentBytes, int tailBytes, SnapshotPace snapshotP
         }
     }
 
-    /** Creates a configuration in which short entries share documents, with the default {@code forcePause}. */
-    public MmapConfig(int segmentBytes, int tailBytes, SnapshotPace snapshotPace, Writer writer) {
-        this(segmentBytes, tailBytes, snapshotPace, writer, false, DEFAULT_PAUSE);
-    }
-
-    /** Creates a configuration with the writer {@link Writer#MAPPED}. */
+    /** Creates a configuration with these sizes and this pace, and defaults for everything else. */
     public MmapConfig(int segmentBytes, int tailBytes, SnapshotPace snapshotPace) {
-        this(segmentBytes, tailBytes, snapshotPace, Writer.MAPPED);
+        this(segmentBytes, tailBytes, snapshotPace, Writer.MAPPED, false, DEFAULT_PAUSE);
     }
 
     /** Creates a configuration with these sizes, and defaults for everything else. */

@@ -15,7 +15,6 @@ import io.balsa.mmap.internal.disk.RealDisk;
 import io.balsa.mmap.internal.snapshot.SnapshotDirectory;
 import io.balsa.mmap.internal.snapshot.SnapshotFormat.Summary;
 import io.balsa.mmap.internal.snapshot.SnapshotReader;
-import io.balsa.mmap.shared.tools.MembershipText;
 import io.balsa.raft.shared.FileFailures;
 import io.balsa.raft.spi.LogCorruptException;
 import io.balsa.raft.spi.Membership;
@@ -43,15 +42,11 @@ public final class SnapshotList {
      * @param term    that entry's term
      * @param members ids of all that belonged to the group
      * @param chunks  the number of checksummed parts
-     * @param membership what the group's log said of them, see {@link MembershipText}; empty where it said nothing
+     * @param membership what the group's log said of them; empty where it said nothing
      */
     public record Whole(Path file, long bytes, long index, long term, SortedSet<Integer> members, long chunks,
                         Optional<Membership.Entry> membership)
         implements Item {
-        /** Describes a snapshot of {@linkplain io.balsa.raft.spi.Levels level} 1, which has no membership. */
-        public Whole(Path file, long bytes, long index, long term, SortedSet<Integer> members, long chunks) {
-            this(file, bytes, index, term, members, chunks, Optional.empty());
-        }
     }
 
     /**

@@ -8,6 +8,7 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.Optional;
 
 import io.balsa.mmap.SnapshotList.Damaged;
 import io.balsa.mmap.SnapshotList.Unfinished;
@@ -49,8 +50,8 @@ class SnapshotListTest {
             storage.snapshots().receive(third.snapshot()).write(third.bytes(), 0, 1_000);
             final List<Path> files = Snapshots.files(dir);
             assertEquals(List.of(
-                new Whole(files.get(0), first.length(), 5, 2, Snapshots.MEMBERS, 2),
-                new Whole(files.get(1), second.length(), 9, 2, Snapshots.MEMBERS, 2),
+                new Whole(files.get(0), first.length(), 5, 2, Snapshots.MEMBERS, 2, Optional.empty()),
+                new Whole(files.get(1), second.length(), 9, 2, Snapshots.MEMBERS, 2, Optional.empty()),
                 new Unfinished(files.get(2), third.snapshot().length())), SnapshotList.list(dir));
             assertEquals(List.of(), SnapshotVerify.verify(dir));
             assertEquals(files, Snapshots.files(dir), "nothing is changed");

@@ -24,16 +24,4 @@ public record JobResult(List<Path> outputs, Counters counters, long recordsIn, l
         skipped = List.copyOf(skipped);
         warnings = List.copyOf(warnings);
     }
-
-    /** Makes a result without the size of the input. */
-    public JobResult(List<Path> outputs, Counters counters, long recordsIn, long recordsOut,
-                     List<SkippedRecord> skipped, List<String> warnings) {
-        this(outputs, counters, recordsIn, recordsOut, skipped, warnings, 0, 0);
-    }
-
-    /** Makes a result without warnings and the size of the input. */
-    public JobResult(List<Path> outputs, Counters counters, long recordsIn, long recordsOut,
-                     List<SkippedRecord> skipped) {
-        this(outputs, counters, recordsIn, recordsOut, skipped, List.of());
-    }
 }

@@ -17,8 +17,8 @@ import java.util.concurrent.atomic.AtomicReference;
 import java.util.zip.GZIPOutputStream;
 
 import io.balsa.harness.Launch;
+import io.balsa.mapreduce.cli.Samples;
 import io.balsa.mapreduce.data.Tasks;
-import io.balsa.mapreduce.samples.Samples;
 import io.balsa.mapreduce.wire.JobStatus;
 import io.balsa.mapreduce.worker.LocalRun;
 import org.junit.jupiter.api.Tag;

@@ -72,31 +72,6 @@ public record AeronConfig(long clusterId, int nodeId, Endpoint bind, SortedMap<I
         }
     }
 
-    /** Describes a node that uses UDP offload where it can. */
-    public AeronConfig(long clusterId, int nodeId, Endpoint bind, SortedMap<Integer, Endpoint> peers,
-                       Path directoryBase, Path dataDirectory, Optional<Profile> profile,
-                       Optional<LinkFaults> faults, Optional<Endpoint> advertised, Optional<ClusterKey> clusterKey,
-                       int mtu) {
-        this(clusterId, nodeId, bind, peers, directoryBase, dataDirectory, profile, faults, advertised, clusterKey, mtu,
-            true);
-    }
-
-    /** Describes a node with the {@link #DEFAULT_MTU}. */
-    public AeronConfig(long clusterId, int nodeId, Endpoint bind, SortedMap<Integer, Endpoint> peers,
-                       Path directoryBase, Path dataDirectory, Optional<Profile> profile,
-                       Optional<LinkFaults> faults, Optional<Endpoint> advertised, Optional<ClusterKey> clusterKey) {
-        this(clusterId, nodeId, bind, peers, directoryBase, dataDirectory, profile, faults, advertised, clusterKey,
-            DEFAULT_MTU);
-    }
-
-    /** Describes a node that advertises its bind address and has no cluster key. */
-    public AeronConfig(long clusterId, int nodeId, Endpoint bind, SortedMap<Integer, Endpoint> peers,
-                       Path directoryBase, Path dataDirectory, Optional<Profile> profile,
-                       Optional<LinkFaults> faults) {
-        this(clusterId, nodeId, bind, peers, directoryBase, dataDirectory, profile, faults, Optional.empty(),
-            Optional.empty());
-    }
-
     /**
      * Returns the default configuration for node {@code nodeId} of {@code members}. The node binds the address that it
      * advertises.

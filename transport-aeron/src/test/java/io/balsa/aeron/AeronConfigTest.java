@@ -34,7 +34,7 @@ class AeronConfigTest {
         assertEquals(all, all.toBuilder().build());
         final Endpoint elsewhere = Endpoint.parse("0.0.0.0:9010");
         assertEquals(new AeronConfig(7, 1, elsewhere, all.peers(), Path.of("base"), DATA, Optional.of(Profile.SMALL),
-            all.faults()), all.withBind(elsewhere));
+            all.faults(), all.advertised(), Optional.empty(), AeronConfig.DEFAULT_MTU, true), all.withBind(elsewhere));
         assertEquals(all, all.withBind(elsewhere).withBind(SECOND).withDirectoryBase(Path.of("base"))
             .withProfile(Profile.SMALL).withFaults(all.faults().orElseThrow()));
     }

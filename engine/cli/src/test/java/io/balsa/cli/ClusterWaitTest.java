@@ -17,7 +17,7 @@ class ClusterWaitTest {
     private final List<String> said = new ArrayList<>();
 
     private static GroupMembers atLevel(int level) {
-        return new GroupMembers(0, 1, "ab", Durability.FORCED, level, 2, false, List.of());
+        return new GroupMembers(0, 1, "ab", Durability.FORCED, level, 2, false, List.of(), false);
     }
 
     private GroupMembers await(Supplier<GroupMembers> members) {

@@ -3,12 +3,8 @@ package io.balsa.node;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.OutputStream;
-import java.nio.file.FileAlreadyExistsException;
-import java.nio.file.Files;
 import java.nio.file.Path;
-import java.security.SecureRandom;
 import java.time.Duration;
-import java.util.HexFormat;
 import java.util.Objects;
 import java.util.TreeSet;
 import java.util.concurrent.ExecutionException;
@@ -18,8 +14,8 @@ import java.util.function.Supplier;
 
 import io.balsa.mmap.MmapStorage;
 import io.balsa.mmap.SnapshotList;
-import io.balsa.mmap.shared.OwnerOnly;
 import io.balsa.mmap.shared.tools.SnapshotCopy;
+import io.balsa.node.shared.NewBackup;
 import io.balsa.raft.OpenSnapshot;
 import io.balsa.raft.RaftNode;
 import io.balsa.raft.RaftStatus;
@@ -41,17 +37,6 @@ import io.balsa.raft.spi.StateMachine;
  */
 public record BackupFile(Path file, long bytes, long clusterId, long index, long term) {
     /**
-     * Writes a backup to a temporary file; see {@link #create}.
-     *
-     * @hidden
-     */
-    @FunctionalInterface
-    public interface Source<T> {
-        /** Writes the file with {@link SnapshotCopy#write}, verifies it, and returns what the caller wants to know. */
-        T writeTo(Path unfinished) throws IOException;
-    }
-
-    /**
      * Takes a backup at any member, which serves meanwhile. It holds all that the group acknowledged before this call.
      * The state machine must implement {@link StateMachine#freeze}.
      *
@@ -71,7 +56,7 @@ public record BackupFile(Path file, long bytes, long clusterId, long index, long
             throw new IllegalArgumentException("member: node " + status.nodeId() + " does not run on directory "
                 + member.dir() + "; give the description that it was started from");
         }
-        return create(file, unfinished -> {
+        return NewBackup.create(file, unfinished -> {
             node.read(() -> true, timeout); // a member that lags, or a deposed leader, would save an older state
             final long index = takeSnapshot(node, timeout.minusNanos(System.nanoTime() - startNs));
             return describe(file, copyNewest(member.dir(), index, unfinished));
@@ -87,7 +72,7 @@ public record BackupFile(Path file, long bytes, long clusterId, long index, long
      * @throws RaftException when the source fails or sends other bytes, or the file cannot be written
      */
     public static BackupFile save(Supplier<OpenSnapshot> source, Path file) {
-        return create(file, unfinished -> {
+        return NewBackup.create(file, unfinished -> {
             try (OpenSnapshot open = source.get()) {
                 final SnapshotCopy copy = write(open, unfinished);
                 if (!copy.snapshot().equals(open.snapshot())) {
@@ -166,49 +151,6 @@ public record BackupFile(Path file, long bytes, long clusterId, long index, long
     static BackupFile describe(Path file, SnapshotCopy copy) {
         return new BackupFile(file, copy.snapshot().length(), copy.clusterId(), copy.snapshot().index(),
             copy.snapshot().term());
-    }
-
-    /**
-     * Creates the backup {@code file} atomically from what {@code source} writes. The source fills an empty temporary
-     * file beside it, which only its owner may read. That file then durably gets the final name, and never replaces
-     * another. After a failure the temporary file is deleted. Verifying the state is the source's task.
-     *
-     * @return what the source returned
-     * @throws RaftException when the file exists or cannot be written. An existing file and a missing folder are
-     *     detected before the source is called
-     * @hidden
-     */
-    public static <T> T create(Path file, Source<T> source) {
-        final String exists = file + " exists; choose another name, or remove it";
-        if (Files.exists(file)) {
-            throw new RaftException(exists);
-        }
-        final Path folder = file.toAbsolutePath().getParent();
-        if (folder != null && Files.notExists(folder)) {
-            throw new RaftException(file + " cannot be written: there is no folder " + folder + "; make it first");
-        }
-        final Path unfinished = file.resolveSibling(file.getFileName() + "."
-            + HexFormat.of().toHexDigits(new SecureRandom().nextLong()) + ".unfinished");
-        try {
-            final T result = source.writeTo(OwnerOnly.createFile(unfinished));
-            SnapshotCopy.of(unfinished).publish(file);
-            return result;
-        } catch (FileAlreadyExistsException e) {
-            throw new RaftException(exists, e);
-        } catch (IOException e) {
-            throw new RaftException(file + FileFailures.CANNOT_BE_WRITTEN
-                + FileFailures.explain(e, "check the disk's space and rights"), e);
-        } finally {
-            deleteQuietly(unfinished);
-        }
-    }
-
-    private static void deleteQuietly(Path file) {
-        try {
-            Files.deleteIfExists(file);
-        } catch (IOException | OutOfMemoryError e) {
-            // A leftover file is harmless: its name ends in .unfinished, and no other backup writes to it.
-        }
     }
 
     /**

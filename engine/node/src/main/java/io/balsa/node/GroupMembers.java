@@ -27,12 +27,6 @@ public record GroupMembers(int leader, long term, String clusterId, Durability d
         members = List.copyOf(members);
     }
 
-    /** Describes members whose entry is committed. */
-    public GroupMembers(int leader, long term, String clusterId, Durability durability, int level, long membersIndex,
-                        boolean changing, List<Member> members) {
-        this(leader, term, clusterId, durability, level, membersIndex, changing, members, false);
-    }
-
     /** Says whether a member votes, before and after a change under way. */
     public enum Role {
         /** The member votes, before and after any change under way. */

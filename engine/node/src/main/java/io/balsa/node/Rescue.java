@@ -19,6 +19,7 @@ import io.balsa.mmap.SnapshotPace;
 import io.balsa.mmap.shared.DataFolder;
 import io.balsa.mmap.shared.OwnerOnly;
 import io.balsa.mmap.shared.tools.DirectoryCopy;
+import io.balsa.node.shared.NewBackup;
 import io.balsa.raft.EntryId;
 import io.balsa.raft.RaftAgent;
 import io.balsa.raft.RaftConfig;
@@ -106,7 +107,7 @@ public final class Rescue {
             throw new IllegalArgumentException(file + " lies in the survivor's directory; choose a place outside");
         }
         MmapStorage.requireJvmFlags();
-        final BackupFile saved = BackupFile.create(file, unfinished -> {
+        final BackupFile saved = NewBackup.create(file, unfinished -> {
             final Path copy = OwnerOnly.createDirectory(unfinished.resolveSibling(unfinished.getFileName() + ".log"));
             try {
                 DirectoryCopy.make(survivor, copy);

@@ -20,7 +20,7 @@ import org.junit.jupiter.api.Test;
 class JoiningTest {
     private static GroupMembers atLevel(int level) {
         return new GroupMembers(0, 1, "ab", Durability.MEMORY_QUORUM, level, 2, false,
-            List.of(new GroupMembers.Member(0, GroupMembers.Role.VOTER, "127.0.0.1:9000", "")));
+            List.of(new GroupMembers.Member(0, GroupMembers.Role.VOTER, "127.0.0.1:9000", "")), false);
     }
 
     @Test

@@ -31,6 +31,7 @@ import io.balsa.kv.KvNode;
 import io.balsa.kv.NodeTls;
 import io.balsa.kv.OptionsBuilder;
 import io.balsa.kv.resp.TlsContext;
+import io.balsa.mmap.MmapConfig;
 import io.balsa.node.GroupMembers;
 import io.balsa.node.shared.ExitStatus;
 import io.balsa.raft.Change;
@@ -108,7 +109,7 @@ class LockedClusterTest {
         final Credentials ofNode = Credentials.ofNode(Optional.of(tls), Optional.of(key));
         final KvGroup group = KvGroup.of(List.of(nodes.getFirst().respAddress()), PATIENCE, ofNode);
         nodes.add(KvNode.start(group.joining(options(1, "1").build(), OptionalInt.empty())));
-        group.change(Change.add(1, nodes.getLast().raftAddress()));
+        group.apply(Change.add(1, nodes.getLast().raftAddress()));
         run(ExitStatus.USAGE, "get k --reads stale");
         closeAll();
 
@@ -161,7 +162,8 @@ class LockedClusterTest {
 
     private OptionsBuilder options(int id, String folder) {
         return KvNode.Options.builder(id, Map.of(id, "127.0.0.1:" + (port + 2 * id)), 0, dir.resolve(folder))
-            .clusterKey(key).tls(tls).requestDeadline(PATIENCE).disk(new KvNode.DiskUse(0, 0, 16 << 20, PATIENCE));
+            .clusterKey(key).tls(tls).requestDeadline(PATIENCE).disk(new KvNode.DiskUse(0, 0, 16 << 20, PATIENCE,
+                MmapConfig.Writer.MAPPED, MmapConfig.defaults().forcePause(), Duration.ZERO));
     }
 
     /** Runs a command at the newest node, and returns all that it printed. */

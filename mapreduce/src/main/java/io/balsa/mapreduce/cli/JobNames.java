@@ -4,7 +4,6 @@ import java.lang.reflect.InvocationTargetException;
 
 import io.balsa.mapreduce.InvalidJobException;
 import io.balsa.mapreduce.JobDefinition;
-import io.balsa.mapreduce.samples.Samples;
 
 /** Finds what a job's name stands for. */
 final class JobNames {

@@ -23,7 +23,6 @@ import io.balsa.mapreduce.hadoop.IdleSettings;
 import io.balsa.mapreduce.hadoop.Setting;
 import io.balsa.mapreduce.internal.JobSpec;
 import io.balsa.mapreduce.internal.Locations;
-import io.balsa.mapreduce.samples.Samples;
 import io.balsa.mapreduce.worker.Capacity;
 import io.balsa.raft.shared.Causes;
 import picocli.CommandLine.Mixin;

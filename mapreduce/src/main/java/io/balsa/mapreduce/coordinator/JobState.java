@@ -12,6 +12,7 @@ import io.balsa.mapreduce.task.Split;
 import io.balsa.mapreduce.wire.Answer;
 import io.balsa.mapreduce.wire.AttemptId;
 import io.balsa.mapreduce.wire.Ended;
+import io.balsa.mapreduce.wire.EndedCodec;
 import io.balsa.mapreduce.wire.Request;
 import io.balsa.mapreduce.wire.Request.Claimant;
 import io.balsa.mapreduce.wire.Request.Submit;
@@ -137,7 +138,7 @@ record JobState(Submit submit, Tasks maps, Tasks reduces, int losses, Ended ende
 
     long digest() {
         return Mix.of(Mix.of(id(), Mix.of(submit.spec().bytes())), Mix.of(Mix.of(maps.digest(), reduces.digest()),
-            Mix.of(Mix.of(losses, ended.code()), Mix.of(message))));
+            Mix.of(Mix.of(losses, EndedCodec.code(ended)), Mix.of(message))));
     }
 
     @Override

@@ -20,6 +20,7 @@ import io.balsa.mapreduce.task.Sums;
 import io.balsa.mapreduce.wire.AttemptId;
 import io.balsa.mapreduce.wire.EncodedSpec;
 import io.balsa.mapreduce.wire.Ended;
+import io.balsa.mapreduce.wire.EndedCodec;
 import io.balsa.mapreduce.wire.JobFlags;
 import io.balsa.mapreduce.wire.Request;
 import io.balsa.mapreduce.wire.Request.Claimant;
@@ -155,7 +156,7 @@ final class JobsSnapshot {
             out.writeLong(split.to());
         }
         out.writeInt(job.losses());
-        out.writeByte(job.ended().code());
+        out.writeByte(EndedCodec.code(job.ended()));
         writeText(job.message(), out);
         for (final Task map : job.maps().tasks()) {
             writeTask(map, names, out);
@@ -176,7 +177,7 @@ final class JobsSnapshot {
             splits.add(new Split(readText(in), in.readLong(), in.readLong()));
         }
         final int losses = in.readInt();
-        final Ended ended = Ended.ofCode(in.readByte());
+        final Ended ended = EndedCodec.ofCode(in.readByte());
         final String message = readText(in);
         final Submit submit = new Submit(id, reduces, maxAttempts, flags, splits, spec);
         final Tasks maps = readTasks(id, TaskKind.MAP, submit.maps(), names, in);

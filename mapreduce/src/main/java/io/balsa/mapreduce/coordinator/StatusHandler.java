@@ -23,6 +23,7 @@ import io.balsa.mapreduce.wire.JobId;
 import io.balsa.mapreduce.wire.JobStatus;
 import io.balsa.mapreduce.wire.Request;
 import io.balsa.mapreduce.wire.Request.Claimant;
+import io.balsa.mapreduce.wire.StatusReports;
 import io.balsa.mapreduce.wire.TaskKind;
 import io.balsa.raft.spi.Levels;
 
@@ -83,10 +84,11 @@ final class StatusHandler {
         final Counters counters = fits ? PackedCounters.sum(job) : Counters.NONE;
         final List<String> warnings = Stream.concat(fits ? Stream.empty() : Stream.of(UNSHOWN), warnings(job).stream())
             .toList();
-        return new JobStatus(job.id(), job.submit().spec().decode().name(), job.ended(), "",
+        final JobStatus status = new JobStatus(job.id(), job.submit().spec().decode().name(), job.ended(), "",
             phase(job, TaskKind.MAP, nowNs), phase(job, TaskKind.REDUCE, nowNs), job.losses(),
-            workers(job), ageMs, etaMs(job, ageMs), skipped(job), counters, warnings, "", job.input())
-            .withReport(lacksWorkers(job, nowNs) ? OLDER_WORKERS : waits.reason(job, nowNs).orElse(job.message()));
+            workers(job), ageMs, etaMs(job, ageMs), skipped(job), counters, warnings, "", job.input());
+        return StatusReports.with(status,
+            lacksWorkers(job, nowNs) ? OLDER_WORKERS : waits.reason(job, nowNs).orElse(job.message()));
     }
 
     /** Notes that a worker asks for a task. */

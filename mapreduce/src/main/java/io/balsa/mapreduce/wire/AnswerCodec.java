@@ -132,7 +132,8 @@ public final class AnswerCodec {
         final SeenEncoder encoder = new SeenEncoder().wrapAndApplyHeader(buffer, 0, header);
         final SeenEncoder.JobsEncoder jobs = encoder.jobsCount(seen.jobs().size());
         for (final JobStatus job : seen.jobs()) {
-            jobs.next().job(job.job()).ending(job.ended().encoded()).losses(job.losses()).workers(job.workers())
+            jobs.next().job(job.job()).ending(EndedCodec.encode(job.ended())).losses(job.losses())
+                .workers(job.workers())
                 .ageMs(job.ageMs()).etaMs(job.etaMs());
             final boolean withInput = !job.input().equals(InputSize.UNKNOWN);
             final SeenEncoder.JobsEncoder.PhasesEncoder phases = jobs.phasesCount(withInput ? INPUT + 1 : INPUT);
@@ -149,7 +150,7 @@ public final class AnswerCodec {
                 jobs.examplesCount(job.warnings().size() + job.skipped().size());
             job.warnings().forEach(warning -> examples.next().text(Sums.warning(warning)));
             job.skipped().forEach(example -> examples.next().text(example));
-            jobs.name(job.name()).message(job.report());
+            jobs.name(job.name()).message(StatusReports.of(job));
         }
         return encoder.encodedLength()
             + seen.workers().map(workers -> WorkersCodec.putList(workers, buffer, encoder.limit())).orElse(0);
@@ -166,7 +167,7 @@ public final class AnswerCodec {
         final List<JobStatus> jobs = new ArrayList<>();
         for (final SeenDecoder.JobsDecoder job : seen.jobs()) {
             final long id = job.job();
-            final Ended ended = Ended.of(job.ending());
+            final Ended ended = EndedCodec.decode(job.ending());
             final int losses = job.losses();
             final int workers = job.workers();
             final long ageMs = job.ageMs();
@@ -188,8 +189,8 @@ public final class AnswerCodec {
             final InputSize input = phases.size() > INPUT
                 ? new InputSize(phases.get(INPUT).tasks(), phases.get(INPUT).bytes()) : InputSize.UNKNOWN;
             final String name = job.name();
-            jobs.add(new JobStatus(id, name, ended, "", phases.get(0), phases.get(1), losses, workers,
-                ageMs, etaMs, examples, Counters.of(counters), warnings, "", input).withReport(job.message()));
+            jobs.add(StatusReports.with(new JobStatus(id, name, ended, "", phases.get(0), phases.get(1), losses,
+                workers, ageMs, etaMs, examples, Counters.of(counters), warnings, "", input), job.message()));
         }
         final int end = seen.buffer().capacity();
         return seen.limit() == end ? new Answer.Seen(jobs)

@@ -22,50 +22,6 @@ import io.balsa.mapreduce.task.InputSize;
 public record JobStatus(long job, String name, Ended ended, String message, Phase map, Phase reduce, int losses,
                         int workers, long ageMs, long etaMs, List<String> skipped, Counters counters,
                         List<String> warnings, String trace, InputSize input) {
-    /** Makes a status without the size of the input. */
-    public JobStatus(long job, String name, Ended ended, String message, Phase map, Phase reduce, int losses,
-                     int workers, long ageMs, long etaMs, List<String> skipped, Counters counters,
-                     List<String> warnings, String trace) {
-        this(job, name, ended, message, map, reduce, losses, workers, ageMs, etaMs, skipped, counters, warnings, trace,
-            InputSize.UNKNOWN);
-    }
-
-    /** Makes a status without warnings, a trace and the size of the input. */
-    public JobStatus(long job, String name, Ended ended, String message, Phase map, Phase reduce, int losses,
-                     int workers, long ageMs, long etaMs, List<String> skipped, Counters counters) {
-        this(job, name, ended, message, map, reduce, losses, workers, ageMs, etaMs, skipped, counters, List.of(), "");
-    }
-
-    /**
-     * Returns this with what a failed task reported: its first line is the message, the others are the trace.
-     *
-     * @hidden
-     */
-    public JobStatus withReport(String report) {
-        final int end = report.indexOf('\n');
-        return new JobStatus(job, name, ended, end < 0 ? report : report.substring(0, end), map, reduce, losses,
-            workers, ageMs, etaMs, skipped, counters, warnings, end < 0 ? "" : report.substring(end + 1), input);
-    }
-
-    /**
-     * Returns this as a job that has failed, with the report that {@link #withReport} takes.
-     *
-     * @hidden
-     */
-    public JobStatus failed(String report) {
-        return new JobStatus(job, name, Ended.FAILED, message, map, reduce, losses, workers, ageMs, etaMs, skipped,
-            counters, warnings, trace, input).withReport(report);
-    }
-
-    /**
-     * Returns what {@link #withReport} was given.
-     *
-     * @hidden
-     */
-    public String report() {
-        return trace.isEmpty() ? message : message + "\n" + trace;
-    }
-
     /**
      * Describes the map or the reduce phase of a job.
      *

@@ -20,6 +20,7 @@ import io.balsa.mapreduce.wire.JobClient;
 import io.balsa.mapreduce.wire.JobId;
 import io.balsa.mapreduce.wire.JobStatus;
 import io.balsa.mapreduce.wire.Request;
+import io.balsa.mapreduce.wire.StatusReports;
 import io.balsa.raft.shared.ThreadGuard;
 import io.balsa.raft.shared.Threads;
 import org.agrona.LangUtil;
@@ -104,7 +105,8 @@ public final class LocalRun {
 
     /** A job that was cancelled for lack of carriers has failed. */
     private static JobStatus explained(JobStatus status, Worker worker) {
-        return status.ended() == Ended.CANCELLED ? worker.shortage().map(status::failed).orElse(status) : status;
+        return status.ended() == Ended.CANCELLED
+            ? worker.shortage().map(why -> StatusReports.failed(status, why)).orElse(status) : status;
     }
 
     private static void watch(JobClient client, long id, AtomicBoolean willEnd, Consumer<JobStatus> watch) {

@@ -25,7 +25,7 @@ import io.balsa.mapreduce.Mapper;
 import io.balsa.mapreduce.ReduceOutput;
 import io.balsa.mapreduce.Reducer;
 import io.balsa.mapreduce.Texts;
-import io.balsa.mapreduce.samples.Samples;
+import io.balsa.mapreduce.cli.Samples;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;

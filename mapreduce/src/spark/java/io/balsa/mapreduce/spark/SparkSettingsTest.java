@@ -8,8 +8,8 @@ import java.nio.file.Path;
 import java.util.Map;
 
 import io.balsa.mapreduce.Job;
+import io.balsa.mapreduce.cli.Samples;
 import io.balsa.mapreduce.internal.JobSpec;
-import io.balsa.mapreduce.samples.Samples;
 import org.apache.spark.SparkConf;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;

@@ -22,6 +22,7 @@ import io.balsa.mapreduce.MapOutput;
 import io.balsa.mapreduce.Mapper;
 import io.balsa.mapreduce.ReduceOutput;
 import io.balsa.mapreduce.Reducer;
+import io.balsa.mapreduce.task.InputSize;
 import io.balsa.mapreduce.wire.Ended;
 import io.balsa.mapreduce.wire.JobStatus;
 import io.balsa.raft.testkit.FreePorts;
@@ -137,7 +138,7 @@ final class CommandsTest {
         final JobStatus.Phase map = new JobStatus.Phase(8, 3, 2, 6, 1, 4096, 100, 200, 1, 5, 1_500);
         final JobStatus.Phase reduce = new JobStatus.Phase(10, 0, 0, 0, 0, 0, 0, 0, 0, -1, 0);
         final JobStatus job = new JobStatus(0xAB, "w\"c", Ended.RUNNING, "", map, reduce, 1, 2, 3_000, -1,
-            List.of("f:7: odd\n"), Counters.of(Map.of("seen", 9L)));
+            List.of("f:7: odd\n"), Counters.of(Map.of("seen", 9L)), List.of(), "", InputSize.UNKNOWN);
         assertEquals("[{\"job\":\"00000000000000ab\",\"name\":\"w\\\"c\",\"state\":\"mapping\",\"message\":\"\","
             + "\"map\":{\"tasks\":8,\"done\":3,\"running\":2,\"attempts\":6,\"failed\":1,\"bytes\":4096,"
             + "\"recordsIn\":100,\"recordsOut\":200,\"skipped\":1,\"slowestTask\":5,\"slowestMs\":1500},"
@@ -156,7 +157,7 @@ final class CommandsTest {
     void progressIsShownOnATerminalAndNowhereElse() {
         final JobStatus.Phase phase = new JobStatus.Phase(1, 0, 1, 1, 0, 0, 0, 0, 0, 0, 0);
         final JobStatus job = new JobStatus(1, "wc", Ended.RUNNING, "", phase, phase, 0, 1, 10, 2_000, List.of(),
-            Counters.NONE);
+            Counters.NONE, List.of(), "", InputSize.UNKNOWN);
         final ByteArrayOutputStream shown = new ByteArrayOutputStream();
         new ProgressBar(Optional.of(new PrintStream(shown, true, StandardCharsets.UTF_8))).accept(job);
         assertTrue(shown.toString(StandardCharsets.UTF_8).startsWith("\r"), shown::toString);

@@ -14,7 +14,6 @@ import java.util.SplittableRandom;
 import io.balsa.mapreduce.MapReduce;
 import io.balsa.mapreduce.Texts;
 import io.balsa.mapreduce.data.input.WindowTest;
-import io.balsa.mapreduce.samples.Samples;
 import io.balsa.raft.testkit.internal.MemoryDir;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;

@@ -11,7 +11,6 @@ import java.util.SplittableRandom;
 
 import io.balsa.mapreduce.MapReduce;
 import io.balsa.mapreduce.Texts;
-import io.balsa.mapreduce.samples.Samples;
 import io.balsa.node.shared.ExitStatus;
 import io.balsa.raft.testkit.FreePorts;
 import io.balsa.raft.testkit.NodeBuffers;

@@ -32,6 +32,7 @@ import io.balsa.mapreduce.wire.JobClient;
 import io.balsa.mapreduce.wire.JobStatus;
 import io.balsa.mapreduce.wire.Request;
 import io.balsa.mapreduce.wire.RequestCodec;
+import io.balsa.mapreduce.wire.StatusReports;
 import io.balsa.mapreduce.wire.TaskKind;
 import io.balsa.raft.spi.Levels;
 import org.junit.jupiter.api.Tag;
@@ -86,7 +87,7 @@ final class ReportsTest {
 
     private static void assertFailed(String why, JobStatus status) {
         assertEquals(Ended.FAILED, status.ended());
-        assertTrue(status.message().contains(why) && status.trace().isEmpty(), status.report());
+        assertTrue(status.message().contains(why) && status.trace().isEmpty(), StatusReports.of(status));
     }
 
     private static byte[] snapshot(Jobs jobs) throws IOException {

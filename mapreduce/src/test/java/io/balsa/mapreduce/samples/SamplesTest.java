@@ -22,6 +22,7 @@ import io.balsa.mapreduce.Job;
 import io.balsa.mapreduce.JobResult;
 import io.balsa.mapreduce.MapReduce;
 import io.balsa.mapreduce.Texts;
+import io.balsa.mapreduce.cli.Samples;
 import io.balsa.mapreduce.data.Warnings;
 import io.balsa.mapreduce.internal.JobSpec;
 import org.junit.jupiter.api.BeforeAll;

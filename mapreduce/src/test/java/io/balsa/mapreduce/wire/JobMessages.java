@@ -102,7 +102,7 @@ final class JobMessages {
 
     private static JobStatus status(Ended ended, String message) {
         return new JobStatus(JOB, "name", ended, message, phase(100), phase(200), 301, 302, 303, -1,
-            List.of("a skipped line"), COUNTERS);
+            List.of("a skipped line"), COUNTERS, List.of(), "", InputSize.UNKNOWN);
     }
 
     private static JobStatus.Phase phase(int first) {

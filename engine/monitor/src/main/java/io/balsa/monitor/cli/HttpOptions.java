@@ -42,15 +42,4 @@ public final class HttpOptions {
         }
         return Optional.of(settings);
     }
-
-    /**
-     * Tells whether this Java runtime can serve HTTP.
-     *
-     * @deprecated every runtime can
-     */
-    @Deprecated
-    @SuppressWarnings("InlineMeSuggester")
-    public static boolean areSupported() {
-        return true;
-    }
 }

@@ -52,11 +52,6 @@ public record SnapshotCopy(Path file, long clusterId, SortedSet<Integer> members
         members = new TreeSet<>(members);
     }
 
-    /** Describes a snapshot of {@linkplain io.balsa.raft.spi.Levels level} 1, which has no membership. */
-    public SnapshotCopy(Path file, long clusterId, SortedSet<Integer> members, Snapshot snapshot) {
-        this(file, clusterId, members, snapshot, Optional.empty());
-    }
-
     /**
      * Describes the snapshot in {@code file} from its header and footer, without verifying its content.
      *

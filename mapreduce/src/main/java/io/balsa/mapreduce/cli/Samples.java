@@ -1,4 +1,4 @@
-package io.balsa.mapreduce.samples;
+package io.balsa.mapreduce.cli;
 
 import java.util.NavigableMap;
 import java.util.Optional;
@@ -6,6 +6,14 @@ import java.util.TreeMap;
 import java.util.function.Supplier;
 
 import io.balsa.mapreduce.JobDefinition;
+import io.balsa.mapreduce.samples.Grep;
+import io.balsa.mapreduce.samples.Indexer;
+import io.balsa.mapreduce.samples.InvertedIndex;
+import io.balsa.mapreduce.samples.LabWordCount;
+import io.balsa.mapreduce.samples.Sort;
+import io.balsa.mapreduce.samples.TopK;
+import io.balsa.mapreduce.samples.TypedWordCount;
+import io.balsa.mapreduce.samples.WordCount;
 
 /** The sample jobs by their names. */
 public final class Samples {
