@@ -39,6 +39,7 @@ public final class ClientKeys {
     static final int MAX_KEYS = 64;
 
     private static final Pattern NAME = Pattern.compile("[A-Za-z0-9._-]{1,40}");
+    /** Includes the byte order mark, which the caller of {@link #parse} may have taken from a file. */
     private static final Pattern COMMENT = Pattern.compile("#.*|\\uFEFF");
     private static final Pattern SPACE = Pattern.compile("\\h+");
 

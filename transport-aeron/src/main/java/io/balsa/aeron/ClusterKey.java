@@ -35,6 +35,7 @@ public final class ClusterKey {
 
     static final int KEY_BYTES = 32;
     static final Pattern KEY = Pattern.compile("[A-Za-z0-9+/]{43}=");
+    /** Includes the byte order mark, which a variable or a program may have taken from a file. */
     static final Pattern SEPARATOR = Pattern.compile("#.*|[\\s\\h,\\uFEFF]");
 
     private static final String NONE = "none";
@@ -67,9 +68,6 @@ public final class ClusterKey {
      * {@code source}, and never quotes the text.
      */
     private static ClusterKey parse(String text, String source) {
-        if (text.indexOf('\0') >= 0) {
-            throw new IllegalArgumentException(source + " is binary or in UTF-16; save the key as text in UTF-8");
-        }
         final List<String> entries = SEPARATOR.splitAsStream(text).filter(entry -> !entry.isEmpty()).toList();
         for (int i = 0; i < entries.size(); i++) {
             if (!entries.get(i).equals(NONE) && !KEY.matcher(entries.get(i)).matches()) {

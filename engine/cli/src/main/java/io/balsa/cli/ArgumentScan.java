@@ -8,7 +8,6 @@ import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 
-import io.balsa.raft.shared.Causes;
 import picocli.CommandLine.Model.ArgSpec;
 import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Model.OptionSpec;
@@ -77,8 +76,8 @@ final class ArgumentScan {
         }
         try {
             OptionsFile.read(file, this::warn).forEach(this::add);
-        } catch (final IOException e) {
-            throw mistake("the file of options @" + file + " cannot be read: " + Causes.of(e));
+        } catch (final IOException | IllegalArgumentException e) {
+            throw mistake(e.getMessage());
         }
         openFiles.remove(file);
     }

@@ -1,17 +1,16 @@
 package io.balsa.cli;
 
-import java.io.BufferedInputStream;
-import java.io.FileInputStream;
 import java.io.IOException;
-import java.io.InputStream;
 import java.io.StreamTokenizer;
 import java.io.StringReader;
-import java.nio.charset.StandardCharsets;
+import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Set;
 import java.util.function.Consumer;
+
+import io.balsa.raft.shared.SmallFiles;
 
 /**
  * Reads a file of options in picocli's syntax: blanks part words, quotes join them, and {@code #} begins a comment. It
@@ -20,7 +19,6 @@ import java.util.function.Consumer;
 final class OptionsFile {
     private static final int MAX_BYTES = 16 << 20;
     private static final int MAX_WARNINGS = 20;
-    private static final char UNDECODABLE = '\uFFFD';
 
     private final String file;
     /** Ends with a line break, so every other character has one behind it. */
@@ -34,25 +32,15 @@ final class OptionsFile {
         this.text = text + '\n';
     }
 
+    /** Returns the file's words, or throws {@link IllegalArgumentException} if it or one of them cannot be read. */
     static List<String> read(String file, Consumer<String> onWarning) throws IOException {
-        final String text = load(file);
+        final String text = SmallFiles.read(Path.of(file), "the file of options @" + file, MAX_BYTES);
+        final List<String> words = split(file, text);
         new OptionsFile(file, text).check().forEach(onWarning);
-        return split(text);
+        return words;
     }
 
-    private static String load(String file) throws IOException {
-        // FileInputStream's own readNBytes seeks, which fails on a pipe.
-        try (InputStream in = new BufferedInputStream(new FileInputStream(file))) {
-            final byte[] bytes = in.readNBytes(MAX_BYTES + 1);
-            if (bytes.length > MAX_BYTES) {
-                throw new IOException("it is longer than " + (MAX_BYTES >> 20) + " MiB");
-            }
-            // Joined files have a byte order mark on later lines too.
-            return new String(bytes, StandardCharsets.UTF_8).replaceAll("(?m)^\\uFEFF+", "");
-        }
-    }
-
-    private static List<String> split(String text) throws IOException {
+    private static List<String> split(String file, String text) throws IOException {
         final StreamTokenizer tokens = new StreamTokenizer(new StringReader(text));
         tokens.resetSyntax();
         tokens.whitespaceChars(0, ' ');
@@ -62,6 +50,7 @@ final class OptionsFile {
         tokens.quoteChar('"');
         final List<String> words = new ArrayList<>();
         while (tokens.nextToken() != StreamTokenizer.TT_EOF) {
+            SmallFiles.requireDecoded(tokens.sval, file + ":" + tokens.lineno());
             words.add(tokens.sval);
         }
         return words;
@@ -124,8 +113,6 @@ final class OptionsFile {
         final char next = text.charAt(position++);
         if (next == '\n' || (next == '\r' && peek() != '\n')) {
             line++;
-        } else if (next == UNDECODABLE) {
-            warn("bytes that are not UTF-8 are replaced; save the file as UTF-8");
         }
         return next;
     }

@@ -1,8 +1,10 @@
 package io.balsa.cli;
 
 import static java.nio.charset.StandardCharsets.ISO_8859_1;
+import static java.nio.charset.StandardCharsets.UTF_16;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import java.io.IOException;
@@ -19,6 +21,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import picocli.CommandLine;
 import picocli.CommandLine.Model.CommandSpec;
+import picocli.CommandLine.ParameterException;
 
 /** Checks the words of a file of options, and its warnings. Expected words are joined by commas. */
 final class OptionsFileTest {
@@ -75,12 +78,26 @@ final class OptionsFileTest {
 
     @Test
     void theProgramPrintsTheWarning() throws IOException {
-        Files.writeString(file(), "# caf\u00E9\ncaf\u00E9", ISO_8859_1);
+        Files.writeString(file(), "# caf\u00E9\n~/a", ISO_8859_1);
         final StringWriter said = new StringWriter();
-        new VerbatimCommandLine(CommandSpec.create().name("mr"), CommandLine.defaultFactory())
-            .setErr(new PrintWriter(said)).setUnmatchedArgumentsAllowed(true).parseArgs("@" + file());
-        assertEquals("mr: warning: " + file() + ":2: bytes that are not UTF-8 are replaced; save the file as UTF-8\n",
-            said.toString());
+        program().setErr(new PrintWriter(said)).parseArgs("@" + file());
+        assertEquals("mr: warning: " + file() + ":2: ~/ names a folder called ~ here; write the home folder in full, or "
+            + "./~/ to keep this place\n", said.toString());
+    }
+
+    @Test
+    void aWordInLatin1AndAFileInUtf16AreRefused() throws IOException {
+        Files.writeString(file(), "# caf\u00E9\r\ncaf\u00E9\r\nx", ISO_8859_1);
+        assertEquals(file() + ":2: a value has bytes that are not UTF-8; save the file as UTF-8",
+            assertThrows(ParameterException.class, () -> program().parseArgs("@" + file())).getMessage());
+        Files.writeString(file(), "--id 0", UTF_16);
+        assertEquals("the file of options @" + file() + " is binary or in UTF-16; save it as UTF-8",
+            assertThrows(ParameterException.class, () -> program().parseArgs("@" + file())).getMessage());
+    }
+
+    private static CommandLine program() {
+        return new VerbatimCommandLine(CommandSpec.create().name("mr"), CommandLine.defaultFactory())
+            .setUnmatchedArgumentsAllowed(true);
     }
 
     private Path file() {

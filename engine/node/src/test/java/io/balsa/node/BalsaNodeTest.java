@@ -193,7 +193,7 @@ final class BalsaNodeTest {
         assertThrows(NullPointerException.class, () -> sound.start(null));
         final String address = assertThrows(IllegalArgumentException.class,
             () -> BalsaNode.of(0, Map.of(0, "127.0.0.1"), dir(0))).getMessage();
-        assertTrue(address.startsWith("members: node 0: address: host:port"), address);
+        assertTrue(address.matches("members: node 0: .* is not host:port.*"), address);
         assertFalse(Files.exists(dir(0)));
     }
 

@@ -12,8 +12,8 @@ import io.balsa.aeron.ClusterKey;
 import io.balsa.cli.PathReader;
 import io.balsa.cli.UsageException;
 import io.balsa.kv.Credentials;
-import io.balsa.kv.resp.SmallFiles;
 import io.balsa.kv.store.User;
+import io.balsa.raft.shared.SmallFiles;
 import picocli.CommandLine.Option;
 
 /** Finds how a command secures its connections and authenticates. No option takes a secret itself. */
@@ -96,9 +96,10 @@ final class CredentialOptions {
         }
         try {
             final List<String> lines = SmallFiles.readSecret(file).lines().filter(line -> !line.isEmpty()).toList();
-            if (lines.size() != 1 || lines.getFirst().indexOf('\uFFFD') >= 0) {
+            if (lines.size() != 1) {
                 throw new UsageException(file + " must hold a password as one line of UTF-8 text");
             }
+            SmallFiles.requireDecoded(lines.getFirst(), file.toString());
             if (BLANK_END.matcher(lines.getFirst()).find()) {
                 warnings.accept("the password in " + file + " begins or ends with a blank, which counts as part of "
                     + "it; remove the blank unless it is meant");

@@ -9,7 +9,7 @@ import java.util.Set;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
-import io.balsa.kv.resp.SmallFiles;
+import io.balsa.raft.shared.SmallFiles;
 
 /**
  * Reads lines of {@code name = value}. A {@code #} at the start of a line or after a blank begins a comment; double
@@ -19,8 +19,8 @@ final class SettingsFile {
     private static final Pattern LINE =
         Pattern.compile("([a-zA-Z][a-zA-Z_.-]{0,30})\\h*=\\h*(?:\"(.*?)\"|([^\\h#\"].*?))(?:\\h+#.*)?");
     private static final Pattern NO_VALUE = Pattern.compile("([a-z][a-z-]*)\\h*=\\h*(?:#.*)?");
-    /** Includes the no-break space, which comes with text copied from a page, and the marks of joined files. */
-    private static final Pattern BLANK_ENDS = Pattern.compile("^[\\s\\h\\uFEFF]+|[\\s\\h]+$");
+    /** Includes the no-break space, which comes with text copied from a page. */
+    private static final Pattern BLANK_ENDS = Pattern.compile("^[\\s\\h]+|[\\s\\h]+$");
 
     /** Holds a value and where it was given. */
     record Setting(String value, String origin) {
@@ -41,6 +41,7 @@ final class SettingsFile {
             final String origin = file + ":" + (i + 1);
             final Matcher line = LINE.matcher(lines.get(i));
             if (!line.matches() || !isPlausible(line.group(1), names)) {
+                SmallFiles.requireDecoded(lines.get(i).split("#", 2)[0], origin);
                 throw new IllegalArgumentException(origin + ": " + fault(lines.get(i), names));
             }
             final String name = line.group(1);
@@ -51,7 +52,9 @@ final class SettingsFile {
                 throw new IllegalArgumentException(origin + ": there is no setting '" + name + "'"
                     + NearestName.of(name, names).map(near -> "; did you mean '" + near + "'?").orElse(""));
             }
-            final Setting earlier = settings.put(name, new Setting(line.group(line.group(2) == null ? 3 : 2), origin));
+            final String value = line.group(line.group(2) == null ? 3 : 2);
+            SmallFiles.requireDecoded(value, origin);
+            final Setting earlier = settings.put(name, new Setting(value, origin));
             if (earlier != null) {
                 throw new IllegalArgumentException(origin + ": '" + name + "' is also set at " + earlier.origin);
             }

@@ -21,6 +21,7 @@ import javax.net.ssl.TrustManager;
 import javax.net.ssl.TrustManagerFactory;
 
 import io.balsa.raft.shared.GuardedLogger;
+import io.balsa.raft.shared.SmallFiles;
 
 /**
  * Sets up TLS from PEM files, which are read for each new connection. While changed files cannot be used, or hold

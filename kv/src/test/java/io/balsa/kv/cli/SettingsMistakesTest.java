@@ -49,6 +49,7 @@ final class SettingsMistakesTest {
         --tls-cert absent --tls-key absent     | absent
         --bootstrap --rebuild                  | not both
         --learner                              | belong to --join
+        --advertise a:1,b:2                    | not the list
         --join 127.0.0.1                       | is not host:port
         --discover 127.0.0.1                   | is not host:port
         --bind 127.0.0.1:65535                 | no next port
@@ -95,7 +96,7 @@ final class SettingsMistakesTest {
     }
 
     @ParameterizedTest
-    @ValueSource(strings = {"0.0.0.0:7400", "[::]:7400", "a:0", "a:1,b:2", "$HOST:7400"})
+    @ValueSource(strings = {"0.0.0.0:7400", "[::]:7400", "a:0", "$HOST:7400"})
     void anAdvertisedAddressThatNobodyCanUseDrawsAWarning(String address) {
         assertEnds(0, "warning: this node advertises", node(0) + " --advertise " + address + CHECK);
     }

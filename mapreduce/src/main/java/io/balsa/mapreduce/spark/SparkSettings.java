@@ -1,7 +1,7 @@
 package io.balsa.mapreduce.spark;
 
 import java.io.IOException;
-import java.io.Reader;
+import java.io.StringReader;
 import java.net.URL;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -15,6 +15,7 @@ import io.balsa.mapreduce.InvalidJobException;
 import io.balsa.mapreduce.internal.JobSpec;
 import io.balsa.mapreduce.worker.Capacity;
 import io.balsa.raft.shared.Causes;
+import io.balsa.raft.shared.SmallFiles;
 import org.apache.spark.SparkConf;
 
 /** Gathers Spark's settings as spark-submit does: the caller's, then system properties, then spark-defaults.conf. */
@@ -47,14 +48,18 @@ final class SparkSettings {
 
     private static void addDefaults(Path file, SparkConf conf) {
         final Properties defaults = new Properties();
-        try (Reader text = Files.newBufferedReader(file)) {
-            defaults.load(text);
+        try {
+            defaults.load(new StringReader(SmallFiles.read(file)));
+            for (final String name : defaults.stringPropertyNames()) {
+                if (name.startsWith("spark.")) {
+                    SmallFiles.requireDecoded(defaults.getProperty(name), name);
+                    conf.setIfMissing(name, defaults.getProperty(name).strip());
+                }
+            }
         } catch (final IOException | IllegalArgumentException e) {
             throw new InvalidJobException(file + " cannot be read: " + Causes.of(e)
                 + "; correct it, or set SPARK_CONF_DIR", e);
         }
-        defaults.stringPropertyNames().stream().filter(name -> name.startsWith("spark."))
-            .forEach(name -> conf.setIfMissing(name, defaults.getProperty(name).strip()));
     }
 
     /** Returns the settings of {@link #of} with those that the job needs. */

@@ -3,7 +3,6 @@ package io.balsa.aeron.internal;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import java.io.IOException;
-import java.io.InputStream;
 import java.nio.ByteBuffer;
 import java.nio.channels.FileChannel;
 import java.nio.file.AccessDeniedException;
@@ -14,8 +13,11 @@ import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
 import java.nio.file.attribute.PosixFileAttributes;
 import java.nio.file.attribute.PosixFilePermissions;
+import java.util.List;
 import java.util.Set;
 import java.util.regex.Pattern;
+
+import io.balsa.raft.shared.SmallFiles;
 
 /** Reads and writes the three kinds of key file, which must be private to their owner. */
 public enum KeyFile {
@@ -49,7 +51,8 @@ public enum KeyFile {
     /**
      * Returns the text of {@code file}.
      *
-     * @throws IllegalArgumentException when the file is unreadable, too long, or open to other users
+     * @throws IllegalArgumentException when the file is unreadable, too long, open to other users, or not UTF-8
+     *                                  outside its comments
      */
     public String read(Path file) {
         if (KEY_IN_PATH.matcher(file.toString()).find() && !Files.exists(file)) { // every other message would show it
@@ -58,17 +61,15 @@ public enum KeyFile {
         }
         try {
             requirePrivate(file);
-            try (InputStream in = Files.newInputStream(file)) {
-                final byte[] bytes = in.readNBytes(maxBytes + 1);
-                if (bytes.length > maxBytes) {
-                    throw new IllegalArgumentException(
-                        name(file) + " is longer than " + maxBytes + " bytes; name a file " + rightFile);
-                }
-                return new String(bytes, UTF_8);
-            }
         } catch (IOException e) {
             throw new IllegalArgumentException(name(file) + " cannot be read: " + explain(e), e);
         }
+        final String text = SmallFiles.read(file, name(file), maxBytes);
+        final List<String> lines = text.lines().toList();
+        for (int i = 0; i < lines.size(); i++) {
+            SmallFiles.requireDecoded(lines.get(i).split("#", 2)[0], name(file) + ", line " + (i + 1));
+        }
+        return text;
     }
 
     /** Writes {@code text} to a new file and forces it to disk. The file has mode 600 from its creation on. */

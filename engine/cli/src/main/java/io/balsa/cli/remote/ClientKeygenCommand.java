@@ -14,6 +14,7 @@ import io.balsa.aeron.ClientKeys;
 import io.balsa.cli.UsageException;
 import io.balsa.mmap.shared.OwnerOnly;
 import io.balsa.raft.shared.Causes;
+import io.balsa.raft.shared.SmallFiles;
 import io.balsa.raft.shared.SystemPaths;
 import io.balsa.raft.spi.RaftException;
 import picocli.CommandLine.Command;
@@ -66,12 +67,12 @@ final class ClientKeygenCommand implements Runnable {
         System.out.println("wrote " + file + ", and added " + name + " to " + list);
     }
 
-    private String listed() throws IOException {
+    private String listed() {
         if (!Files.exists(list)) {
             return "";
         }
         ClientKeys.read(list); // refuses a list that is wrong, or open to other users
-        return Files.readString(list);
+        return SmallFiles.read(list);
     }
 
     private void append(String line) throws IOException {
