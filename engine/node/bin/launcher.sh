@@ -16,6 +16,9 @@ JVM_VARIABLES='JAVA_TOOL_OPTIONS JDK_JAVA_OPTIONS _JAVA_OPTIONS'
 inherited="${JAVA_TOOL_OPTIONS:-} ${JDK_JAVA_OPTIONS:-} ${_JAVA_OPTIONS:-}"
 NEEDED=21
 EX_UNAVAILABLE=69
+BY_USER='[{](command line|environment|config file)' # the origins of a flag that somebody has set
+# shellcheck disable=SC3045
+address_limit=$(ulimit -v 2>/dev/null) || address_limit=unlimited
 
 # The JVM decodes its arguments by the locale; in this one, UTF-8 survives whatever the caller's locale is.
 system=$(uname -s 2>/dev/null || :)
@@ -196,75 +199,46 @@ choose_common_options() {
   fi
 }
 
-# Sets "collector" to the option $1, or to nothing where the user's options $2, the environment or their files choose a
-# collector, since the JVM refuses two, or turn that one off.
-choose_collector() {
-  gather_options "$2"
-  case $given in
-    *-XX:+UseSerialGC* | *-XX:+UseParallelGC* | *-XX:+UseG1GC* | *-XX:+UseZGC* | *-XX:+UseShenandoahGC*) collector= ;;
-    *-XX:+UseEpsilonGC* | *"-XX:-${1#-XX:+}"*) collector= ;;
-    *) collector=$1 ;;
-  esac
-}
-
-# Sets "given" to the JVM options $1, those of the environment, and the words of each file in its place.
-gather_options() {
-  given=
-  for word in $inherited $1; do
-    given="$given $word"
-    case $word in
-      @* | -XX:VMOptionsFile=*) [ ! -f "${word#*[@=]}" ] || given="$given $(sed 's/#.*//' <"${word#*[@=]}" || :)" ;;
-    esac
-  done
-}
-
-# Removes the words that match the pattern $1 from "options", and fails if there is none.
-drop_options() {
-  kept=
-  dropped=
-  for word in $options; do
-    # shellcheck disable=SC2254
-    case $word in
-      $1) dropped=$word ;;
-      *) kept="$kept $word" ;;
-    esac
-  done
-  options=$kept
-  [ -n "$dropped" ]
-}
-
 # Ends the launcher where the JVM cannot start: it would end with status 1, which from a command is an answer. $1 holds
-# the user's options, and $2 names them for the message. Our own collector and heap leave "options" where they contradict
-# the user's. The trial costs the start of a JVM, so it is made only if the user has set options or limited the memory.
+# the user's options, and $2 names them for the message. Our own are "heap", "collector" and "options"; the first two are
+# emptied where they contradict the user's. The trial costs the start of a JVM, so it is made only if the user has set
+# options or limited the memory, or if $3 is given. It leaves what the JVM chose without our collector for has_flag.
 check_options() {
-  gather_options "$1"
+  given=" $inherited $1"
+  flags=
   causes=$2
   for variable in $JVM_VARIABLES; do
     eval "value=\${$variable:-}"
     [ -z "$value" ] || causes="${causes:+$causes with }$variable"
   done
-  # shellcheck disable=SC3045
-  limit=$(ulimit -v 2>/dev/null) || limit=unlimited
-  [ "$limit" = unlimited ] || causes="${causes:+$causes with }ulimit -v $limit"
-  [ -n "$causes" ] || return 0
-  dry=--dry-run
-  for word in $given; do
-    case $word in
-      *jdwp*server=y*suspend=n* | *jdwp*suspend=n*server=y*) ;;
-      *-agentlib:jdwp* | *-Xrunjdwp*) return 0 ;; # the trial would take the debugger's session
-      *-javaagent:* | *-agentlib:* | *-agentpath:*) dry= ;; # a dry run would wait for the agent's threads
-    esac
-  done
+  [ "$address_limit" = unlimited ] || causes="${causes:+$causes with }ulimit -v $address_limit"
+  [ -n "$causes${3:-}" ] || return 0
+  case $given in
+    *jdwp*server=y*suspend=n* | *jdwp*suspend=n*server=y*) dry= ;;
+    *-agentlib:jdwp* | *-Xrunjdwp*) collector= && return ;; # the trial would take the debugger's session
+    *agent* | *@* | *OptionsFile*) dry= ;; # a dry run would wait for the threads of an agent
+    *) dry=--dry-run ;;
+  esac
   last="${_JAVA_OPTIONS:-} -XX:-AlwaysPreTouch" # touching a large heap takes seconds; this variable overrides all others
   # shellcheck disable=SC2086
-  until refusal=$(_JAVA_OPTIONS=$last "$java" $common $options $1 $dry -jar "$built" --version 2>&1 </dev/null); do
-    case $refusal in
-      *'Multiple garbage collectors'*) drop_options '-XX:+Use*GC' && continue ;;
-      *'larger value than the maximum heap'* | *'Incompatible minimum'*) drop_options '-Xm[sx]*' && continue ;;
+  until flags=$(_JAVA_OPTIONS=$last "$java" $common $heap $options $1 -XX:+PrintFlagsFinal $dry -jar "$built" \
+    --version 2>&1 </dev/null); do
+    case $flags in
+      *'larger value than the maximum heap'* | *'Incompatible minimum'*) [ -z "$heap" ] || { heap= && continue; } ;;
     esac
-    printf '%s\n' "$refusal" | sed '/Picked up /d; /^Error occurred during init/d; /^$/d' | head -n 1 >&2
-    fail "$causes is refused by $java: correct it"
+    printf '%s\n' "$flags" | sed '/Picked up /d; /^Error occurred during init/d; /^\[Global flags/d; /} {/d; /^$/d' |
+      head -n 1 >&2
+    fail "${causes:-the default heap} is refused by $java: correct it"
   done
+  if [ -n "$collector" ] &&
+    has_flag "(Use(Serial|Parallel|G1|Z|Shenandoah|Epsilon)GC += true|${collector#-XX:+} ).*$BY_USER"; then
+    collector= # the JVM refuses two
+  fi
+}
+
+# Whether the trial has printed a flag that matches $1, in a line such as "bool UseZGC = true {product} {command line}".
+has_flag() {
+  printf '%s\n' "$flags" | grep -Eq " $1"
 }
 
 case $system in

@@ -18,6 +18,7 @@ import java.util.stream.Stream;
 
 import io.balsa.harness.Child;
 import io.balsa.harness.Exit;
+import io.balsa.harness.Jvm;
 import io.balsa.harness.Launch;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
@@ -234,7 +235,7 @@ final class LauncherTest {
     @CsvSource({BALSA + "," + JAR + ",BALSA_OPTS", "mapreduce/bin/mr,mapreduce/target/mapreduce-1-all.jar,MR_OPTS"})
     void theCollectorThatAUserChoosesIsTheOnlyOne(String launcher, String product, String options) throws Exception {
         make(product);
-        makeJdk("a", "21");
+        makeJdkWithRealTrial();
         for (final String command : List.of("status", "run", "coordinator", "get", "node")) {
             final Said said = run(launcher, Map.of(options, "-XX:+UseZGC"), command);
             assertEquals(List.of("-XX:+UseZGC"), said.out.stream().filter(word -> word.endsWith("GC")).toList());
@@ -248,23 +249,22 @@ final class LauncherTest {
     void aMemberGetsG1UnlessItsUserChoosesACollector(String launcher, String command, String options) throws Exception {
         make(JAR);
         make("mapreduce/target/mapreduce-1-all.jar");
-        makeJdk("a", "21");
+        makeJdkWithRealTrial();
         Files.writeString(dir.resolve("chosen"), "-XX:+UseZGC\n");
-        final String noChoice = "-XX:+UseTransparentHugePages -XX:MaxGCPauseMillis=50";
+        final String noChoice = "-XX:+UseMaximumCompactionOnSystemGC -XX:-UseZGC -XX:MaxGCPauseMillis=50";
         assertTrue(run(launcher, Map.of(), command).out.contains(G1));
         assertTrue(run(launcher, Map.of(options, noChoice), command).out.contains(G1));
         assertFalse(run(launcher, Map.of(options, "@chosen"), command).out.contains(G1));
         assertFalse(run(launcher, Map.of("JAVA_TOOL_OPTIONS", "-XX:+UseSerialGC"), command).out.contains(G1));
-        assertFalse(run(launcher, Map.of("JAVA_TOOL_OPTIONS", "-XX:-UseG1GC"), command).out.contains(G1));
+        assertFalse(run(launcher, Map.of("JAVA_TOOL_OPTIONS", "-XX:-UseG1GC -XX:ActiveProcessorCount=1"), command).out.contains(G1));
     }
 
     @ParameterizedTest
-    @CsvSource({"1, -Xmx1g, true", "2, -Xmx1g, false", "1, -Xmx64m, false", "1, -XX:G1HeapRegionSize=2m, false",
-        "1, -XX:+UseZGC, false"})
+    @CsvSource({"1, -Xmx1g, true", "8, -Xmx1g, false", "1, -Xmx64m, false", "1, -XX:G1HeapRegionSize=2m, false",
+        "1, -XX:+UseZGC, false", "1, -XX:+UseG1GC, false", "1, -Xms300m, true"})
     void aStoreGetsLargeRegionsWhereTheJvmWouldBeSerial(int processors, String option, boolean large) throws Exception {
         make(JAR);
-        script(makeJdk("a", "21"), "case $* in *ProcessorCount=1*PrintCommandLineFlags*) echo -XX:+UseSerialGC ;; esac",
-            "printf '%s\\n' \"$@\"");
+        makeJdkWithRealTrial();
         final Said said = run(BALSA, Map.of("BALSA_OPTS", option + " -XX:ActiveProcessorCount=" + processors), "node");
         assertEquals(large, said.out.contains("-XX:G1HeapRegionSize=8m"), said.out::toString);
     }
@@ -278,9 +278,9 @@ final class LauncherTest {
         throws Exception {
         make(JAR);
         Files.writeString(dir.resolve("small"), "-Xmx64m\n");
-        script(makeJdk("a", "21"), "case $* in *PrintCommandLineFlags*) echo -XX:+UseSerialGC ;; esac",
-            "printf '%s\\n' \"$@\"");
-        final Said said = run(BALSA, Map.of(variable, value, "BALSA_OPTS", options), "backup");
+        makeJdkWithRealTrial();
+        final Said said =
+            run(BALSA, Map.of(variable, value, "BALSA_OPTS", "-XX:ActiveProcessorCount=1 " + options), "backup");
         assertTrue(said.out.contains(G1), said.out::toString);
         assertEquals(large, said.out.contains("-XX:G1HeapRegionSize=8m"), said.out::toString);
     }
@@ -297,25 +297,17 @@ final class LauncherTest {
         assertEquals(3, Files.readAllLines(dir.resolve("starts")).size());
     }
 
-    /** The limit is that of the control group around the process's own, on a machine with 16 GiB. */
+    /** An initial size is the lower bound of the limit that the JVM chooses. */
     @ParameterizedTest
-    @CsvSource({"run, 1, max, 256m", "worker, 8, max, 1024m", "run, 128, max, 4096m", "run, 64, 2147483648, 512m",
-        "worker, 64, 536870912, 256m", "run --memory=300m, 64, max, 300m", "coordinator, 64, max, 256m",
-        "run --engine=spark, 4, max, 2048m"})
-    void theDefaultHeapOfTasksGrowsWithTheProcessorsWithinTheMemory(String command, int processors, String limit,
-                                                                    String heap)
-        throws Exception {
+    @CsvSource({"run, '', -Xms256m", "worker, '', -Xms256m", "run --memory=300m, '', -Xmx300m",
+        "coordinator, '', -Xmx256m", "run --engine=spark, '', -Xms1g", "run --engine=spark --master=yarn, '', -Xmx1g",
+        "worker, -Xmx64m, -Xmx64m", "worker, -Xmx1g, -Xms256m -Xmx1g", "coordinator, -Xms300m, -Xms300m"})
+    void theJvmChoosesTheHeapOfTasksUnlessTheUserDoes(String command, String options, String heap) throws Exception {
         assumeTrue(Launch.of("sh", "-c", "[ $(ulimit -v) = unlimited ]").succeeds(), "did not run: memory is limited");
         make("mapreduce/target/mapreduce-1-all.jar");
-        makeJdk("a", "21");
-        script(tools.resolve("nproc"), "echo " + processors);
-        Files.writeString(dir.resolve("meminfo"), "MemTotal:       16777216 kB\n");
-        Files.writeString(dir.resolve("cgroup"), "0::/outer/own\n");
-        Files.writeString(Files.createDirectory(dir.resolve("outer")).resolve("memory.max"), limit + "\n");
-        final Path mr = root.resolve("mapreduce/bin/mr");
-        Files.writeString(mr, Files.readString(mr).replaceAll("/proc/self|/proc|/sys/fs/cgroup", "."));
-        final Said said = run("mapreduce/bin/mr", Map.of(), command.split(" "));
-        assertEquals(List.of("-Xmx" + heap), said.out.stream().filter(word -> word.startsWith("-Xmx")).toList());
+        makeJdkWithRealTrial();
+        final Said said = run("mapreduce/bin/mr", Map.of("MR_OPTS", options), command.split(" "));
+        assertEquals(List.of(heap.split(" ")), said.out.stream().filter(word -> word.startsWith("-Xm")).toList());
         assertEquals(List.of(), said.err);
     }
 
@@ -357,6 +349,13 @@ final class LauncherTest {
         script(bin.resolve("javac"), "exit 0");
         return script(bin.resolve("java"), "printf '%s\\n' \"$0\" \"$@\"",
             "case $1 in -XX:ArchiveClassesAtExit=*) echo classes >\"${1#*=}\" ;; esac");
+    }
+
+    /** Makes a JDK that leaves the launcher's trial to the JVM of this test, without the jar. */
+    private void makeJdkWithRealTrial() throws IOException {
+        script(makeJdk("a", "21"), "case $* in *PrintFlagsFinal*) ;; *) printf '%s\\n' \"$@\"; exit ;; esac",
+            "for word; do shift; case $word in --dry-run | *jar | --version) ;; *) set -- \"$@\" \"$word\" ;; esac; done",
+            "exec " + ShellWords.quoted(Jvm.HOME + "/bin/java") + " \"$@\" -version");
     }
 
     private static Path script(Path file, String... lines) throws IOException {

@@ -338,7 +338,7 @@ final class JobOptions {
         return memory == null ? HEAP : memory;
     }
 
-    /** Returns {@code --memory}, or the default heap as it has grown with the processors of this process. */
+    /** Returns {@code --memory}, or the default heap that this process has. */
     long heapBytes(Capacity capacity) {
         return memory == null ? Math.max(HEAP, capacity.heap()) : memory;
     }

@@ -10,15 +10,15 @@ import io.balsa.mapreduce.data.segment.FanIn;
 
 /**
  * Says how many tasks a process runs at a time where its user gives no number. Beyond the second, a processor adds a
- * slot only with heap and descriptors for it. So a task has as much room on any machine as it has by default on two
- * processors, also for the objects of the job's own code, which nothing counts.
+ * slot only with heap and descriptors for it. So a task has at least as much room on any machine as on two processors
+ * with 256 MiB, also for the objects of the job's own code, which nothing counts.
  *
  * @param processors  how many the process may use
  * @param heap        its bytes, as {@link Runtime#maxMemory} tells them
  * @param descriptors how many files the process may have open
  */
 public record Capacity(int processors, long heap, long descriptors) {
-    /** The share of {@code -Xmx} that goes with a slot. The launcher {@code mr} sizes the default heap by it. */
+    /** The share of {@code -Xmx} that goes with a slot. */
     public static final long SLOT_HEAP = 128L << 20;
     /** The parallel collector leaves a survivor space, up to a ninth of the heap, out of {@code maxMemory}. */
     private static final long USABLE_SLOT_HEAP = 113L << 20;
