@@ -1,20 +1,16 @@
 package io.balsa.raft.shared;
 
 import java.io.EOFException;
-import java.io.FileInputStream;
 import java.io.FileNotFoundException;
 import java.io.IOException;
-import java.io.InputStream;
 import java.io.InterruptedIOException;
 import java.net.SocketTimeoutException;
 import java.nio.channels.ClosedByInterruptException;
-import java.nio.channels.FileChannel;
 import java.nio.channels.FileLockInterruptionException;
 import java.nio.charset.CharacterCodingException;
 import java.nio.file.FileSystemException;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.NotDirectoryException;
-import java.nio.file.Path;
 import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
@@ -26,9 +22,11 @@ import org.jspecify.annotations.NullMarked;
 /**
  * Tells damage to a file from a failure of the process that reads it.
  *
- * <p>Java reports most error numbers only as text, which the locale may translate, so some failures fit neither kind.
- * Code that moves, cuts, deletes or ignores a file therefore asks {@link #isDamage}, which needs evidence. Every other
- * failure ends the call. All predicates look through the chain of causes.
+ * <p>Java reports most error numbers only as text, and this class knows the English texts. So some failures fit
+ * neither kind, as most do in a locale that translates them. Code that moves, cuts, deletes or ignores a file therefore
+ * asks {@link #isDamage}, which needs evidence. Every other failure ends the call.
+ *
+ * <p>All predicates look through the chain of causes.
  */
 @NullMarked
 public final class FileFailures {
@@ -37,8 +35,6 @@ public final class FileFailures {
 
     /** Bounds the walk along a chain of causes, which may be cyclic. */
     private static final int MAX_DEPTH = 16;
-    /** The descriptors that a probe takes at once, since some may have been closed after the open that failed. */
-    private static final int PROBES = 16;
     /** EIO in glibc and musl, the errors of a bad medium, checksum or inode, and those of a file of the wrong type. */
     private static final List<String> DAMAGE = List.of("Input/output error", "I/O error", "No data available",
         "Bad message", "Structure needs cleaning", "Is a directory", "Not a directory");
@@ -49,9 +45,6 @@ public final class FileFailures {
     /** What the JDK appends to ELOOP in every locale, and the errors of a dead FUSE or SMB mount. */
     private static final List<String> UNREACHABLE =
         List.of("unable to access attributes of symbolic link", "Transport endpoint is not connected", "Host is down");
-
-    /** The text of EMFILE in this process's locale, once a shortage has shown it. */
-    private static volatile List<String> translatedShortage = List.of();
 
     private FileFailures() {
     }
@@ -83,7 +76,7 @@ public final class FileFailures {
     public static boolean lacksDescriptors(Throwable failure) {
         return chain(failure)
             .filter(cause -> cause instanceof FileSystemException || cause instanceof FileNotFoundException)
-            .anyMatch(cause -> hasReason(cause, NO_DESCRIPTORS) || hasReason(cause, translatedShortage()));
+            .anyMatch(cause -> hasReason(cause, NO_DESCRIPTORS));
     }
 
     /** Returns the system's words for a lack of descriptors, if this failure's own message quotes them. */
@@ -145,8 +138,7 @@ public final class FileFailures {
     private static boolean showsDamage(Throwable cause) {
         return cause instanceof LogCorruptException || cause instanceof NoSuchFileException
             || cause instanceof NotDirectoryException || cause instanceof EOFException
-            || cause instanceof CharacterCodingException || hasReason(cause, DAMAGE)
-            || (cause instanceof IOException && cause.getCause() == null && hasReason(cause, translatedReadError()));
+            || cause instanceof CharacterCodingException || hasReason(cause, DAMAGE);
     }
 
     /** Compares the end of the text only, since a path may precede it. {@code java.io} adds parentheses. */
@@ -158,46 +150,5 @@ public final class FileFailures {
         final int end = text.length() - (text.endsWith(")") ? 1 : 0);
         return reasons.stream()
             .anyMatch(reason -> text.regionMatches(true, end - reason.length(), reason, 0, reason.length()));
-    }
-
-    private static boolean isEnglish() {
-        return Stream.of("LANGUAGE", "LC_ALL", "LC_MESSAGES", "LANG").map(System::getenv)
-            .allMatch(locale -> locale == null || locale.matches("|POSIX|(C|en)([._][^:]*)?(:en)?"));
-    }
-
-    /** Returns the text of EMFILE in this process's locale, which it can learn only during a shortage. */
-    private static List<String> translatedShortage() {
-        if (!isEnglish()) {
-            probeDescriptors(PROBES);
-        }
-        return translatedShortage;
-    }
-
-    @SuppressWarnings("try") // The channel is only held.
-    private static void probeDescriptors(int count) {
-        try (FileChannel held = FileChannel.open(Path.of("/dev/null"))) {
-            if (count > 1) {
-                probeDescriptors(count - 1);
-            }
-        } catch (IOException e) {
-            if (e instanceof FileSystemException refused && refused.getReason() != null) {
-                translatedShortage = List.of(refused.getReason());
-            }
-        }
-    }
-
-    /** Returns the text of EIO in this process's locale, if it can be had: Linux fails a read of address 0 with it. */
-    private static List<String> translatedReadError() {
-        if (isEnglish()) {
-            return List.of();
-        }
-        try (InputStream memory = new FileInputStream("/proc/self/mem")) {
-            memory.read();
-            return List.of();
-        } catch (FileNotFoundException notOpened) {
-            return List.of();
-        } catch (IOException readError) {
-            return List.of(Causes.of(readError));
-        }
     }
 }

@@ -56,9 +56,11 @@ class FileFailuresTest {
     @Test
     void anUnknownFailureIsNoDamage() {
         for (final Exception failure : List.of(new FileSystemException("vote", null, "Zu viele offene Dateien"),
+            new IOException("Eingabe-/Ausgabefehler"),
             new IOException("Ne peut allouer de la memoire"), new IOException("Stale file handle"), new IOException(),
             new ClosedChannelException(), new AccessDeniedException("/data/Bad message"))) {
             assertFalse(FileFailures.isDamage(failure), failure::toString);
+            assertFalse(FileFailures.lacksDescriptors(failure), failure::toString);
         }
     }
 }
