@@ -13,6 +13,7 @@ import io.balsa.cli.KeygenCommand;
 import io.balsa.cli.LastResort;
 import io.balsa.cli.LeaderCommand;
 import io.balsa.cli.MemberCommand;
+import io.balsa.cli.NearestName;
 import io.balsa.cli.ProcessDefaults;
 import io.balsa.cli.UrlPasswords;
 import io.balsa.cli.UsageException;

@@ -11,6 +11,7 @@ import java.util.TreeMap;
 import java.util.stream.Collectors;
 
 import io.balsa.aeron.ClusterKey;
+import io.balsa.cli.NearestName;
 import io.balsa.cli.PathReader;
 import io.balsa.kv.cli.SettingsFile.Setting;
 import picocli.CommandLine.IParameterPreprocessor;

@@ -1,12 +1,12 @@
 package io.balsa.kv.cli;
 
-import java.lang.management.ManagementFactory;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 
 import io.balsa.aeron.ClusterKey;
+import io.balsa.cli.OwnJvm;
 
 /**
  * How this very program is started again, with its JVM, the options and the jar.
@@ -21,17 +21,7 @@ record OwnProgram(List<String> java, Map<String, String> environment) {
     private static final List<String> SETTINGS = List.of("BALSA_JAVA", "BALSA_OPTS");
 
     static OwnProgram running() {
-        final List<String> java = new ArrayList<>();
-        java.add(Path.of(System.getProperty("java.home"), "bin", "java").toString());
-        java.addAll(ManagementFactory.getRuntimeMXBean().getInputArguments());
-        final String classPath = System.getProperty("java.class.path");
-        if (classPath.endsWith(".jar") && !classPath.contains(System.getProperty("path.separator"))) {
-            // Only with -jar does the JVM heed the manifest, which opens what Agrona and Chronicle need.
-            java.addAll(List.of("-jar", Path.of(classPath).toAbsolutePath().toString()));
-        } else {
-            java.addAll(List.of("-cp", classPath, Main.class.getName()));
-        }
-        return new OwnProgram(List.copyOf(java), System.getenv());
+        return new OwnProgram(OwnJvm.command(Main.class), System.getenv());
     }
 
     /** Returns the words that start it with these arguments. */

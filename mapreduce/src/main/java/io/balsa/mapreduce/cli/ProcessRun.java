@@ -2,9 +2,7 @@ package io.balsa.mapreduce.cli;
 
 import java.io.IOException;
 import java.lang.management.ManagementFactory;
-import java.nio.file.Path;
 import java.util.ArrayList;
-import java.util.Arrays;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.TimeUnit;
@@ -13,6 +11,7 @@ import java.util.function.Consumer;
 import com.sun.management.OperatingSystemMXBean;
 import io.balsa.aeron.ClusterKey;
 import io.balsa.aeron.shared.RequestLink;
+import io.balsa.cli.OwnJvm;
 import io.balsa.mapreduce.coordinator.Coordinator;
 import io.balsa.mapreduce.internal.JobSpec;
 import io.balsa.mapreduce.wire.Ended;
@@ -144,13 +143,12 @@ final class ProcessRun implements AutoCloseable {
 
     /** Its stdin is a pipe that nothing is written to: it ends with this process, however that does. */
     private List<String> command() {
-        final List<String> command = new ArrayList<>();
-        command.add(Path.of(System.getProperty("java.home"), "bin", "java").toString());
-        command.add(heap);
-        command.addAll(Arrays.asList("-XX:+IgnoreUnrecognizedVMOptions", "--sun-misc-unsafe-memory-access=allow",
-            "--enable-native-access=ALL-UNNAMED", "--add-opens", "java.base/jdk.internal.misc=ALL-UNNAMED",
-            "-cp", System.getProperty("java.class.path"), Main.class.getName(), "worker",
-            "--coordinators", coordinator, "--slots", "1", "--patience", "10s", "--until-stdin-ends"));
+        final List<String> options = List.of(heap, "-XX:+IgnoreUnrecognizedVMOptions",
+            "--sun-misc-unsafe-memory-access=allow", "--enable-native-access=ALL-UNNAMED",
+            "--add-opens", "java.base/jdk.internal.misc=ALL-UNNAMED");
+        final List<String> command = new ArrayList<>(OwnJvm.command(options, Main.class));
+        command.addAll(List.of("worker", "--coordinators", coordinator, "--slots", "1", "--patience", "10s",
+            "--until-stdin-ends"));
         return command;
     }
 

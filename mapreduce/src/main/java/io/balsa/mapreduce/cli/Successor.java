@@ -1,11 +1,10 @@
 package io.balsa.mapreduce.cli;
 
-import java.io.File;
-import java.lang.management.ManagementFactory;
-import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 
+import io.balsa.cli.OwnJvm;
 import jnr.ffi.LibraryLoader;
 
 /**
@@ -30,33 +29,22 @@ final class Successor {
 
     /** Returns only if this system cannot replace a process. */
     static void takeOver(List<String> arguments) {
-        final String java = Path.of(System.getProperty("java.home"), "bin", "java").toString();
         final List<String> command = new ArrayList<>();
-        command.add(java);
-        command.addAll(ProcessHandle.current().info().arguments().map(List::of).orElseGet(() -> rebuild(arguments)));
+        final Optional<String[]> own = ProcessHandle.current().info().arguments();
+        if (own.isPresent()) {
+            command.add(OwnJvm.executable());
+            command.addAll(List.of(own.get()));
+        } else { // the second choice: it repeats JAVA_TOOL_OPTIONS and its kin, and some agents refuse to load twice
+            command.addAll(OwnJvm.command(Main.class));
+            command.addAll(arguments);
+        }
         try {
             final LibC c = LibraryLoader.create(LibC.class).load("c");
             closeFiles(c);
-            c.execv(java, command.toArray(String[]::new));
+            c.execv(command.getFirst(), command.toArray(String[]::new));
         } catch (final UnsatisfiedLinkError | RuntimeException e) {
             System.getLogger(Successor.class.getName()).log(System.Logger.Level.DEBUG, "no execv", e);
         }
-    }
-
-    /**
-     * Rebuilds a command line that the system does not tell. This is the second choice, since it repeats the options
-     * of JAVA_TOOL_OPTIONS and its kin, and some agents refuse to be loaded twice.
-     */
-    private static List<String> rebuild(List<String> arguments) {
-        final List<String> command = new ArrayList<>(ManagementFactory.getRuntimeMXBean().getInputArguments());
-        final String classPath = System.getProperty("java.class.path");
-        if (classPath.endsWith(".jar") && !classPath.contains(File.pathSeparator)) {
-            command.addAll(List.of("-jar", classPath)); // which also opens to it what its manifest asks for
-        } else {
-            command.addAll(List.of("-cp", classPath, Main.class.getName()));
-        }
-        command.addAll(arguments);
-        return command;
     }
 
     private static void closeFiles(LibC c) {

@@ -5,6 +5,8 @@ import java.util.Map;
 import java.util.function.Function;
 import java.util.stream.Stream;
 
+import io.balsa.cli.NearestName;
+
 /** Finds the settings that cannot take effect. Hadoop accepts them, so they cause only warnings. */
 public final class IdleSettings {
     private IdleSettings() {
@@ -39,24 +41,7 @@ public final class IdleSettings {
 
     private static Stream<String> misspelt(String option) {
         return Stream.of(Setting.values()).flatMap(Setting::names)
-            .filter(name -> isOneEditApart(name, option) && !Setting.isKnown(option)).limit(1)
+            .filter(name -> NearestName.distance(name, option) == 1 && !Setting.isKnown(option)).limit(1)
             .map(name -> option + " is no setting of Hadoop; did you mean " + name + "?");
-    }
-
-    /** An edit adds, drops or replaces a character, or swaps two neighbours. */
-    private static boolean isOneEditApart(String one, String other) {
-        final int shorter = Math.min(one.length(), other.length());
-        int head = 0;
-        while (head < shorter && one.charAt(head) == other.charAt(head)) {
-            head++;
-        }
-        int tail = 0;
-        while (head + tail < shorter
-            && one.charAt(one.length() - 1 - tail) == other.charAt(other.length() - 1 - tail)) {
-            tail++;
-        }
-        final int differing = Math.max(one.length(), other.length()) - head - tail;
-        return differing == 1 || (differing == 2 && one.length() == other.length()
-            && one.charAt(head) == other.charAt(head + 1) && one.charAt(head + 1) == other.charAt(head));
     }
 }

@@ -1,16 +1,16 @@
-package io.balsa.kv.cli;
+package io.balsa.cli;
 
 import java.util.Collection;
 import java.util.Comparator;
 import java.util.Optional;
 
 /** Finds the name that somebody may have meant who typed another. */
-final class NearestName {
+public final class NearestName {
     private NearestName() {
     }
 
     /** Returns the name with the fewest typing errors, if they are few for its length, or one that begins so. */
-    static Optional<String> of(String typed, Collection<String> names) {
+    public static Optional<String> of(String typed, Collection<String> names) {
         final Optional<String> longer = names.stream().filter(name -> typed.length() > 1 && name.startsWith(typed))
             .min(Comparator.comparingInt(String::length));
         return longer.isPresent() ? longer
@@ -19,7 +19,7 @@ final class NearestName {
     }
 
     /** Counts the characters to add, drop, replace or swap with the next one. */
-    static int distance(String from, String to) {
+    public static int distance(String from, String to) {
         final int[][] steps = new int[from.length() + 1][to.length() + 1];
         for (int i = 0; i <= from.length(); i++) {
             for (int j = 0; j <= to.length(); j++) {
