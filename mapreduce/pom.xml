@@ -23,7 +23,8 @@
     <xz.version>1.12</xz.version>
     <duckdb.version>2.0.0.1</duckdb.version>
     <spark.version>4.2.0</spark.version>
-    <!-- that of this Spark -->
+    <!-- those of this Spark -->
+    <commons-lang3.version>3.20.0</commons-lang3.version>
     <hadoop.version>3.5.0</hadoop.version>
     <scala.version>2.13.18</scala.version>
     <!-- parts of the names of the rows to run, see io.balsa.mapreduce.bench.SpeedBenchmark -->
@@ -44,15 +45,19 @@
     <dependency><groupId>io.balsa</groupId><artifactId>client</artifactId></dependency>
     <dependency><groupId>org.pcollections</groupId><artifactId>pcollections</artifactId></dependency>
     <dependency><groupId>info.picocli</groupId><artifactId>picocli</artifactId></dependency>
-    <!-- unpack input: zstd, bzip2 and xz -->
+    <!-- unpack input: zstd, gzip, bzip2 and xz -->
     <dependency><groupId>com.github.luben</groupId><artifactId>zstd-jni</artifactId><version>${zstd-jni.version}</version></dependency>
     <dependency>
       <groupId>org.apache.commons</groupId><artifactId>commons-compress</artifactId><version>${commons-compress.version}</version>
       <exclusions>
-        <!-- its archives need them, the unpackers do not -->
-        <exclusion><groupId>org.apache.commons</groupId><artifactId>commons-lang3</artifactId></exclusion>
+        <!-- its archives need it, the unpackers do not -->
         <exclusion><groupId>commons-codec</groupId><artifactId>commons-codec</artifactId></exclusion>
       </exclusions>
+    </dependency>
+    <!-- reads the file name in the header of gzip -->
+    <dependency>
+      <groupId>org.apache.commons</groupId><artifactId>commons-lang3</artifactId><version>${commons-lang3.version}</version>
+      <scope>runtime</scope>
     </dependency>
     <dependency><groupId>org.tukaani</groupId><artifactId>xz</artifactId><version>${xz.version}</version></dependency>
     <!-- replaces a worker's process; the log brings it anyway -->
@@ -135,6 +140,7 @@
                   <includes>
                     <include>org/apache/commons/compress/compressors/*</include>
                     <include>org/apache/commons/compress/compressors/bzip2/*</include>
+                    <include>org/apache/commons/compress/compressors/gzip/*</include>
                     <include>org/apache/commons/compress/compressors/lz4/BlockLZ4CompressorInput*</include>
                     <include>org/apache/commons/compress/compressors/lz77support/Abstract*</include>
                     <include>org/apache/commons/compress/compressors/snappy/SnappyCompressorInput*</include>

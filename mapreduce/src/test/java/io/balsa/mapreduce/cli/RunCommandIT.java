@@ -11,6 +11,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.SplittableRandom;
 
+import io.balsa.harness.Launch;
 import io.balsa.mapreduce.MapReduce;
 import io.balsa.mapreduce.Texts;
 import io.balsa.mapreduce.data.input.WindowTest;
@@ -168,6 +169,17 @@ final class RunCommandIT {
             assertEquals(0, mr.status(), mr::err);
         }
         assertEquals("word 6400000\n", Files.readString(dir.resolve("out/mr-out-0")));
+    }
+
+    /** Unlike the JDK, gzip stores the file's name, for which the jar needs a further library. */
+    @Test
+    @Tag("system")
+    void theJarReadsWhatGzipWrites() throws Exception {
+        Launch.of("gzip", Files.writeString(dir.resolve("named"), "word\n")).run().expect(0);
+        try (Mr mr = Mr.run(words, "run", "wc", "--input", dir + "/named.gz", "--out", dir + "/out", "--reduces", "1")) {
+            assertEquals(0, mr.status(), mr::err);
+        }
+        assertEquals("word 1\n", Files.readString(dir.resolve("out/mr-out-0")));
     }
 
     @Test

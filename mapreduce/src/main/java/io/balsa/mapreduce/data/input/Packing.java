@@ -11,6 +11,7 @@ import java.util.stream.Stream;
 
 import io.balsa.mapreduce.InputFormat;
 import org.apache.commons.compress.compressors.bzip2.BZip2CompressorInputStream;
+import org.apache.commons.compress.compressors.gzip.GzipCompressorInputStream;
 import org.apache.commons.compress.compressors.lz4.BlockLZ4CompressorInputStream;
 import org.apache.commons.compress.compressors.snappy.SnappyCompressorInputStream;
 
@@ -19,7 +20,9 @@ enum Packing {
     GZIP("1f8b08") {
         @Override
         InputStream open(InputStream packed, Window window) throws IOException {
-            return new GzipMembers(packed);
+            // The JDK's stream takes a later member that is damaged or cut off for the end of the file.
+            return GzipCompressorInputStream.builder().setInputStream(new BufferedInputStream(packed, BUFFER))
+                .setDecompressConcatenated(true).get();
         }
     },
     ZSTD("28b52ffd") {

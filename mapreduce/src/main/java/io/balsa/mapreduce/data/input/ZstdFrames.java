@@ -10,8 +10,9 @@ import com.github.luben.zstd.ZstdDecompressCtx;
 import com.github.luben.zstd.ZstdException;
 
 /**
- * Unpacks a zstd file with all frames that were appended to it. The library's own stream takes the end of a file for
- * the end of its text where a later frame is cut off.
+ * Unpacks a zstd file with all frames that were appended to it. The stream of zstd-jni 1.5.7-9 takes the end of a file
+ * for the end of its text where a later frame is cut off. The pinned version refuses that, but a job may run with an
+ * older one: Spark 4.2 brings 1.5.7-7.
  */
 final class ZstdFrames extends InputStream {
     private static final int BUFFER = 1 << 17;

@@ -115,9 +115,26 @@ final class InputKindsTest {
     }
 
     @Test
+    void everyCutWithinAGzipMemberIsRefused() throws Exception {
+        final byte[] member = pack(Packing.GZIP, "one\n".getBytes(UTF_8));
+        final byte[] packed = both(member, member);
+        assertEquals(List.of("0:one", "4:one"), lines(packed));
+        for (int length = 3; length < packed.length; length++) { // less is not known as gzip
+            final byte[] cut = Arrays.copyOf(packed, length);
+            if (length != member.length) {
+                final Exception refused = assertThrows(Exception.class, () -> lines(cut), length + " bytes");
+                assertTrue(refused.getMessage().contains(" cannot be read: "), refused::toString);
+            }
+        }
+    }
+
+    @Test
     void whatFollowsAGzipMemberAndIsNoneIsNotPassedOver() throws Exception {
         final byte[] packed = pack(Packing.GZIP, "one\n".getBytes(UTF_8));
-        assertEquals(List.of("0:one"), lines(both(packed, new byte[1000])), "zeros fill blocks");
+        for (final byte[] rest : List.of(new byte[1], new byte[1000], "two\n".getBytes(UTF_8))) {
+            final Exception refused = assertThrows(Exception.class, () -> lines(both(packed, rest)));
+            assertTrue(refused.getMessage().contains("data after a valid .gz stream"), refused::toString);
+        }
         final byte[] damaged = packed.clone();
         damaged[0]++;
         assertThrows(Exception.class, () -> lines(both(packed, both(damaged, new byte[1 << 17]))));
