@@ -7,6 +7,7 @@ import io.balsa.mapreduce.LongCodec;
 import io.balsa.mapreduce.data.scope.Partitions;
 import io.balsa.mapreduce.data.segment.KeyBytes;
 import io.balsa.mapreduce.data.segment.PairSink;
+import io.balsa.mapreduce.data.segment.Varint;
 
 /**
  * Pairs one behind the other, sorted when they are handed over; for jobs where nothing is gained by combining early.
@@ -63,12 +64,8 @@ final class SortBuffer implements PairBuffer {
         }
 
         private int length() {
-            byte next = arena[at++];
-            int length = next & 0x7f;
-            for (int shift = 7; next < 0; shift += 7) {
-                next = arena[at++];
-                length |= (next & 0x7f) << shift;
-            }
+            final int length = Varint.get(arena, at, arena.length);
+            at += Varint.size(length);
             return length;
         }
 
@@ -90,22 +87,13 @@ final class SortBuffer implements PairBuffer {
         }
         final int partition = partitions.of(key, keyOffset, keyLength);
         sort.set(pairs++, KeyBytes.prefix(key, keyOffset, keyLength), (long) partition << SHIFT | used);
-        putLength(keyLength);
-        putLength(valueLength);
+        used = Varint.put(arena, used, keyLength);
+        used = Varint.put(arena, used, valueLength);
         System.arraycopy(key, keyOffset, arena, used, keyLength);
         used += keyLength;
         System.arraycopy(value, valueOffset, arena, used, valueLength);
         used += valueLength;
         return true;
-    }
-
-    private void putLength(int length) {
-        int rest = length;
-        while (rest > 0x7f) {
-            arena[used++] = (byte) (rest | 0x80);
-            rest >>>= 7;
-        }
-        arena[used++] = (byte) rest;
     }
 
     private boolean growArena(long needed) {

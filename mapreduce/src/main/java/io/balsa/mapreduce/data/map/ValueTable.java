@@ -7,6 +7,7 @@ import io.balsa.mapreduce.ByteBuilder;
 import io.balsa.mapreduce.LongCodec;
 import io.balsa.mapreduce.data.scope.Partitions;
 import io.balsa.mapreduce.data.segment.PairSink;
+import io.balsa.mapreduce.data.segment.Varint;
 
 /**
  * A table whose word leads to a chain of values, combined whenever there are a few of them.
@@ -130,12 +131,8 @@ final class ValueTable extends KeyTable {
             final int end = (int) INT.get(arena, node + Integer.BYTES);
             int at = node + HEAD;
             while (at < end) {
-                byte next = arena[at++];
-                int length = next & 0x7f;
-                for (int shift = 7; next < 0; shift += 7) {
-                    next = arena[at++];
-                    length |= (next & 0x7f) << shift;
-                }
+                final int length = Varint.get(arena, at, end);
+                at += Varint.size(length);
                 combiner.collect(arena, at, length);
                 at += length;
             }
@@ -181,12 +178,7 @@ final class ValueTable extends KeyTable {
         if (node + size(arena[node + HEAD - 1]) - at < bytesOf(length)) {
             return false;
         }
-        int rest = length;
-        while (rest > 0x7f) {
-            arena[at++] = (byte) (rest | 0x80);
-            rest >>>= 7;
-        }
-        arena[at++] = (byte) rest;
+        at = Varint.put(arena, at, length);
         System.arraycopy(value, offset, arena, at, length);
         INT.set(arena, node + Integer.BYTES, at + length);
         return true;
@@ -194,7 +186,7 @@ final class ValueTable extends KeyTable {
 
     /** Returns what a value takes in a node, with its length before it. */
     private static int bytesOf(int length) {
-        return (Integer.SIZE - Integer.numberOfLeadingZeros(length | 1) + 6) / 7 + length;
+        return Varint.size(length) + length;
     }
 
     /** Returns the least class of nodes that have room for a value. */

@@ -67,17 +67,12 @@ final class SegmentReader implements PairCursor {
     }
 
     private int length() throws DamagedRunException {
-        int length = 0;
-        int shift = 0;
-        while (at < end) {
-            final byte next = block[at++];
-            length |= (next & 0x7f) << shift;
-            if (next >= 0 && length >= 0) {
-                return length;
-            }
-            shift += 7;
+        final int length = Varint.get(block, at, end);
+        if (length < 0) {
+            throw damaged("a length without its end");
         }
-        throw damaged("a length without its end");
+        at += Varint.size(length);
+        return length;
     }
 
     private boolean nextBlock() throws IOException {

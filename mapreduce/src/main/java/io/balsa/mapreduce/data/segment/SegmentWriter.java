@@ -37,21 +37,12 @@ public final class SegmentWriter {
         if (used + needed > block.length) {
             block = Arrays.copyOf(block, Math.toIntExact(used + needed));
         }
-        putLength(keyLength);
-        putLength(valueLength);
+        used = Varint.put(block, used, keyLength);
+        used = Varint.put(block, used, valueLength);
         System.arraycopy(key, keyOffset, block, used, keyLength);
         used += keyLength;
         System.arraycopy(value, valueOffset, block, used, valueLength);
         used += valueLength;
-    }
-
-    private void putLength(int length) {
-        int rest = length;
-        while (rest > 0x7f) {
-            block[used++] = (byte) (rest | 0x80);
-            rest >>>= 7;
-        }
-        block[used++] = (byte) rest;
     }
 
     /** Writes what is left, and ends the segment. */
