@@ -81,8 +81,10 @@ final class OptionsFileTest {
         Files.writeString(file(), "# caf\u00E9\n~/a", ISO_8859_1);
         final StringWriter said = new StringWriter();
         program().setErr(new PrintWriter(said)).parseArgs("@" + file());
-        assertEquals("mr: warning: " + file() + ":2: ~/ names a folder called ~ here; write the home folder in full, or "
-            + "./~/ to keep this place\n", said.toString());
+        assertEquals(
+            "mr: warning: " + file() + ":2: ~/ names a folder called ~ here; write the home folder in full, or "
+                + "./~/ to keep this place\n",
+            said.toString());
     }
 
     @Test

@@ -70,7 +70,8 @@ public final class SmallFiles {
      */
     public static void requireDecoded(String value, String place) {
         if (value.contains(UNDECODABLE)) {
-            throw new IllegalArgumentException(place + ": a value has bytes that are not UTF-8; save the file as UTF-8");
+            throw new IllegalArgumentException(
+                place + ": a value has bytes that are not UTF-8; save the file as UTF-8");
         }
     }
 

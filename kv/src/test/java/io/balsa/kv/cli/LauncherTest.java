@@ -256,7 +256,8 @@ final class LauncherTest {
         assertTrue(run(launcher, Map.of(options, noChoice), command).out.contains(G1));
         assertFalse(run(launcher, Map.of(options, "@chosen"), command).out.contains(G1));
         assertFalse(run(launcher, Map.of("JAVA_TOOL_OPTIONS", "-XX:+UseSerialGC"), command).out.contains(G1));
-        assertFalse(run(launcher, Map.of("JAVA_TOOL_OPTIONS", "-XX:-UseG1GC -XX:ActiveProcessorCount=1"), command).out.contains(G1));
+        final String turnedOff = "-XX:-UseG1GC -XX:ActiveProcessorCount=1";
+        assertFalse(run(launcher, Map.of("JAVA_TOOL_OPTIONS", turnedOff), command).out.contains(G1));
     }
 
     @ParameterizedTest
@@ -354,7 +355,8 @@ final class LauncherTest {
     /** Makes a JDK that leaves the launcher's trial to the JVM of this test, without the jar. */
     private void makeJdkWithRealTrial() throws IOException {
         script(makeJdk("a", "21"), "case $* in *PrintFlagsFinal*) ;; *) printf '%s\\n' \"$@\"; exit ;; esac",
-            "for word; do shift; case $word in --dry-run | *jar | --version) ;; *) set -- \"$@\" \"$word\" ;; esac; done",
+            "for word; do shift",
+            "case $word in --dry-run | *jar | --version) ;; *) set -- \"$@\" \"$word\" ;; esac", "done",
             "exec " + ShellWords.quoted(Jvm.HOME + "/bin/java") + " \"$@\" -version");
     }
 

@@ -13,8 +13,8 @@ import org.junit.jupiter.params.provider.CsvSource;
 /** Checks that the store and the transport read an address alike. */
 class HostPortTest {
     @ParameterizedTest
-    @CsvSource({"127.0.0.1:7400, 127.0.0.1, 7400", "node_0.balsa.svc.:1, node_0.balsa.svc., 1", "[::1]:65535, ::1, 65535",
-        "[fe80::1%eth0]:7400, fe80::1%eth0, 7400", "[h]:007400, h, 7400"})
+    @CsvSource({"127.0.0.1:7400, 127.0.0.1, 7400", "node_0.balsa.svc.:1, node_0.balsa.svc., 1",
+        "[::1]:65535, ::1, 65535", "[fe80::1%eth0]:7400, fe80::1%eth0, 7400", "[h]:007400, h, 7400"})
     void anAddressGivesItsHostAndPort(String text, String host, int port) {
         assertEquals(new HostPort(host, port), HostPort.parse(text));
         assertEquals(new Endpoint(host, port), Endpoint.parse(text));

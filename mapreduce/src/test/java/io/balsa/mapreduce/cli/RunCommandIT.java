@@ -176,7 +176,8 @@ final class RunCommandIT {
     @Tag("system")
     void theJarReadsWhatGzipWrites() throws Exception {
         Launch.of("gzip", Files.writeString(dir.resolve("named"), "word\n")).run().expect(0);
-        try (Mr mr = Mr.run(words, "run", "wc", "--input", dir + "/named.gz", "--out", dir + "/out", "--reduces", "1")) {
+        try (Mr mr = Mr.run(words, "run", "wc", "--input", dir + "/named.gz", "--out", dir + "/out",
+            "--reduces", "1")) {
             assertEquals(0, mr.status(), mr::err);
         }
         assertEquals("word 1\n", Files.readString(dir.resolve("out/mr-out-0")));
