@@ -11,6 +11,7 @@ import io.balsa.mmap.MmapStorage;
 import io.balsa.raft.spi.Levels;
 import io.balsa.raft.spi.RaftLog;
 import io.balsa.raft.spi.Storage.Identity;
+import io.balsa.raft.spi.Storage.Standing;
 import org.agrona.concurrent.UnsafeBuffer;
 
 /**
@@ -34,7 +35,7 @@ final class BatchesRecorder {
     }
 
     private static MmapStorage write(Path dir, MmapConfig.Writer writer) throws Exception {
-        MmapStorage.format(dir, new Identity(0xC105, 2, 0x5704E, true));
+        MmapStorage.format(dir, new Identity(0xC105, 2, 0x5704E, Standing.VOTER));
         final MmapStorage storage = MmapStorage.open(dir, new MmapConfig(SEGMENT, SEGMENT).withWriter(writer));
         final RaftLog log = storage.log();
         storage.votes().persist(2, 3);

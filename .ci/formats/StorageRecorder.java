@@ -17,6 +17,7 @@ import io.balsa.mmap.MmapStorage;
 import io.balsa.raft.spi.Durability;
 import io.balsa.raft.spi.RaftLog;
 import io.balsa.raft.spi.Storage.Identity;
+import io.balsa.raft.spi.Storage.Standing;
 import io.balsa.raft.spi.VoteStore;
 import io.balsa.raft.testkit.internal.DirectoryArchive;
 import org.agrona.concurrent.UnsafeBuffer;
@@ -59,7 +60,7 @@ final class StorageRecorder {
     private static void found(Path dir) {
         final Durability durability =
             dir.getFileName().toString().startsWith("forced") ? Durability.FORCED : Durability.MEMORY_QUORUM;
-        MmapStorage.format(dir, new Identity(0xC105, 2, 0x5704E, true).with(durability));
+        MmapStorage.format(dir, new Identity(0xC105, 2, 0x5704E, Standing.VOTER).with(durability));
         try (MmapStorage storage = MmapStorage.open(dir, SMALL)) {
             storage.votes().persist(1, 2);
             append(storage.log(), 1, 1, 100);

@@ -46,7 +46,7 @@
 
   <!-- Bodies. Templates 10 to 29 are those of streams, queries and the feed; administration begins at 30. -->
   <sbe:message name="Query" id="10">
-    <field name="maxAgeNs" id="1" type="int64" description="Reading.maxAgeNs"/>
+    <field name="maxAgeNs" id="1" type="int64" description="See ReadAges"/>
     <data name="name" id="2" type="varDataEncoding"/>
     <data name="question" id="3" type="varDataEncoding"/>
   </sbe:message>

@@ -40,7 +40,7 @@ public class LogAppend {
     @Setup
     public void open() {
         scratch = new Scratch();
-        MmapStorage.format(scratch.resolve("node"), new Storage.Identity(1, 0, 1, true));
+        MmapStorage.format(scratch.resolve("node"), new Storage.Identity(1, 0, 1, Storage.Standing.VOTER));
         final MmapStorage opened = MmapStorage.open(scratch.resolve("node"), MmapConfig.defaults().withWriter(writer));
         if (opened.writerChoice().writer() != writer) {
             System.out.println("the writer CALLS is measured instead, because " + opened.writerChoice().reason());

@@ -40,7 +40,7 @@ public class LogRecovery {
         NodeLogs.warningsOnly();
         scratch = new Scratch();
         dir = scratch.resolve("node");
-        MmapStorage.format(dir, new Storage.Identity(1, 0, 1, true));
+        MmapStorage.format(dir, new Storage.Identity(1, 0, 1, Storage.Standing.VOTER));
         final UnsafeBuffer command = new UnsafeBuffer(new byte[BYTES]);
         try (MmapStorage storage = MmapStorage.open(dir, MmapConfig.defaults())) {
             final RaftLog log = storage.log();

@@ -1,5 +1,6 @@
 package io.balsa.raft;
 
+import io.balsa.raft.shared.Bounds;
 import org.jspecify.annotations.NullMarked;
 
 /**
@@ -15,7 +16,7 @@ import org.jspecify.annotations.NullMarked;
 public record CommandId(long session, long sequence, long firstUnanswered) {
     /** Checks that {@code sequence} is at least 1, and {@code firstUnanswered} is 1 to {@code sequence}. */
     public CommandId {
-        if (!areInRange(sequence, firstUnanswered)) {
+        if (!Bounds.isCommandId(sequence, firstUnanswered)) {
             throw new IllegalArgumentException("command id: sequence is at least 1 and firstUnanswered is 1 to sequence"
                 + ", not " + sequence + " and " + firstUnanswered);
         }
@@ -24,14 +25,5 @@ public record CommandId(long session, long sequence, long firstUnanswered) {
     /** Creates an id for a client that sends one command at a time: {@code firstUnanswered} equals {@code sequence}. */
     public CommandId(long session, long sequence) {
         this(session, sequence, sequence);
-    }
-
-    /**
-     * Returns whether the constructor accepts these numbers.
-     *
-     * @hidden
-     */
-    public static boolean areInRange(long sequence, long firstUnanswered) {
-        return firstUnanswered >= 1 && firstUnanswered <= sequence;
     }
 }

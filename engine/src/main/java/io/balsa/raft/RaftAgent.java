@@ -1,10 +1,7 @@
 package io.balsa.raft;
 
 import java.time.Duration;
-import java.util.ArrayList;
-import java.util.List;
 import java.util.Map;
-import java.util.Objects;
 import java.util.Optional;
 import java.util.OptionalInt;
 import java.util.concurrent.CompletableFuture;
@@ -20,10 +17,7 @@ import io.balsa.raft.internal.Wiring;
 import io.balsa.raft.internal.call.Proposals;
 import io.balsa.raft.internal.peer.ChangeFields;
 import io.balsa.raft.internal.session.Submission;
-import io.balsa.raft.shared.MemberAccess;
-import io.balsa.raft.shared.PortBatch;
 import io.balsa.raft.shared.VirtualStandby;
-import io.balsa.raft.shared.call.ChangeFence;
 import io.balsa.raft.spi.StateMachine;
 import io.balsa.raft.spi.Storage;
 import io.balsa.raft.spi.Transport;
@@ -41,11 +35,6 @@ import org.agrona.DirectBuffer;
  * @param <R> the state machine's result
  */
 public final class RaftAgent<R> {
-    static {
-        MemberAccess.provideReplayCount(agent -> ((RaftAgent<?>) agent).parts.replay.commands());
-        MemberAccess.provideStateDifference(agent -> ((RaftAgent<?>) agent).parts.describeStateDifference());
-    }
-
     private final Wiring<R> parts;
     private final Proposals<R> proposals;
     private final DutyCycle cycle;
@@ -132,50 +121,6 @@ public final class RaftAgent<R> {
     }
 
     /**
-     * Submits consecutive commands of a remote stream once, and leaves retries to that stream. See
-     * {@link RaftNode#submitInOrder}. Any thread; each completes as {@link #submit(byte[], Duration)} does. The list
-     * ends with the first command that is rejected at once, or waits for its version; later ones are not submitted.
-     *
-     * @hidden
-     */
-    public List<CompletableFuture<SubmitOutcome<R>>> submitInOrder(CommandId first, List<byte[]> commands,
-                                                                   Duration timeout) {
-        final List<CompletableFuture<SubmitOutcome<R>>> outcomes = new ArrayList<>(commands.size());
-        final PortBatch<R> batch = PortBatch.of(commands);
-        batch.forEach(Objects::requireNonNull); // before any command is under way
-        for (int place = 0; place < batch.size(); place++) {
-            final CommandId id = new CommandId(first.session(), first.sequence() + place, first.firstUnanswered());
-            final Submission<R> outcome = queue(Submission.ofBatch(id, batch, place, timeout));
-            outcomes.add(outcome);
-            if (outcome.wasEarly()) {
-                break; // the rest would overtake it, and have no effect
-            }
-            if (outcome.isDone() && outcome.resultNow() instanceof SubmitOutcome.Rejected) {
-                break; // the group would pass over the rest
-            }
-        }
-        return outcomes;
-    }
-
-    /**
-     * Submits one command of a remote stream once, and leaves retries to that stream.
-     *
-     * @hidden
-     */
-    public CompletableFuture<SubmitOutcome<R>> submitInOrder(CommandId id, byte[] command, Duration timeout) {
-        return queue(Submission.<R>inOrder(id, command, timeout));
-    }
-
-    /**
-     * Returns how many commands a stream may have in flight. See {@link RaftNode#streamWindow}. Any thread.
-     *
-     * @hidden
-     */
-    public int streamWindow() {
-        return parts.streamWindow();
-    }
-
-    /**
      * Enables the group's change feed permanently. The reply is the log index after which the group records which
      * commands had no effect. See {@link RaftNode#enableFeed}. Any thread.
      */
@@ -202,17 +147,6 @@ public final class RaftAgent<R> {
     }
 
     /**
-     * Calls {@code completion} when the leader's state shows every command committed before this call. Any thread.
-     *
-     * @deprecated It fails at a follower, which its name hides. Pass {@link Reading#LEADER} to
-     *     {@link #offerRead(Reading, ReadCompletion)} for the same behaviour.
-     */
-    @Deprecated
-    public int offerRead(ReadCompletion completion) {
-        return offerRead(Reading.LEADER, completion);
-    }
-
-    /**
      * Requests a call of {@code completion} once this member's state is as fresh as {@code reading} requires. See
      * {@link RaftNode#offerRead(Reading, ReadCompletion)}. Any thread. Returns {@code RaftNode.ACCEPTED},
      * {@code OVERLOADED} or {@code STOPPED}.
@@ -228,17 +162,6 @@ public final class RaftAgent<R> {
      */
     public long currentAsOfNs() {
         return parts.reads.freshness().reachedNs();
-    }
-
-    /**
-     * Runs a function of the leader's state between two commands. Any thread.
-     *
-     * @deprecated It fails at a follower, which its name hides. Pass {@link Reading#LEADER} to
-     *             {@link #look(Supplier, Reading)} for the same behaviour.
-     */
-    @Deprecated
-    public <T> CompletableFuture<LookOutcome<T>> look(Supplier<? extends T> function) {
-        return look(function, Reading.LEADER);
     }
 
     /**
@@ -276,60 +199,11 @@ public final class RaftAgent<R> {
     }
 
     /**
-     * Opens this member's newest snapshot, if it has one. See {@link RaftNode#openSnapshot}. Any thread.
-     *
-     * @hidden
-     */
-    public Optional<OpenSnapshot> openSnapshot() {
-        return parts.openSnapshot();
-    }
-
-    /**
      * Changes the members of the group. See {@link RaftNode#change}. Any thread; the future completes within
      * {@link #doWork} or {@link #close}, or at once when the agent is closed.
      */
     public CompletableFuture<ChangeOutcome> change(Change change) {
         return parts.changes.ask(change);
-    }
-
-    /**
-     * Changes the members for a remote sender; see {@link RaftNode#changeAsync(Change, ChangeFence)}. Any thread.
-     *
-     * @hidden
-     */
-    public CompletableFuture<ChangeOutcome> change(Change change, ChangeFence fence) {
-        return parts.changes.ask(change, Objects.requireNonNull(fence, "fence"));
-    }
-
-    /**
-     * Sets the read lease for a remote sender, if {@code fence} still holds. See {@link RaftNode#setLeaseAsync}. Any
-     * thread.
-     *
-     * @hidden
-     */
-    public CompletableFuture<ChangeOutcome> setLease(Duration length, ChangeFence fence) {
-        return parts.changes.ask(ChangeFields.ofLease(length), Objects.requireNonNull(fence, "fence"));
-    }
-
-    /**
-     * Sets the leader priorities for a remote sender, if {@code fence} still holds. See
-     * {@link RaftNode#setPrioritiesAsync}. Any thread.
-     *
-     * @hidden
-     */
-    public CompletableFuture<ChangeOutcome> setPriorities(Map<Integer, Integer> priorities, ChangeFence fence) {
-        return parts.changes.ask(ChangeFields.ofPriorities(priorities), Objects.requireNonNull(fence, "fence"));
-    }
-
-    /**
-     * Returns the fencing token for the next membership change, or empty unless this member leads. A change that
-     * carries the token writes an entry only while the token is current, so that a late copy cannot undo a later
-     * change.
-     *
-     * @hidden
-     */
-    public Optional<ChangeFence> changeFence() {
-        return parts.changes.fence(status());
     }
 
     /**
@@ -363,17 +237,6 @@ public final class RaftAgent<R> {
     }
 
     /**
-     * Returns when this leader's lease ends, by the clock of {@link #doWork}; {@link Long#MIN_VALUE} without one. It
-     * serves checks and displays only. Read with {@link Reading#LEASE}: the state machine can lack committed commands
-     * while the lease is valid.
-     *
-     * @hidden
-     */
-    public long leaseEndNs() {
-        return parts.reads.leaseEndNs();
-    }
-
-    /**
      * Transfers leadership without the pause of an election. See {@link RaftNode#handOver}. Any thread; the future
      * completes within {@link #doWork} or {@link #close}, or at once when the agent is closed.
      *
@@ -385,29 +248,10 @@ public final class RaftAgent<R> {
     }
 
     /**
-     * Resets the latency statistics of the stages. See {@link RaftNode#restartStages}. Any thread.
-     *
-     * @hidden
-     */
-    public void restartStages() {
-        parts.stages.restart();
-    }
-
-    /**
      * Returns the current leader, the term and the group's feature level. See {@link RaftNode#leadership}. Any thread.
      */
     public Leadership leadership() {
         return parts.leadership.get();
-    }
-
-    /**
-     * Returns the {@link RaftConfig#advertise()} texts of the members, as far as this member knows them, without
-     * waiting for the loop. Any thread.
-     *
-     * @hidden
-     */
-    public List<String> advertised() {
-        return parts.leadership.advertised();
     }
 
     /** Returns the settings that this agent was made with. Any thread. */

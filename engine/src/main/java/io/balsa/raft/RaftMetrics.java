@@ -32,56 +32,6 @@ public record RaftMetrics(RaftStatus status, long clockNs, long leaderContactNs,
                           List<Follower> followers, ClockOffsets clockOffsets, Leases leases, Replies replies,
                           PendingForce pendingForce, long earlyElections, Versions versions,
                           Optional<String> stateDifference) {
-    /** Makes metrics without a difference of states. */
-    public RaftMetrics(RaftStatus status, long clockNs, long leaderContactNs, OptionalLong leaderCommitIndex,
-                       Elections elections, Calls calls, Map<String, Durations> stages, Disk disk,
-                       List<Follower> followers, ClockOffsets clockOffsets, Leases leases, Replies replies,
-                       PendingForce pendingForce, long earlyElections, Versions versions) {
-        this(status, clockNs, leaderContactNs, leaderCommitIndex, elections, calls, stages, disk, followers,
-            clockOffsets, leases, replies, pendingForce, earlyElections, versions, Optional.empty());
-    }
-
-    /** Makes metrics without versions. */
-    public RaftMetrics(RaftStatus status, long clockNs, long leaderContactNs, OptionalLong leaderCommitIndex,
-                       Elections elections, Calls calls, Map<String, Durations> stages, Disk disk,
-                       List<Follower> followers, ClockOffsets clockOffsets, Leases leases, Replies replies,
-                       PendingForce pendingForce, long earlyElections) {
-        this(status, clockNs, leaderContactNs, leaderCommitIndex, elections, calls, stages, disk, followers,
-            clockOffsets, leases, replies, pendingForce, earlyElections, Versions.NONE);
-    }
-
-    /** Makes metrics without a pending force, and without early elections. */
-    public RaftMetrics(RaftStatus status, long clockNs, long leaderContactNs, OptionalLong leaderCommitIndex,
-                       Elections elections, Calls calls, Map<String, Durations> stages, Disk disk,
-                       List<Follower> followers, ClockOffsets clockOffsets, Leases leases, Replies replies) {
-        this(status, clockNs, leaderContactNs, leaderCommitIndex, elections, calls, stages, disk, followers,
-            clockOffsets, leases, replies, PendingForce.NONE, 0);
-    }
-
-    /** Makes metrics without counts of replies. */
-    public RaftMetrics(RaftStatus status, long clockNs, long leaderContactNs, OptionalLong leaderCommitIndex,
-                       Elections elections, Calls calls, Map<String, Durations> stages, Disk disk,
-                       List<Follower> followers, ClockOffsets clockOffsets, Leases leases) {
-        this(status, clockNs, leaderContactNs, leaderCommitIndex, elections, calls, stages, disk, followers,
-            clockOffsets, leases, Replies.NONE);
-    }
-
-    /** Makes metrics without counts of leases and of replies. */
-    public RaftMetrics(RaftStatus status, long clockNs, long leaderContactNs, OptionalLong leaderCommitIndex,
-                       Elections elections, Calls calls, Map<String, Durations> stages, Disk disk,
-                       List<Follower> followers, ClockOffsets clockOffsets) {
-        this(status, clockNs, leaderContactNs, leaderCommitIndex, elections, calls, stages, disk, followers,
-            clockOffsets, new Leases(0, 0, 0));
-    }
-
-    /** Makes metrics without offsets of clocks, and without counts of leases and of replies. */
-    public RaftMetrics(RaftStatus status, long clockNs, long leaderContactNs, OptionalLong leaderCommitIndex,
-                       Elections elections, Calls calls, Map<String, Durations> stages, Disk disk,
-                       List<Follower> followers) {
-        this(status, clockNs, leaderContactNs, leaderCommitIndex, elections, calls, stages, disk, followers,
-            ClockOffsets.NONE);
-    }
-
     /**
      * Describes the {@linkplain io.balsa.raft.spi.Versioned versions} of a group's rules, as this node knows them.
      *

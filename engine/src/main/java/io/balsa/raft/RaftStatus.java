@@ -40,17 +40,6 @@ public record RaftStatus(int nodeId, Role role, long term, int leaderId, long la
                          Optional<String> quorumTrouble, long elections, List<Peer> peers, long framesDropped,
                          long sendsRefused, Snapshots snapshots, StateCheck stateCheck, SlowApplies slowApplies,
                          List<Stage> stages, Optional<String> failure, Membership.Entry members, boolean removed) {
-    /** Creates a status without members. Its feature level is 1, and {@code removed} is false. */
-    public RaftStatus(int nodeId, Role role, long term, int leaderId, long lastIndex, long durableIndex,
-                      long commitIndex, long appliedIndex, boolean voter, long clusterId, Durability durability,
-                      Optional<String> quorumTrouble, long elections, List<Peer> peers, long framesDropped,
-                      long sendsRefused, Snapshots snapshots, StateCheck stateCheck, SlowApplies slowApplies,
-                      List<Stage> stages, Optional<String> failure) {
-        this(nodeId, role, term, leaderId, lastIndex, durableIndex, commitIndex, appliedIndex, voter, clusterId,
-            durability, quorumTrouble, elections, peers, framesDropped, sendsRefused, snapshots, stateCheck,
-            slowApplies, stages, failure, new Membership.Entry(0, new Membership(1, List.of())), false);
-    }
-
     /**
      * A peer as the leader sees it.
      *

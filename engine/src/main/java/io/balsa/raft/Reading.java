@@ -25,16 +25,16 @@ import org.jspecify.annotations.Nullable;
 @NullMarked
 public final class Reading {
     /** Reads linearizably at the leader, by ReadIndex. Any other member refuses, with a leader hint. */
-    public static final Reading LEADER = new Reading(-1, "LEADER");
+    public static final Reading LEADER = new Reading("LEADER");
     /**
      * Shows all that was committed before the read, at the leader, and needs no round trip while the leader holds a
      * {@linkplain RaftNode#setLease read lease}. This reading relies on the members' monotonic clocks: their rates must
      * agree within 10 %. After a virtual machine was suspended or migrated, it can miss commands for the rest of the
      * lease.
      */
-    public static final Reading LEASE = new Reading(-2, "LEASE");
+    public static final Reading LEASE = new Reading("LEASE");
     /** Reads linearizably at any member, including learners, by asking the leader for its read index. */
-    public static final Reading ANYWHERE = new Reading(0, "ANYWHERE");
+    public static final Reading ANYWHERE = new Reading("ANYWHERE");
     /**
      * Shows whatever this member has applied, also where it is cut off from the others. After a start it waits for the
      * state of the last clean stop, or of the newest snapshot if that is newer.
@@ -43,13 +43,18 @@ public final class Reading {
      * state until the member hears from a leader. That is the state of its newest snapshot or, with {@code FORCED}
      * durability, of its last clean stop if that is newer.
      */
-    public static final Reading STALE = new Reading(Long.MAX_VALUE, "STALE");
+    public static final Reading STALE = new Reading("STALE");
 
-    private final long maxAgeNs;
+    /** Is kept as an {@code Optional}, since each read asks for it and must not allocate. */
+    private final Optional<Duration> maxAge;
     private final String name;
 
-    private Reading(long maxAgeNs, String name) {
-        this.maxAgeNs = maxAgeNs;
+    private Reading(String name) {
+        this(Optional.empty(), name);
+    }
+
+    private Reading(Optional<Duration> maxAge, String name) {
+        this.maxAge = maxAge;
         this.name = name;
     }
 
@@ -68,24 +73,15 @@ public final class Reading {
         if (age.isNegative() || age.isZero()) {
             throw new IllegalArgumentException("age " + age + ": positive, or use ANYWHERE for all that is committed");
         }
-        return new Reading(Math.min(TimeUnit.NANOSECONDS.convert(age), STALE.maxAgeNs - 1), "atMost(" + age + ")");
+        final long ageNs = Math.min(TimeUnit.NANOSECONDS.convert(age), Long.MAX_VALUE - 1);
+        return new Reading(Optional.of(Duration.ofNanos(ageNs)), "atMost(" + age + ")");
     }
 
     /**
      * Returns the age that {@link #atMost} was given; empty for the constants. An age beyond 292 years is cut to that.
      */
     public Optional<Duration> maxAge() {
-        return maxAgeNs > 0 && maxAgeNs < STALE.maxAgeNs ? Optional.of(Duration.ofNanos(maxAgeNs)) : Optional.empty();
-    }
-
-    /**
-     * Returns the greatest age in nanoseconds, without allocation: negative for {@link #LEADER} and {@link #LEASE}, 0
-     * for {@link #ANYWHERE}, {@link Long#MAX_VALUE} for {@link #STALE}.
-     *
-     * @hidden
-     */
-    public long maxAgeNs() {
-        return maxAgeNs;
+        return maxAge;
     }
 
     /**
@@ -93,12 +89,13 @@ public final class Reading {
      */
     @Override
     public boolean equals(@Nullable Object other) {
-        return other instanceof Reading reading && maxAgeNs == reading.maxAgeNs;
+        return this == other
+            || (other instanceof Reading reading && maxAge.isPresent() && maxAge.equals(reading.maxAge));
     }
 
     @Override
     public int hashCode() {
-        return Long.hashCode(maxAgeNs);
+        return maxAge.isPresent() ? maxAge.hashCode() : name.hashCode();
     }
 
     /** Returns the constant's name, or a text such as {@code atMost(PT1S)}. */

@@ -1,5 +1,6 @@
 package io.balsa.raft;
 
+import io.balsa.raft.shared.Bounds;
 import org.jspecify.annotations.NullMarked;
 
 /**
@@ -36,7 +37,7 @@ public record SessionLimits(int sessions, int replies, long replyBytes) {
 
     /** Checks each limit against its bounds. {@code replyBytes} must be at least 0. */
     public SessionLimits {
-        if (!areInRange(sessions, replies)) {
+        if (!Bounds.areSessionLimits(sessions, replies)) {
             throw new IllegalArgumentException("session limits: 1 to 1048576 sessions and 1 to 16777216 replies, not "
                 + sessions + " and " + replies);
         }
@@ -53,14 +54,5 @@ public record SessionLimits(int sessions, int replies, long replyBytes) {
     /** Returns these limits with another bound on the bytes of replies. */
     public SessionLimits withReplyBytes(long bytes) {
         return new SessionLimits(sessions, replies, bytes);
-    }
-
-    /**
-     * Returns whether the constructor accepts these numbers.
-     *
-     * @hidden
-     */
-    public static boolean areInRange(int sessions, int replies) {
-        return sessions >= 1 && sessions <= 1 << 20 && replies >= 1 && replies <= 1 << 24;
     }
 }

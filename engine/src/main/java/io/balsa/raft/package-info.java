@@ -10,8 +10,8 @@
  * are what calls take and return.
  *
  * <p>{@link io.balsa.raft.spi} has the interfaces to implement: state machine, storage and transport. The rules of Raft
- * lie in {@code io.balsa.raft.core}, of which programs need only {@link io.balsa.raft.core.Role}. The runtime lies in
- * {@code io.balsa.raft.internal} and below, and may change with any version.
+ * lie in {@code io.balsa.raft.core}, of which only {@link io.balsa.raft.core.Role} is API. The rest of that package,
+ * and all below {@code io.balsa.raft.internal} and {@code io.balsa.raft.shared}, may change with any version.
  *
  * <p>docs/api.md has the guarantees, limits and settings of the calls, and docs/feed.md those of the feed. The rest of
  * this page has the exact rules behind three of them.
@@ -33,7 +33,7 @@
  * helps after a suspension only if the wall clock is corrected before the process runs again. A {@code RaftAgent} has
  * no wall clock; if its {@code doWork} is given the same time again, reads by lease take a round.
  *
- * <p>The lease and the priorities are components of the records {@code Membership} and {@code Member}. The constructors
- * without them set zero, so copy these records with their {@code with} methods.
+ * <p>The lease and the priorities are components of the records {@code Membership} and {@code Member}. Both may gain
+ * components, so copy them with their {@code with} methods.
  */
 package io.balsa.raft;

@@ -10,6 +10,7 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 import io.balsa.raft.internal.status.Members;
+import io.balsa.raft.shared.call.ChangeRules;
 import io.balsa.raft.spi.Membership;
 import io.balsa.raft.spi.Membership.Member;
 import org.junit.jupiter.api.DisplayName;
@@ -21,10 +22,10 @@ class ChangeTest {
 
     /** Such as "1v 2vw": ids, and v for one that votes, o for one that voted before, w for one that will. */
     private static Membership members(String words) {
-        return new Membership(2, Stream.of(words.split(" ")).map(word -> {
+        return Membership.of(2, Stream.of(words.split(" ")).map(word -> {
             final int id = Integer.parseInt(word.replaceAll("\\D", ""));
             return new Member(id, word.contains("v"), word.contains("o"), word.contains("w"), 100 + id,
-                "h" + id + ":1");
+                "h" + id + ":1", 0);
         }).toList());
     }
 
@@ -35,10 +36,10 @@ class ChangeTest {
 
     /** The members as asked for, in the joint phase, and after it. */
     private static List<String> steps(Change change, Membership from) {
-        final Members asked = new Members(change.from(from));
+        final Members asked = new Members(ChangeRules.next(change, from));
         final Members joint = asked.joint();
-        assertFalse(change.isDone(joint.membership()));
-        assertTrue(change.isDone(joint.settled().membership()));
+        assertFalse(ChangeRules.isDone(change, joint.membership()));
+        assertTrue(ChangeRules.isDone(change, joint.settled().membership()));
         return Stream.of(asked, joint, joint.settled()).map(step -> words(step.membership())).toList();
     }
 
@@ -55,21 +56,21 @@ class ChangeTest {
     @Test
     @DisplayName("members without a vote come and go, and addresses change, in one entry")
     void whatLeavesTheVotersAloneIsOneEntry() {
-        assertEquals("1v 2v 3v 4", words(Change.addLearner(4, "h4:1").from(THREE)));
-        assertEquals("1v 2v 3v", words(Change.remove(4).from(members("1v 2v 3v 4"))));
-        final Membership moved = Change.move(2, "elsewhere:7").from(members("1v 2 3v"));
+        assertEquals("1v 2v 3v 4", words(ChangeRules.next(Change.addLearner(4, "h4:1"), THREE)));
+        assertEquals("1v 2v 3v", words(ChangeRules.next(Change.remove(4), members("1v 2v 3v 4"))));
+        final Membership moved = ChangeRules.next(Change.move(2, "elsewhere:7"), members("1v 2 3v"));
         assertEquals("1v 2 3v", words(moved), "its roles stay");
         assertEquals("elsewhere:7", moved.find(2).orElseThrow().address());
-        assertTrue(Change.move(2, "elsewhere:7").isDone(moved));
+        assertTrue(ChangeRules.isDone(Change.move(2, "elsewhere:7"), moved));
     }
 
     @Test
     @DisplayName("what waits for a newcomer is cancelled, and then everybody is what he was")
     void aWaitForANewcomerIsCancelled() {
-        final Membership waiting = Change.replace(3, 4, "h4:1").from(members("1v 2v 3v 7"));
-        assertFalse(Change.cancel().isDone(waiting));
-        assertEquals("1v 2v 3v 7", words(Change.cancel().from(waiting)));
-        assertTrue(Change.cancel().isDone(THREE));
+        final Membership waiting = ChangeRules.next(Change.replace(3, 4, "h4:1"), members("1v 2v 3v 7"));
+        assertFalse(ChangeRules.isDone(Change.cancel(), waiting));
+        assertEquals("1v 2v 3v 7", words(ChangeRules.next(Change.cancel(), waiting)));
+        assertTrue(ChangeRules.isDone(Change.cancel(), THREE));
     }
 
     @Test
@@ -83,6 +84,6 @@ class ChangeTest {
     }
 
     private static String refusal(Change change, Membership now) {
-        return assertThrows(IllegalArgumentException.class, () -> change.from(now)).getMessage();
+        return assertThrows(IllegalArgumentException.class, () -> ChangeRules.next(change, now)).getMessage();
     }
 }

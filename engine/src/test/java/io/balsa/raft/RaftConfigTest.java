@@ -15,10 +15,10 @@ import org.junit.jupiter.api.Test;
 
 class RaftConfigTest {
     private static final List<Integer> MEMBERS = List.of(2, 0, 1);
-    @SuppressWarnings("deprecation") // the older constructor must keep giving the defaults
     private static final RaftConfig DEFAULTS = new RaftConfig(0, new TreeSet<>(MEMBERS), Duration.ofMillis(300),
         Duration.ofMillis(50), true, true, true, RaftLog.MAX_COMMAND_BYTES, 4 << 20, 16 << 20, 1 << 16,
-        Duration.ofNanos(500_000), 1024, 256 << 20, 64 << 20, 128 << 20, Duration.ofSeconds(5), "", false, false);
+        Duration.ofNanos(500_000), 1024, 256 << 20, 64 << 20, 128 << 20, Duration.ofSeconds(5), "", false, false,
+        Set.of(), Duration.ZERO, false, true, true, 0xFFFF);
     /** Differs from the defaults in every component, and each of them alone fits the other defaults. */
     private static final RaftConfig OTHER = new RaftConfig(1, new TreeSet<>(List.of(0, 1, 2, 3, 4)),
         Duration.ofMillis(600), Duration.ofMillis(60), false, false, false, 1 << 10, 1 << 20, 32 << 20, 1 << 8,
@@ -50,23 +50,6 @@ class RaftConfigTest {
     @Test
     void aBuilderBeginsWithTheWholeConfiguration() {
         assertEquals(OTHER, OTHER.toBuilder().build());
-    }
-
-    @Test
-    @SuppressWarnings("deprecation")
-    void theDeprecatedFormsSetWhatTheBuilderSets() {
-        final RaftConfig built = RaftConfig.builder(0, MEMBERS)
-            .electionTimeout(Duration.ofMillis(900)).heartbeatInterval(Duration.ofMillis(90))
-            .preVote(false).checkQuorum(false).noOpPerTerm(false)
-            .maxCommandBytes(64).windowBytes(1 << 16).proposalBytes(1 << 17).maxPending(8)
-            .stateHashEvery(16).snapshotEveryBytes(1 << 20).keepLogBytes(1 << 19).snapshotBytesPerSecond(1 << 21)
-            .diskStallTimeout(Duration.ofSeconds(1)).advertise("here").unsafeRecovery(true).thrifty(true).build();
-
-        assertEquals(built, RaftConfig.of(0, MEMBERS)
-            .withTimeouts(Duration.ofMillis(900), Duration.ofMillis(90)).withRules(false, false, false)
-            .withLimits(64, 1 << 16, 1 << 17, 8).withStateHashEvery(16).withSnapshots(1 << 20, 1 << 19)
-            .withSnapshotBytesPerSecond(1 << 21).withDiskStallTimeout(Duration.ofSeconds(1)).withAdvertise("here")
-            .withUnsafeRecovery(true).withThrift(true));
     }
 
     @Test

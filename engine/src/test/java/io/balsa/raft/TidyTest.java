@@ -121,17 +121,29 @@ final class TidyTest {
     }
 
     @Test
+    void theApiShowsOnlyItsOwnTypes() {
+        final Pattern other = Pattern.compile(API + "\\.(?!spi\\.|core\\.Role\\b)[a-z]");
+        final List<String> signatures = signaturesIn(type -> !other.matcher(type.getName()).lookingAt());
+        assertTrue(signatures.contains("public io.balsa.raft.core.Role io.balsa.raft.RaftStatus.role()"));
+        assertEquals(List.of(), signatures.stream().filter(other.asPredicate()).toList());
+    }
+
+    @Test
     void noPublicSignatureShowsAnInternalType() {
-        final List<String> signatures = ENGINE.stream().filter(type -> !type.getPackageName().startsWith(INTERNAL))
-            .map(JavaClass::reflect).filter(type -> isVisible(type.getModifiers()))
-            .flatMap(TidyTest::signaturesOf).toList();
+        final List<String> signatures = signaturesIn(type -> !type.getPackageName().startsWith(INTERNAL));
         assertTrue(signatures.contains("public io.balsa.raft.Leadership io.balsa.raft.RaftAgent.leadership()"));
         assertEquals(List.of(), signatures.stream().filter(signature -> signature.contains(INTERNAL)).toList());
     }
 
+    private static List<String> signaturesIn(Predicate<JavaClass> isWanted) {
+        return ENGINE.stream().filter(isWanted).map(JavaClass::reflect).filter(type -> isVisible(type.getModifiers()))
+            .flatMap(TidyTest::signaturesOf).toList();
+    }
+
     private static Stream<String> signaturesOf(Class<?> type) {
         return Stream.of(
-            Stream.of(type.toGenericString() + type.getGenericSuperclass() + List.of(type.getGenericInterfaces())),
+            Stream.of(type.toGenericString() + " " + type.getGenericSuperclass()
+                + List.of(type.getGenericInterfaces())),
             Stream.of(type.getDeclaredFields()).filter(field -> isVisible(field.getModifiers()))
                 .map(Field::toGenericString),
             Stream.<Executable>concat(Stream.of(type.getDeclaredConstructors()), Stream.of(type.getDeclaredMethods()))

@@ -35,8 +35,8 @@ import io.balsa.raft.RaftNode;
 import io.balsa.raft.RaftStatus;
 import io.balsa.raft.shared.Causes;
 import io.balsa.raft.shared.Cleanup;
-import io.balsa.raft.shared.MemberAccess;
 import io.balsa.raft.shared.ThreadGuard;
+import io.balsa.raft.shared.member.NodeAccess;
 import io.balsa.raft.spi.Durability;
 import io.balsa.raft.spi.Levels;
 import io.balsa.raft.spi.RaftException;
@@ -381,7 +381,7 @@ public final class KvNode implements AutoCloseable {
 
     private void handOverBeforeClose() {
         final long beganNs = System.nanoTime();
-        final boolean isPrepared = serverFailure.isEmpty() && MemberAccess.prepareStop(raft, STOP_TIMEOUT);
+        final boolean isPrepared = serverFailure.isEmpty() && NodeAccess.of(raft).prepareStop(STOP_TIMEOUT);
         final Duration left = STOP_TIMEOUT.minusNanos(System.nanoTime() - beganNs);
         final Leadership known = raft.leadership();
         // programs of level 1 do not take over when they are told to

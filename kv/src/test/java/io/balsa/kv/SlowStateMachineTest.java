@@ -87,7 +87,7 @@ class SlowStateMachineTest {
         }
         for (int id = 0; id < size; id++) {
             final Path data = dir.resolve("node" + id);
-            MmapStorage.format(data, new Storage.Identity(42, id, id + 1, true));
+            MmapStorage.format(data, new Storage.Identity(42, id, id + 1, Storage.Standing.VOTER));
             machines.add(new Dwelling());
             final RaftConfig config =
                 RaftConfig.builder(id, members.keySet()).electionTimeout(ELECTION_TIMEOUT).build();

@@ -36,11 +36,12 @@ import io.balsa.mmap.internal.tail.Tail;
 import io.balsa.mmap.internal.writer.SegmentPreparer;
 import io.balsa.raft.spi.RaftLog;
 import io.balsa.raft.spi.Storage.Identity;
+import io.balsa.raft.spi.Storage.Standing;
 import org.agrona.concurrent.UnsafeBuffer;
 
 /** Node directories as tests need them. */
 public final class Directories {
-    public static final Identity IDENTITY = new Identity(0xBA15A, 3, 0x5704E, true);
+    public static final Identity IDENTITY = new Identity(0xBA15A, 3, 0x5704E, Standing.VOTER);
     /** Small enough to roll, to wrap and to evict within a test. */
     public static final MmapConfig SMALL = new MmapConfig(512 << 10, 512 << 10);
 

@@ -63,7 +63,7 @@ class GroupDirectoriesTest {
     }
 
     private void fill(long clusterId) throws IOException {
-        MmapStorage.format(dir, new Storage.Identity(clusterId, 0, 7, true));
+        MmapStorage.format(dir, new Storage.Identity(clusterId, 0, 7, Storage.Standing.VOTER));
         for (final String file : List.of("log/run-0000000001/metadata.cq4t", "log/run-0000000002/metadata.cq4t",
             "snapshots/1-1-a.snapshot", "snapshots/2-1.saving", "damaged/vote")) {
             Files.createDirectories(dir.resolve(file).getParent());

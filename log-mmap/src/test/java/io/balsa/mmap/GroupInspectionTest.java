@@ -61,7 +61,7 @@ class GroupInspectionTest {
     }
 
     private void fill(GroupId id) {
-        MmapStorage.format(dir, new Storage.Identity(id.clusterId(), 0, 7, true));
+        MmapStorage.format(dir, new Storage.Identity(id.clusterId(), 0, 7, Storage.Standing.VOTER));
         Directories.use(dir, storage -> {
             storage.requireFounders(Set.of(0, 2));
             Directories.appendDurably(storage.log(), 1, 3, 20);
@@ -142,7 +142,7 @@ class GroupInspectionTest {
 
     @Test
     void foundersThatWereNeverStoredAreNotGuessed() {
-        MmapStorage.format(dir, new Storage.Identity(FIRST.clusterId(), 0, 7, true));
+        MmapStorage.format(dir, new Storage.Identity(FIRST.clusterId(), 0, 7, Storage.Standing.VOTER));
         assertFalse(assertTrouble("t", "repeat that start").isDescribed());
     }
 

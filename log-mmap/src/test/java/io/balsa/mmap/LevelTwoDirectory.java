@@ -15,16 +15,16 @@ import org.agrona.concurrent.UnsafeBuffer;
 /** Writes a directory of a group whose log says who belongs to it. Each record is forced before the next is written. */
 final class LevelTwoDirectory {
     static final Identity IDENTITY = new Identity(0xC105, 4, 0x5704E, Standing.JOINING);
-    static final Membership LEARNING = new Membership(2, List.of(
-        new Member(1, true, false, true, 0x51, "10.0.0.1:9000"),
-        new Member(2, true, false, true, Membership.ANY_STORE, "b.example:9000"),
-        new Member(3, true, false, false, 0x53, ""),
-        new Member(4, false, false, true, 0x5704E, "10.0.0.4:9000")));
-    static final Membership JOINT = new Membership(2, List.of(
-        new Member(1, true, true, false, 0x51, "10.0.0.1:9000"),
-        new Member(2, true, true, false, 0x52, "b.example:9000"),
-        new Member(3, false, true, false, 0x53, ""),
-        new Member(4, true, false, false, 0x5704E, "10.0.0.4:9000")));
+    static final Membership LEARNING = Membership.of(2, List.of(
+        new Member(1, true, false, true, 0x51, "10.0.0.1:9000", 0),
+        new Member(2, true, false, true, Membership.ANY_STORE, "b.example:9000", 0),
+        new Member(3, true, false, false, 0x53, "", 0),
+        new Member(4, false, false, true, 0x5704E, "10.0.0.4:9000", 0)));
+    static final Membership JOINT = Membership.of(2, List.of(
+        new Member(1, true, true, false, 0x51, "10.0.0.1:9000", 0),
+        new Member(2, true, true, false, 0x52, "b.example:9000", 0),
+        new Member(3, false, true, false, 0x53, "", 0),
+        new Member(4, true, false, false, 0x5704E, "10.0.0.4:9000", 0)));
 
     private LevelTwoDirectory() {
     }

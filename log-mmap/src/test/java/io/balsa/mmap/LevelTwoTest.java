@@ -107,12 +107,12 @@ class LevelTwoTest {
         final SnapshotList.Whole snapshot = (SnapshotList.Whole) SnapshotList.list(dir).getFirst();
         assertEquals(learning, MembershipText.of(snapshot.membership().orElseThrow().membership()));
         assertEquals(new TreeSet<>(List.of(1, 2, 3, 4)), snapshot.members());
-        assertEquals("level 1: nobody", MembershipText.of(new Membership(1, List.of())));
-        assertEquals("level 3: 9 learner store any", MembershipText.of(new Membership(3,
-            List.of(new Membership.Member(9, false, false, false, Membership.ANY_STORE, "")))));
-        assertEquals("level 5, lease 250ms: 9 voter priority 2 store any", MembershipText.of(new Membership(5,
-            List.of(new Membership.Member(9, true, false, false, Membership.ANY_STORE, "", 2)),
-            Duration.ofMillis(250))));
+        assertEquals("level 1: nobody", MembershipText.of(Membership.of(1, List.of())));
+        assertEquals("level 3: 9 learner store any", MembershipText.of(Membership.of(3,
+            List.of(new Membership.Member(9, false, false, false, Membership.ANY_STORE, "", 0)))));
+        assertEquals("level 5, lease 250ms: 9 voter priority 2 store any", MembershipText.of(Membership.of(5,
+            List.of(new Membership.Member(9, true, false, false, Membership.ANY_STORE, "", 2)))
+            .withLease(Duration.ofMillis(250))));
     }
 
     /**

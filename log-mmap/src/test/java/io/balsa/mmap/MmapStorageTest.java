@@ -95,7 +95,8 @@ class MmapStorageTest {
         final Path next = Files.createDirectory(temp.resolve("next"));
         Files.move(second.resolve(".second-founding"), next.resolve(".second-founding")); // as rm * leaves it
         final Storage.Identity former = Directories.IDENTITY;
-        MmapStorage.format(next, new Storage.Identity(former.clusterId(), former.nodeId(), former.storeId() + 1, true));
+        MmapStorage.format(next,
+            new Storage.Identity(former.clusterId(), former.nodeId(), former.storeId() + 1, Storage.Standing.VOTER));
         Directories.use(next, storage -> assertFalse(storage.isSecondFounding()));
     }
 
@@ -126,7 +127,8 @@ class MmapStorageTest {
         final Path newcomer = Files.createDirectory(temp.resolve("newcomer"));
         Files.move(founder.resolve(".founder"), newcomer.resolve(".founder")); // as rm * leaves it
         assertFalse(MmapStorage.upgradesByItself(newcomer));
-        MmapStorage.format(newcomer, new Storage.Identity(1, 1, Directories.IDENTITY.storeId() + 1, false));
+        MmapStorage.format(newcomer,
+            new Storage.Identity(1, 1, Directories.IDENTITY.storeId() + 1, Storage.Standing.FOLLOWER));
         assertFalse(MmapStorage.upgradesByItself(newcomer));
         Directories.use(founder, storage -> assertFalse(storage.upgradesByItself(), "as an older version left it"));
     }

@@ -34,8 +34,8 @@ import org.junit.jupiter.api.io.TempDir;
 /** Somebody puts files of an older time back: what was promised since is forgotten. */
 @Tag("system")
 class OlderDirectoryTest {
-    private static final Identity WITNESS = new Identity(Directories.IDENTITY.clusterId(), 0, 0xCAFE, true);
-    private static final Identity MEMBER = new Identity(Directories.IDENTITY.clusterId(), 1, 0x5704E, true);
+    private static final Identity WITNESS = new Identity(Directories.IDENTITY.clusterId(), 0, 0xCAFE, Standing.VOTER);
+    private static final Identity MEMBER = new Identity(Directories.IDENTITY.clusterId(), 1, 0x5704E, Standing.VOTER);
 
     @TempDir
     private Path temp;

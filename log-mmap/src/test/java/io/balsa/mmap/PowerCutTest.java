@@ -30,6 +30,7 @@ import io.balsa.raft.spi.Durability;
 import io.balsa.raft.spi.RaftException;
 import io.balsa.raft.spi.StateMachine;
 import io.balsa.raft.spi.Storage.Identity;
+import io.balsa.raft.spi.Storage.Standing;
 import io.balsa.raft.testkit.internal.Faults;
 import io.balsa.raft.testkit.internal.MemoryDir;
 import io.balsa.raft.testkit.internal.Schedule;
@@ -153,7 +154,7 @@ class PowerCutTest {
     private void found() throws IOException {
         for (int node = 0; node < NODES; node++) {
             dirs[node] = base.resolve("0-" + node);
-            MmapStorage.format(dirs[node], new Identity(CLUSTER, node, 1_000 + node, true).with(durability));
+            MmapStorage.format(dirs[node], new Identity(CLUSTER, node, 1_000 + node, Standing.VOTER).with(durability));
             agents.add(null);
         }
     }

@@ -123,8 +123,8 @@ class RebuildTest {
     }
 
     private static void appendMembers(RaftLog log, int... ids) {
-        final byte[] members = new Membership(2, IntStream.of(ids)
-            .mapToObj(id -> new Membership.Member(id, true, false, false, 0, "10.0.0." + id + ":9000")).toList())
+        final byte[] members = Membership.of(2, IntStream.of(ids)
+            .mapToObj(id -> new Membership.Member(id, true, false, false, 0, "10.0.0." + id + ":9000", 0)).toList())
             .encode();
         Directories.awaitPersisted(log,
             log.append(7, RaftLog.CONFIGURATION, new UnsafeBuffer(members), 0, members.length));

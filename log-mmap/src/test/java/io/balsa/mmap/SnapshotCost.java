@@ -21,6 +21,7 @@ import io.balsa.raft.spi.RaftLog;
 import io.balsa.raft.spi.SnapshotStore.Snapshot;
 import io.balsa.raft.spi.StateMachine;
 import io.balsa.raft.spi.Storage.Identity;
+import io.balsa.raft.spi.Storage.Standing;
 import org.agrona.concurrent.UnsafeBuffer;
 
 /**
@@ -85,7 +86,7 @@ final class SnapshotCost {
         final List<SnapshotPace> paces = args.length == 3
             ? List.of(SnapshotPace.unpaced(), SnapshotPace.defaults())
             : Arrays.stream(args).skip(3).map(SnapshotCost::parse).toList();
-        MmapStorage.format(dir, new Identity(1, 1, 1, true));
+        MmapStorage.format(dir, new Identity(1, 1, 1, Standing.VOTER));
         try (MmapStorage storage = MmapStorage.open(dir, MmapConfig.defaults())) {
             final List<Series> all = new ArrayList<>();
             for (final SnapshotPace pace : paces) {

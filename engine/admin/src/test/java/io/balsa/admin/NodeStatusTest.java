@@ -36,11 +36,11 @@ final class NodeStatusTest {
         new RaftStatus.Snapshots(90, 61, 3, 2, true, 500, 2000, Optional.empty()),
         new RaftStatus.StateCheck(100, 0xAB, 80, 1, Optional.empty()), new RaftStatus.SlowApplies(8, 9),
         List.of(new RaftStatus.Stage("queue", 1, 2, 3, 4)), Optional.empty(),
-        new Membership.Entry(30, new Membership(2, List.of(
-            new Membership.Member(0, true, false, true, 0x0123_4567_89AB_CDEFL, "a:1"),
-            new Membership.Member(1, true, false, false, Membership.ANY_STORE, "b:1"),
-            new Membership.Member(2, false, false, true, Membership.ANY_STORE, "c:1"),
-            new Membership.Member(3, false, false, false, Membership.ANY_STORE, "d:1")))),
+        new Membership.Entry(30, Membership.of(2, List.of(
+            new Membership.Member(0, true, false, true, 0x0123_4567_89AB_CDEFL, "a:1", 0),
+            new Membership.Member(1, true, false, false, Membership.ANY_STORE, "b:1", 0),
+            new Membership.Member(2, false, false, true, Membership.ANY_STORE, "c:1", 0),
+            new Membership.Member(3, false, false, false, Membership.ANY_STORE, "d:1", 0)))),
         false);
 
     @Test
@@ -68,7 +68,8 @@ final class NodeStatusTest {
     void aStalledDiskIsAHindranceAsAFullOneIs() {
         final RaftMetrics metrics = new RaftMetrics(STATUS, 0, 0, OptionalLong.empty(), null, null, Map.of(),
             new RaftMetrics.Disk(true, Durations.NONE, Durations.NONE, Durations.NONE), List.of(),
-            RaftMetrics.ClockOffsets.NONE, null, RaftMetrics.Replies.NONE, new RaftMetrics.PendingForce(1, true), 0);
+            RaftMetrics.ClockOffsets.NONE, null, RaftMetrics.Replies.NONE, new RaftMetrics.PendingForce(1, true), 0,
+            RaftMetrics.Versions.NONE, Optional.empty());
         assertEquals(List.of(new Hindrance(0, "has a stalled disk"), new Hindrance(0, "has a full disk")),
             Hindrance.ofDisks(metrics));
     }

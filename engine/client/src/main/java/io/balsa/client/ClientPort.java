@@ -34,6 +34,7 @@ import io.balsa.raft.GuardedNode;
 import io.balsa.raft.PortMetrics;
 import io.balsa.raft.RaftNode;
 import io.balsa.raft.shared.GroupFate;
+import io.balsa.raft.shared.member.NodeAccess;
 import io.balsa.raft.spi.Codec;
 import io.balsa.raft.spi.TransportException;
 import org.jspecify.annotations.NullMarked;
@@ -350,12 +351,13 @@ public final class ClientPort implements AutoCloseable {
          */
         private ServedGroup buildGroup(RaftNode<?> node, Offers offers, Executor pool) {
             final String name = groupNameOf(node);
+            final NodeAccess<?> access = NodeAccess.of(node);
             // Members that advertise something else, such as a web address, would send clients astray.
             final boolean advertisesPort = node.config().advertise().endsWith(":" + address.port());
             final ServedGroup group = new ServedGroup(name, node.status().clusterId(), node.config().electionTimeout(),
-                node::leadership, advertisesPort, System::nanoTime, () -> node.leaderSilence().toNanos());
-            group.listPorts(node::advertised);
-            group.setFate(node.fate());
+                node::leadership, advertisesPort, System::nanoTime, access::leaderSilenceNs);
+            group.listPorts(access::advertised);
+            group.setFate(access.fate());
             final QueryHandler queries = new QueryHandler(group, LocalMember.of(node), pool);
             offers.queries.forEach(query -> query.accept(queries));
             offers.streams.accept(group);
@@ -402,7 +404,7 @@ public final class ClientPort implements AutoCloseable {
             }
             checked.values().removeIf(GroupFate::isDeleted);
             if (next.offers.hasCheck) {
-                checked.put(next.group.name(), next.node.fate());
+                checked.put(next.group.name(), NodeAccess.of(next.node).fate());
             } else if (next.offers.hasStreams && checked.containsKey(next.group.name())) {
                 throw new IllegalArgumentException("port " + link.address() + " would drop the check of commands of"
                     + " group " + next.group.name() + "; give serve the check again");
@@ -411,7 +413,7 @@ public final class ClientPort implements AutoCloseable {
             dispatcher.add(next.group);
             Optional.ofNullable(served.put(next.group.name(), next)).ifPresent(last -> last.admin.closeBackups());
         }
-        if (next.node.hostedGroup().isPresent()) { // a single member's port goes on to tell its last status
+        if (NodeAccess.of(next.node).hostedGroup().isPresent()) { // a single member's port tells its last status
             next.node.ended().thenRun(() -> drop(next));
         }
     }

@@ -45,6 +45,7 @@ import io.balsa.raft.Feed;
 import io.balsa.raft.LookOutcome;
 import io.balsa.raft.Reading;
 import io.balsa.raft.SubmitOutcome;
+import io.balsa.raft.shared.member.NodeAccess;
 import io.balsa.raft.spi.Codec;
 import io.balsa.raft.spi.MachineCodecs;
 import io.balsa.raft.spi.RaftException;
@@ -138,7 +139,7 @@ class RemoteTest {
             final TypedNode<Add, Long> node = group.member(id).node;
             Poll.await("member " + id + " hears from a leader", () -> {
                 final long passedNs = System.nanoTime() - startNs;
-                return node.raft().leaderSilence().toNanos() < passedNs;
+                return NodeAccess.of(node.raft()).leaderSilenceNs() < passedNs;
             });
         }
     }
@@ -286,7 +287,7 @@ class RemoteTest {
     void aClientOfTheLeaderAloneOutlastsIt() {
         final int stopped = group.leaderId();
         Poll.await("each member knows all ports", () -> IntStream.range(0, 3)
-            .allMatch(id -> group.member(id).node.raft().advertised().equals(addresses)));
+            .allMatch(id -> NodeAccess.of(group.member(id).node.raft()).advertised().equals(addresses)));
         group.member(stopped).node.submit(new Add("alone", 4), TIMEOUT).orElseThrow();
         try (BalsaClient narrow =
             BalsaClient.of(List.of(addresses.get(stopped))).cluster("tally").key(KEYS.get("query")).open()) {

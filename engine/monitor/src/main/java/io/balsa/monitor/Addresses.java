@@ -20,7 +20,7 @@ record Addresses(HttpSettings settings, String scheme, int port, boolean onLoopb
 
     /** As above, before a configuration names the member. */
     Optional<String> pageOf(int nodeId, String raftAddress) {
-        return pageOf(new Membership.Member(nodeId, true, false, false, Membership.ANY_STORE, raftAddress));
+        return pageOf(new Membership.Member(nodeId, true, false, false, Membership.ANY_STORE, raftAddress, 0));
     }
 
     private Optional<Authority> httpOf(Membership.Member member) {

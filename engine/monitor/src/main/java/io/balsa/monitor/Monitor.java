@@ -35,6 +35,7 @@ import io.balsa.raft.shared.GuardedLogger;
 import io.balsa.raft.shared.PoolGuard;
 import io.balsa.raft.shared.PortHealth;
 import io.balsa.raft.shared.ThreadGuard;
+import io.balsa.raft.shared.member.NodeAccess;
 import org.jspecify.annotations.NullMarked;
 
 /**
@@ -209,7 +210,7 @@ public final class Monitor implements AutoCloseable {
         workers = builder.workers;
         unreadiness = builder.unreadiness;
         store = builder.store;
-        clusterName = builder.clusterName.or(node::hostedGroup);
+        clusterName = builder.clusterName.or(NodeAccess.of(node)::hostedGroup);
         final RaftMetrics first = readings.get();
         sample = new Sample(Instant.now(), first, first, Health.STARTING);
     }
@@ -355,7 +356,7 @@ public final class Monitor implements AutoCloseable {
     }
 
     Optional<String> group() {
-        return node.hostedGroup();
+        return NodeAccess.of(node).hostedGroup();
     }
 
     boolean isClosed() {

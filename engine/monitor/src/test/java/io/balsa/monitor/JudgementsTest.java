@@ -140,7 +140,8 @@ class JudgementsTest {
     }
 
     private RaftMetrics reading(long second, long leaderCommit, long applied) {
-        final Membership group = new Membership(2, List.of(new Membership.Member(0, namedVoter, false, false, 1, "")));
+        final Membership group =
+            Membership.of(2, List.of(new Membership.Member(0, namedVoter, false, false, 1, "", 0)));
         final RaftStatus status = new RaftStatus(0, Role.FOLLOWER, 1, 1, applied, applied, applied, applied, votes, 1,
             Durability.FORCED, Optional.empty(), 0, List.of(), 0, 0, RaftStatus.Snapshots.NONE,
             new RaftStatus.StateCheck(checkIndex, 0, 0, 0, mismatch),
@@ -149,6 +150,6 @@ class JudgementsTest {
         return new RaftMetrics(status, second * SECOND, 0,
             leaderCommit == NO_LEADER ? OptionalLong.empty() : OptionalLong.of(leaderCommit), null, null, Map.of(),
             null, followers, RaftMetrics.ClockOffsets.NONE, new RaftMetrics.Leases(0, 0, 0), RaftMetrics.Replies.NONE,
-            force, 0);
+            force, 0, RaftMetrics.Versions.NONE, Optional.empty());
     }
 }

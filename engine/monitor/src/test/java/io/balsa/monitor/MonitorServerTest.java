@@ -79,7 +79,7 @@ class MonitorServerTest {
 
     @Test
     void beyondLoopbackMembersAreExpectedAtTheirHosts() {
-        final Membership.Member member = new Membership.Member(1, true, false, false, 0, "balsa-1.balsa:9000");
+        final Membership.Member member = new Membership.Member(1, true, false, false, 0, "balsa-1.balsa:9000", 0);
         final Addresses addresses = new Addresses(HttpSettings.onPort(8400), "https", 8400, false);
 
         assertEquals(Optional.of("https://balsa-1.balsa:8400/"), addresses.pageOf(member));

@@ -9,6 +9,7 @@ import java.util.stream.IntStream;
 
 import io.balsa.raft.RaftNode;
 import io.balsa.raft.shared.Causes;
+import io.balsa.raft.shared.member.NodeAccess;
 import io.balsa.raft.spi.Membership;
 import io.balsa.raft.spi.RaftException;
 
@@ -137,7 +138,7 @@ public final class LocalGroup<M extends AutoCloseable> implements AutoCloseable 
     @Override
     public void close() {
         try {
-            nodes.values().forEach(RaftNode::expectClose);
+            nodes.values().forEach(node -> NodeAccess.of(node).expectClose());
         } finally {
             closeFrom(0);
         }

@@ -25,10 +25,10 @@ import io.balsa.raft.RaftAgent;
 import io.balsa.raft.RaftConfig;
 import io.balsa.raft.shared.Causes;
 import io.balsa.raft.shared.GuardedLogger;
-import io.balsa.raft.shared.MemberAccess;
 import io.balsa.raft.shared.SystemPaths;
 import io.balsa.raft.shared.Threads;
 import io.balsa.raft.shared.Trees;
+import io.balsa.raft.shared.member.MemberAccess;
 import io.balsa.raft.spi.LogCorruptException;
 import io.balsa.raft.spi.RaftException;
 import io.balsa.raft.spi.RaftLog;
@@ -198,7 +198,7 @@ public final class Rescue {
             }
             agent.doWork(0);
         }
-        final long commands = MemberAccess.replayedCommands(agent);
+        final long commands = MemberAccess.of(agent).replayedCommands();
         LOGGER.log(System.Logger.Level.INFO, "replayed " + commands + " commands of " + survivor
             + (commands == 0 ? ": a comparison of two releases on this directory checks no command" : ""));
         final CompletableFuture<Long> snapshot = agent.takeSnapshot();

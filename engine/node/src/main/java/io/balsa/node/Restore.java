@@ -167,7 +167,8 @@ public final class Restore {
 
     private void fill(Path dir, int id, Group group, SnapshotCopy backup) throws IOException {
         MmapStorage.format(dir,
-            new Storage.Identity(group.clusterId(), id, new SecureRandom().nextLong(), true).with(durability));
+            new Storage.Identity(group.clusterId(), id, new SecureRandom().nextLong(), Storage.Standing.VOTER)
+                .with(durability));
         final MmapConfig sizes = MmapConfig.defaults();
         try (MmapStorage storage = MmapStorage.open(dir,
             new MmapConfig(sizes.segmentBytes(), sizes.tailBytes(), SnapshotPace.unpaced()));
@@ -197,9 +198,9 @@ public final class Restore {
      */
     private Membership.Entry configuration(Group group, SnapshotCopy backup) {
         final int level = backup.membership().map(entry -> entry.membership().level()).orElse(Levels.MEMBERS);
-        final Membership founders = new Membership(level, members.entrySet().stream()
+        final Membership founders = Membership.of(level, members.entrySet().stream()
             .map(member -> new Membership.Member(member.getKey(), true, false, false, Membership.ANY_STORE,
-                member.getValue()))
+                member.getValue(), 0))
             .toList()).withVersion(backup.membership().map(entry -> entry.membership().version()).orElse(0));
         return new Membership.Entry(group.index(), level < Levels.FOUNDING ? founders
             : founders.withFounding(Foundings.idOf(group.clusterId(), group.clusterId() ^ group.index())));

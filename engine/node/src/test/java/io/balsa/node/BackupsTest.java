@@ -34,6 +34,7 @@ import io.balsa.raft.OpenSnapshot;
 import io.balsa.raft.RaftNode;
 import io.balsa.raft.Reading;
 import io.balsa.raft.SubmitOutcome;
+import io.balsa.raft.shared.member.NodeAccess;
 import io.balsa.raft.spi.Codec;
 import io.balsa.raft.spi.Durability;
 import io.balsa.raft.spi.LogCorruptException;
@@ -188,9 +189,9 @@ final class BackupsTest {
     void anOpenSnapshotIsSavedOnlyIfItsBytesAreThoseAnnounced() throws IOException {
         try (RaftNode<Long> node = BalsaNode.development(dir.resolve("old")).start(counter())) {
             node.submit(ONE, PATIENCE).orElseThrow();
-            assertTrue(node.openSnapshot().isEmpty());
+            assertTrue(NodeAccess.of(node).openSnapshot().isEmpty());
             final long index = node.takeSnapshot().join();
-            final OpenSnapshot open = node.openSnapshot().orElseThrow();
+            final OpenSnapshot open = NodeAccess.of(node).openSnapshot().orElseThrow();
             for (int newer = 0; newer < 3; newer++) {
                 node.submit(ONE, PATIENCE).orElseThrow();
                 node.takeSnapshot().join();

@@ -12,6 +12,7 @@ import java.util.concurrent.CountDownLatch;
 import io.balsa.raft.RaftEvent;
 import io.balsa.raft.RaftNode;
 import io.balsa.raft.shared.Trees;
+import io.balsa.raft.shared.member.NodeAccess;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -52,7 +53,7 @@ final class LostFilesTest {
             node.takeSnapshot().get();
             Trees.delete(dir.resolve("snapshots"));
             taken.await();
-            node.openSnapshot().orElseThrow().close();
+            NodeAccess.of(node).openSnapshot().orElseThrow().close();
         }
         assertNextCountIsTwo(dir);
     }

@@ -27,6 +27,7 @@ import io.balsa.mmap.SnapshotList;
 import io.balsa.mmap.shared.tools.SnapshotCopy;
 import io.balsa.raft.RaftNode;
 import io.balsa.raft.shared.Trees;
+import io.balsa.raft.shared.member.NodeAccess;
 import io.balsa.raft.spi.Durability;
 import io.balsa.raft.spi.RaftException;
 import io.balsa.raft.spi.Storage.Identity;
@@ -230,7 +231,8 @@ final class ProcessFailuresTest {
         found(Durability.FORCED);
         final BalsaNode member = small(BalsaNode.of(0, members, original));
         try (RaftNode<Long> node = member.start(counter())) {
-            for (final Executable call : List.<Executable>of(node::openSnapshot, () -> BackupFile.verify(backup),
+            for (final Executable call : List.<Executable>of(NodeAccess.of(node)::openSnapshot,
+                () -> BackupFile.verify(backup),
                 () -> BackupFile.save(node, member, dir, PATIENCE), () -> LogVerify.verify(original))) {
                 Thread.currentThread().interrupt();
                 final String line = assertThrows(RaftException.class, call).toString();

@@ -63,18 +63,12 @@ public interface Effects {
     /** Discards the whole log, which goes on after the durable snapshot that ends at {@code (index, term)}. */
     void resetLog(long index, long term);
 
-    /** Sends a RequestVote RPC. With {@code preVote}, it only asks whether {@code to} would vote in {@code term}. */
-    void sendRequestVote(int to, long term, long lastLogIndex, long lastLogTerm, boolean preVote);
-
     /**
-     * Sends a RequestVote RPC. The default drops {@code handOver}, and calls the shorter overload.
+     * Sends a RequestVote RPC. With {@code preVote}, it only asks whether {@code to} would vote in {@code term}.
      *
      * @param handOver whether the leader asked for this election, so that voters need not wait for its silence
      */
-    default void sendRequestVote(int to, long term, long lastLogIndex, long lastLogTerm, boolean preVote,
-                                 boolean handOver) {
-        sendRequestVote(to, term, lastLogIndex, lastLogTerm, preVote);
-    }
+    void sendRequestVote(int to, long term, long lastLogIndex, long lastLogTerm, boolean preVote, boolean handOver);
 
     /** Tells a server whose log ends where this one does to campaign at once (thesis §3.10). The default throws. */
     default void sendTimeoutNow(int to, long term, long lastLogIndex, long lastLogTerm) {

@@ -25,22 +25,4 @@ public record Settings(int selfId, int[] peerIds, long electionTimeoutNs, long h
                        long diskStallNs, boolean preVote, boolean checkQuorum, boolean noOpPerTerm, boolean voter,
                        boolean rebuilt, boolean forgotVotes, boolean unsafeRecovery,
                        boolean joining, long storeId, boolean handOverWhenStalled) {
-    /** Creates settings with {@code handOverWhenStalled} on. */
-    public Settings(int selfId, int[] peerIds, long electionTimeoutNs, long heartbeatNs, long resendNs,
-                    long diskStallNs, boolean preVote, boolean checkQuorum, boolean noOpPerTerm, boolean voter,
-                    boolean rebuilt, boolean forgotVotes, boolean unsafeRecovery, boolean joining, long storeId) {
-        this(selfId, peerIds, electionTimeoutNs, heartbeatNs, resendNs, diskStallNs, preVote, checkQuorum, noOpPerTerm,
-            voter, rebuilt, forgotVotes, unsafeRecovery, joining, storeId, true);
-    }
-
-    /**
-     * Creates the settings of a server that is no newcomer, in a group whose members are fixed. Its {@code storeId} is
-     * 0.
-     */
-    public Settings(int selfId, int[] peerIds, long electionTimeoutNs, long heartbeatNs, long resendNs,
-                    long diskStallNs, boolean preVote, boolean checkQuorum, boolean noOpPerTerm, boolean voter,
-                    boolean rebuilt, boolean forgotVotes, boolean unsafeRecovery) {
-        this(selfId, peerIds, electionTimeoutNs, heartbeatNs, resendNs, diskStallNs, preVote, checkQuorum, noOpPerTerm,
-            voter, rebuilt, forgotVotes, unsafeRecovery, false, 0);
-    }
 }

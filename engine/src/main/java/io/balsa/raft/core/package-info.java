@@ -1,6 +1,8 @@
 /**
  * Implements Raft's rules as a function from inputs to effects: no threads, no clock, no IO, no bytes, no garbage.
  *
+ * <p>Only {@link io.balsa.raft.core.Role} is API. The other types are internal, and may change with any version.
+ *
  * <p>Read it next to Figure 2 of the Raft paper. {@link io.balsa.raft.core.RaftCore} is the table of contents: its
  * {@code onX} methods decide which rules apply and in what order. Each rule is one file with its state beside it, and
  * answers with a primitive.

@@ -54,7 +54,7 @@ final class IdentityParts {
         // The storage id is random. The incarnation and the time tell copies of one directory apart.
         final long chance = StateHash.of(StateHash.of(identity.storeId(), storage.boot()), nowNs);
         registrar = new Registrar(core, configurations, peers.links, peers.credentials, fence, peers.addresses,
-            new Membership.Member(config.nodeId(), false, false, false, identity.storeId(), address), upgrades,
+            new Membership.Member(config.nodeId(), false, false, false, identity.storeId(), address, 0), upgrades,
             firstVersion, Foundings.idOf(identity.clusterId(), chance));
         final boolean isHosted = transport instanceof SharedTransport;
         final Optional<FoundingFence> founding = !isHosted ? Optional.empty()

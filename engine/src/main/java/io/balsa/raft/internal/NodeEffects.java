@@ -188,11 +188,6 @@ final class NodeEffects implements Effects, Rows.Table {
     }
 
     @Override
-    public void sendRequestVote(int to, long term, long lastLogIndex, long lastLogTerm, boolean preVote) {
-        sendRequestVote(to, term, lastLogIndex, lastLogTerm, preVote, false);
-    }
-
-    @Override
     public boolean hasApplied(long index) {
         return applier.appliedIndex() >= index;
     }

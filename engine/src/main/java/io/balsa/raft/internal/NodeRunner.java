@@ -28,6 +28,7 @@ import io.balsa.raft.internal.apply.ApplyCall;
 import io.balsa.raft.internal.call.HandOvers;
 import io.balsa.raft.internal.call.Promise;
 import io.balsa.raft.internal.call.Waiter;
+import io.balsa.raft.internal.session.Submission;
 import io.balsa.raft.internal.status.DiskStall;
 import io.balsa.raft.internal.status.LeaderListeners;
 import io.balsa.raft.internal.status.Listeners;
@@ -36,6 +37,7 @@ import io.balsa.raft.internal.thread.NodeLog;
 import io.balsa.raft.internal.thread.NodeThread;
 import io.balsa.raft.internal.thread.SideTask;
 import io.balsa.raft.internal.thread.Stop;
+import io.balsa.raft.shared.CommandGuard;
 import io.balsa.raft.shared.GroupFate;
 import io.balsa.raft.shared.GuardedLogger;
 import io.balsa.raft.shared.HeapReserve;
@@ -345,6 +347,30 @@ public abstract class NodeRunner<R extends @Nullable Object> {
 
     public String name() {
         return name;
+    }
+
+    /**
+     * Returns the bytes to log for a command. An oversized command skips the guard, so that it is rejected later as
+     * {@code TOO_LARGE}. The guard throws if it refuses the command.
+     *
+     * @param minLevel the feature level that the group is certain to have when the command is logged
+     */
+    public final byte[] admit(@Nullable CommandGuard guard, byte[] command, int minLevel) {
+        return guard == null || command.length > parts.config.maxCommandBytes() ? command
+            : guard.admit(command.clone(), Math.max(minLevel, parts.leadership.get().level()));
+    }
+
+    /** Hands a submission to the loop, and returns it. */
+    public final <T extends @Nullable Object> Submission<T> queue(Submission<T> submission) {
+        if (parts.submissions().offer(submission)) {
+            wake();
+        }
+        return submission;
+    }
+
+    /** Hands a submission to the loop, and lets a pooled thread complete it. */
+    public final <T extends @Nullable Object> Submission<T> queueForPool(Submission<T> submission) {
+        return queue(submission.completingOn(futures()));
     }
 
     public Wiring<R> parts() {

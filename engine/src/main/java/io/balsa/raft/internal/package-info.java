@@ -41,6 +41,7 @@
  * A row uses only the rows beneath it.
  * <table class="striped">
  * <tr><th>package <th>job
+ * <tr><td>{@code shared.member} <td>the calls and hosts that only Balsa's other modules use
  * <tr><td>{@code RaftNode}, {@code RaftAgent}, {@code ExactlyOnce} in {@code io.balsa.raft} <td>document the calls and
  * delegate them
  * <tr><td>{@code internal.scratch} <td>a log and a transport on the heap, for the JVM's {@code WarmUp}
@@ -56,10 +57,11 @@
  * <tr><td>{@code internal.peer} <td>each peer's incarnation, outgoing messages, flow control
  * <tr><td>{@code internal.status} <td>members, events, timings, state hashes
  * <tr><td>{@code internal.thread} <td>threads, and the {@code Mailbox} into the loop
- * <tr><td>the rest of {@code io.balsa.raft} <td>settings, outcomes, events and status; the rules of a stream
+ * <tr><td>{@code shared.call} <td>what a change does to the members, its fence, and a reading as a number
+ * <tr><td>the rest of {@code io.balsa.raft} <td>settings, outcomes, events and status
  * <tr><td>{@code internal.time} <td>what a logged span of time means, for members and for the feed
- * <tr><td>{@code core}, {@code spi} <td>the rules of Raft, which depend on the Java language alone; the ports, which
- * are all that adapters know
+ * <tr><td>{@code core} <td>the rules of Raft, which depend on the Java language alone
+ * <tr><td>{@code shared}, {@code spi} <td>the modules' utilities, and the ports; adapters know only these two
  * </table>
  */
 package io.balsa.raft.internal;

@@ -78,11 +78,10 @@ public final class Levels {
 
     /**
      * Throws if the group's {@code level} exceeds {@code known}, since the node could misread what its group has
-     * stored.
+     * stored. A storage that persists the level of {@link RaftLog#onLevel} calls it when it opens.
      *
      * @param known the highest level that the node's program and storage know
      * @throws RaftException when the group's level is higher
-     * @hidden
      */
     public static void requireKnown(int level, int known) {
         if (level > known) {

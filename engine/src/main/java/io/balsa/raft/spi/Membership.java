@@ -39,15 +39,10 @@ import org.agrona.concurrent.UnsafeBuffer;
  * @param version  the {@linkplain Versioned version} of the state machine's rules, 0 to 65,535
  */
 public record Membership(int level, List<Member> members, Duration lease, long founding, int version) {
-    /**
-     * Level 2, which was the newest level when this constant was introduced. It does not follow later levels.
-     *
-     * @deprecated use {@link Levels#newest()}, or the constant of {@link Levels} that names the feature
-     */
-    @Deprecated
-    public static final int NEWEST_LEVEL = 2;
     /** The largest group, learners included. */
     public static final int MOST_MEMBERS = 63;
+    /** The longest address of a member, in bytes of UTF-8. */
+    public static final int MAX_ADDRESS_BYTES = 255;
     /** Matches any storage id, for a member whose own is still unknown. */
     public static final long ANY_STORE = 0;
     /** Stands for the id of the founding while the group has none. */
@@ -68,7 +63,6 @@ public record Membership(int level, List<Member> members, Duration lease, long f
     private static final int VOTES = 1;
     private static final int VOTED = 2;
     private static final int WILL_VOTE = 4;
-    private static final int MAX_ADDRESS_LENGTH = 255;
     private static final ByteOrder ORDER = ByteOrder.LITTLE_ENDIAN;
 
     /**
@@ -93,22 +87,12 @@ public record Membership(int level, List<Member> members, Duration lease, long f
             "a version above 0 needs level " + Levels.VERSIONS + ", not " + level);
     }
 
-    /** Lists the members of a group at version 0. */
-    public Membership(int level, List<Member> members, Duration lease, long founding) {
-        this(level, members, lease, founding, 0);
-    }
-
-    /** Lists the members of a group whose founding has no id. */
-    public Membership(int level, List<Member> members, Duration lease) {
-        this(level, members, lease, NO_FOUNDING);
-    }
-
     /**
-     * Lists the members of a group without leases. To copy a membership, use the {@code with} methods, which keep the
-     * lease, the founding and the version.
+     * Returns a membership without a lease or the id of a founding, at version 0. To copy a membership, use the
+     * {@code with} methods, which keep those.
      */
-    public Membership(int level, List<Member> members) {
-        this(level, members, Duration.ZERO);
+    public static Membership of(int level, List<Member> members) {
+        return new Membership(level, members, Duration.ZERO, NO_FOUNDING, 0);
     }
 
     /**
@@ -128,14 +112,9 @@ public record Membership(int level, List<Member> members, Duration lease, long f
         /** Checks each value against its bounds. */
         public Member {
             require(id >= 0 && id <= 0xFFFF, "member ids are 0 to 65535, not " + id);
-            require(holdsAddress(address),
-                "the address of node " + id + " has more than " + MAX_ADDRESS_LENGTH + " bytes: " + address);
+            require(address.getBytes(StandardCharsets.UTF_8).length <= MAX_ADDRESS_BYTES,
+                "the address of node " + id + " has more than " + MAX_ADDRESS_BYTES + " bytes: " + address);
             require(priority >= 0 && priority <= 0xFF, "the priority of node " + id + ": 0 to 255, not " + priority);
-        }
-
-        /** Describes a member of priority 0. To copy a member, use the {@code with} methods, which keep it. */
-        public Member(int id, boolean votes, boolean voted, boolean willVote, long store, String address) {
-            this(id, votes, voted, willVote, store, address, 0);
         }
 
         /** Returns a copy with new values of {@code votes}, {@code voted} and {@code willVote}, in that order. */
@@ -169,15 +148,6 @@ public record Membership(int level, List<Member> members, Duration lease, long f
      * @param index the index of its entry; 0 for the founding membership
      */
     public record Entry(long index, Membership membership) {
-    }
-
-    /**
-     * Returns whether this address is short enough for a member: 255 bytes of UTF-8.
-     *
-     * @hidden
-     */
-    public static boolean holdsAddress(String address) {
-        return address.getBytes(StandardCharsets.UTF_8).length <= MAX_ADDRESS_LENGTH;
     }
 
     /** Returns the member {@code id}, or empty if there is none. */
@@ -314,16 +284,16 @@ public record Membership(int level, List<Member> members, Duration lease, long f
         for (int i = 0; i < count; i++) {
             requireWhole(end - at >= FIXED_MEMBER_BYTES);
             final int addressLength = bytes.getShort(at + 11, ORDER) & 0xFFFF;
-            requireWhole(addressLength <= Math.min(MAX_ADDRESS_LENGTH, end - at - FIXED_MEMBER_BYTES));
+            requireWhole(addressLength <= Math.min(MAX_ADDRESS_BYTES, end - at - FIXED_MEMBER_BYTES));
             final int roles = bytes.getByte(at + 2);
             members.add(new Member(bytes.getShort(at, ORDER) & 0xFFFF, (roles & VOTES) != 0, (roles & VOTED) != 0,
                 (roles & WILL_VOTE) != 0, bytes.getLong(at + 3, ORDER),
-                bytes.getStringWithoutLengthUtf8(at + FIXED_MEMBER_BYTES, addressLength)));
+                bytes.getStringWithoutLengthUtf8(at + FIXED_MEMBER_BYTES, addressLength), 0));
             at += FIXED_MEMBER_BYTES + addressLength;
         }
         if (format < POLICY_FORMAT) {
             requireWhole(at == end);
-            return new Membership(level, members, Duration.ZERO, founding);
+            return new Membership(level, members, Duration.ZERO, founding, 0);
         }
         requireWhole(at + Integer.BYTES + count == end);
         for (int i = 0; i < count; i++) {

@@ -57,15 +57,6 @@ public interface Storage extends AutoCloseable {
             this(clusterId, nodeId, storeId, standing, Durability.FORCED);
         }
 
-        /**
-         * Creates the identity of a founder or a follower, with {@link Durability#FORCED}.
-         *
-         * @param voter whether the whole group is being founded; else {@link Standing#FOLLOWER}
-         */
-        public Identity(long clusterId, int nodeId, long storeId, boolean voter) {
-            this(clusterId, nodeId, storeId, voter ? Standing.VOTER : Standing.FOLLOWER);
-        }
-
         /** Returns this identity with another standing. */
         public Identity with(Standing other) {
             return new Identity(clusterId, nodeId, storeId, other, durability);
@@ -100,9 +91,8 @@ public interface Storage extends AutoCloseable {
     }
 
     /**
-     * Returns the generation of a hosted group, which tells it from deleted groups of the same {@link #groupName}.
-     *
-     * @hidden
+     * Returns the generation of a hosted group, which tells it from deleted groups of the same {@link #groupName}. Only
+     * a host asks for it.
      */
     default long generation() {
         return 0;
@@ -126,11 +116,17 @@ public interface Storage extends AutoCloseable {
 
     /**
      * Returns the highest of the {@link Levels} whose entries and snapshots this storage keeps. The group rises no
-     * higher than that, and at level 1 its membership cannot change. The default is {@code Levels.FIRST}.
+     * higher than that, and a member refuses to run in a group above it.
+     *
+     * <p>Return the constant of the newest level with which the storage has passed the test kit's contract suites; in
+     * this release that is {@link Levels#VERSIONS}. It needs a log that keeps entries of every kind, and snapshots that
+     * keep their {@linkplain SnapshotStore#membersOf members}. Avoid {@link Levels#newest()}: it rises with a later
+     * release, whose level may ask more of a storage, and a group's level never falls. A storage that wraps another
+     * returns the other's level.
+     *
+     * <p>At {@link Levels#FIRST} a group has no {@code submit}, no streams and no time, and its members cannot change.
      */
-    default int newestLevel() {
-        return Levels.FIRST;
-    }
+    int newestLevel();
 
     /**
      * Returns whether this directory was made to found a group by a version that knows level 3. A group with a majority
@@ -195,9 +191,8 @@ public interface Storage extends AutoCloseable {
     }
 
     /**
-     * Returns what {@link #keepFounders} was given under this store id, in any run, or an empty set.
-     *
-     * @hidden
+     * Returns what {@link #keepFounders} was given under this store id, in any run, or an empty set. Only a host
+     * asks for it.
      */
     default Set<Integer> founders() {
         return Set.of();
@@ -208,7 +203,6 @@ public interface Storage extends AutoCloseable {
      *
      * @param ids empty if the founders are no longer known
      * @throws RaftException when that could not be forced
-     * @hidden
      */
     default void keepFounders(Set<Integer> ids) {
     }

@@ -23,7 +23,8 @@ class ElectionTimersTest {
         final Electorate electorate = new Electorate();
         electorate.become(Electorate.SELF | 0b11, 0);
         final Settings settings =
-            new Settings(1, peers, TIMEOUT_NS, 50, 15, 5_000, false, false, false, true, false, false, false);
+            new Settings(1, peers, TIMEOUT_NS, 50, 15, 5_000, false, false, false, true, false, false, false, false, 0,
+                true);
         election = new Election(state, new LogTerms(), new Rows(peers), electorate, server(1), () -> 0, settings,
             START_NS);
         election.heardFromLeader(START_NS);

@@ -34,7 +34,7 @@ class HandOverStepsTest {
     private final Lease lease =
         new Lease(state, log, rows, peers, electorate, group, new Rounds(rows, peers, electorate, TIMEOUT_NS), shell);
     private final Settings settings = new Settings(1, new int[] {2, 3, 4}, TIMEOUT_NS, HEARTBEAT_NS, 15, 5000, false,
-        false, true, true, false, false, false);
+        false, true, true, false, false, false, false, 0, true);
     private final Stalls stalls =
         new Stalls(state, log, peers, electorate, new OwnDisk(log, peers, electorate, 5000, TIMEOUT_NS, 0), settings);
     private final HandOver handOver = new HandOver(state, log, rows, peers, electorate,

@@ -31,7 +31,8 @@ abstract class IgnoredEffects implements Effects {
     }
 
     @Override
-    public void sendRequestVote(int to, long term, long lastLogIndex, long lastLogTerm, boolean preVote) {
+    public void sendRequestVote(int to, long term, long lastLogIndex, long lastLogTerm, boolean preVote,
+                                boolean handOver) {
     }
 
     @Override

@@ -42,7 +42,8 @@ class LeaderReplicationProgressTest {
         final Group group = new Group(state, rows, peers, electorate, new Configurations(0, Roster.of(1, 2)),
             new VotePromise(0), transport, 1);
         return new LeaderReplication(state, log, peers, electorate, group, transport,
-            new Settings(1, new int[] {2}, 300, 50, 15, 5_000, false, false, false, true, false, false, false));
+            new Settings(1, new int[] {2}, 300, 50, 15, 5_000, false, false, false, true, false, false, false, false, 0,
+                true));
     }
 
     /** Server 2 is no voter, and has acknowledged the first two entries of the four that were sent. */

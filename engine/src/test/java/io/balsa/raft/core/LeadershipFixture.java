@@ -9,7 +9,7 @@ final class LeadershipFixture extends IgnoredEffects {
     static final long TIMEOUT_NS = Server.TIMEOUT_MS * MS;
     static final long HEARTBEAT_NS = Server.HEARTBEAT_MS * MS;
     static final Settings SETTINGS = new Settings(1, new int[] {2, 3, 4, 5}, TIMEOUT_NS, HEARTBEAT_NS,
-        Server.RESEND_MS * MS, Server.DISK_STALL_MS * MS, false, true, true, true, false, false, false);
+        Server.RESEND_MS * MS, Server.DISK_STALL_MS * MS, false, true, true, true, false, false, false, false, 0, true);
 
     final RaftState state = new RaftState(1, 0, RaftState.NOBODY, 0, true);
     final LogTerms log = new LogTerms();

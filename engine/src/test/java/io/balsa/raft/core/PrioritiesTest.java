@@ -26,7 +26,7 @@ class PrioritiesTest {
     private final Stalls stalls = new Stalls(state, log, peers, new Electorate(),
         new OwnDisk(log, peers, new Electorate(), 5 * SECOND_NS, SECOND_NS, 0),
         new Settings(1, new int[] {2, 3}, SECOND_NS, SECOND_NS / 6, 15, 5 * SECOND_NS, false, false, true, true, false,
-            false, false));
+            false, false, false, 0, true));
     private final Priorities priorities = new Priorities(state, rows, peers, group,
         new Successors(rows, peers, group, stalls), new CatchUp(log, rows, peers, SECOND_NS), SECOND_NS);
     private long nowNs = 1000 * SECOND_NS;

@@ -50,7 +50,7 @@ class RaftCoreTest {
 
     private static Settings settings(int self, int... peers) {
         return new Settings(self, peers, TIMEOUT, TIMEOUT / 6, TIMEOUT / 20, 20 * TIMEOUT, false, false, true, true,
-            false, false, false);
+            false, false, false, false, 0, true);
     }
 
     // ---- time ------------------------------------------------------------------------------------------------------

@@ -24,7 +24,7 @@ class ReadinessTest {
     private final LogTerms log = new LogTerms();
     private final Election election = new Election(state, log, new Rows(2, 3), electorate, machine,
         new SplittableRandom(1), new Settings(1, new int[] {2, 3}, TIMEOUT_NS, 50, 15, STALL_NS, false, false, true,
-            true, false, false, false),
+            true, false, false, false, false, 0, true),
         START_NS);
     private final Readiness readiness = new Readiness(state, election, disk, machine, TIMEOUT_NS);
 

@@ -23,7 +23,7 @@ class RolesTest {
         /** The core of server 1 in this group, at time 0. */
         RaftCore core() {
             final Settings settings = new Settings(1, new int[] {2, 3}, TIMEOUT, TIMEOUT / 6, TIMEOUT / 20,
-                20 * TIMEOUT, false, false, true, true, false, false, false);
+                20 * TIMEOUT, false, false, true, true, false, false, false, false, 0, true);
             return new RaftCore(settings, new Rows(2, 3), new Configurations(0, this), 0, RaftState.NOBODY,
                 new LogTerms(), 0, server(1), () -> 0, 0);
         }

@@ -240,7 +240,7 @@ final class Server implements Effects {
         final int[] peers = IntStream.rangeClosed(1, members).filter(peer -> peer != id).toArray();
         core = new RaftCore(new Settings(id, peers, ms(TIMEOUT_MS), ms(HEARTBEAT_MS), ms(RESEND_MS), ms(DISK_STALL_MS),
             preVote, checkQuorum, noOp, voter, rebuilt, forgotVotes, unsafeRecovery, joining && !voter,
-            storeId),
+            storeId, true),
             new Rows(peers), configurations(), durableTerm, durableVote, log, snapshotIndex, this, random, nowNs);
     }
 
@@ -669,11 +669,6 @@ final class Server implements Effects {
         written.subList((int) index - 1, written.size()).clear();
         unforced = true;
         lines.add("truncate from " + index);
-    }
-
-    @Override
-    public void sendRequestVote(int to, long term, long lastLogIndex, long lastLogTerm, boolean isPreVote) {
-        sendRequestVote(to, term, lastLogIndex, lastLogTerm, isPreVote, false);
     }
 
     @Override

@@ -20,10 +20,10 @@ import org.junit.jupiter.api.Test;
 
 /** How the members of a group lie in the log. */
 class MembershipTest {
-    private static final Membership MEMBERS = new Membership(2, List.of(
-        new Member(65535, false, true, false, -1, "h\u00f6st:9000"),
-        new Member(1, true, false, true, 0x0102030405060708L, "10.0.0.1:9000"),
-        new Member(3, false, false, false, Membership.ANY_STORE, "")));
+    private static final Membership MEMBERS = Membership.of(2, List.of(
+        new Member(65535, false, true, false, -1, "h\u00f6st:9000", 0),
+        new Member(1, true, false, true, 0x0102030405060708L, "10.0.0.1:9000", 0),
+        new Member(3, false, false, false, Membership.ANY_STORE, "", 0)));
 
     /** Groups have stored these bytes: they must be read, and written, for ever. */
     private static final String BYTES = "01020300"
@@ -43,7 +43,7 @@ class MembershipTest {
 
     @Test
     void aVersionHasAFormatOfItsOwnAndSurvivesEveryCopy() {
-        final Membership plain = new Membership(Levels.VERSIONS, MEMBERS.members()).withFounding(7);
+        final Membership plain = Membership.of(Levels.VERSIONS, MEMBERS.members()).withFounding(7);
         final Membership raised = plain.withVersion(65_535);
         final byte[] bytes = raised.encode();
         assertEquals(2, plain.encode()[0]);
@@ -85,8 +85,8 @@ class MembershipTest {
     @Test
     @DisplayName("a lease or a priority is written in version 3, and only from level 5 on")
     void aLeaseAndPrioritiesAreOfTheThirdVersion() {
-        final Membership members = new Membership(Levels.LEADER_POLICY, MEMBERS.members().stream()
-            .map(member -> member.withPriority(member.id() & 0xFF)).toList(), Duration.ofMillis(250));
+        final Membership members = Membership.of(Levels.LEADER_POLICY, MEMBERS.members().stream()
+            .map(member -> member.withPriority(member.id() & 0xFF)).toList()).withLease(Duration.ofMillis(250));
         final byte[] bytes = members.encode();
         assertEquals("0305" + BYTES.substring(4) + "fa000000" + "0103ff", HexFormat.of().formatHex(bytes));
         assertEquals(members, Membership.decode(new UnsafeBuffer(bytes), 0, bytes.length));
@@ -139,15 +139,15 @@ class MembershipTest {
     @Test
     @DisplayName("an id is named once, and no group has more members than there are rows for")
     void whatCannotBeAGroupIsRefused() {
-        final Member one = new Member(1, true, false, false, 0, "");
-        assertThrows(IllegalArgumentException.class, () -> new Membership(2, List.of(one, one)));
-        assertThrows(IllegalArgumentException.class, () -> new Member(65536, true, false, false, 0, ""));
-        assertThrows(IllegalArgumentException.class, () -> new Member(1, true, false, false, 0, "a".repeat(256)));
+        final Member one = new Member(1, true, false, false, 0, "", 0);
+        assertThrows(IllegalArgumentException.class, () -> Membership.of(2, List.of(one, one)));
+        assertThrows(IllegalArgumentException.class, () -> new Member(65536, true, false, false, 0, "", 0));
+        assertThrows(IllegalArgumentException.class, () -> new Member(1, true, false, false, 0, "a".repeat(256), 0));
         final List<Member> many =
-            IntStream.range(0, 64).mapToObj(id -> new Member(id, true, false, false, 0, "")).toList();
-        assertEquals(63, new Membership(2, many.subList(1, 64)).members().size());
-        assertThrows(IllegalArgumentException.class, () -> new Membership(2, many));
-        assertArrayEquals(new byte[] {1, 1, 0, 0}, new Membership(1, List.of()).encode());
+            IntStream.range(0, 64).mapToObj(id -> new Member(id, true, false, false, 0, "", 0)).toList();
+        assertEquals(63, Membership.of(2, many.subList(1, 64)).members().size());
+        assertThrows(IllegalArgumentException.class, () -> Membership.of(2, many));
+        assertArrayEquals(new byte[] {1, 1, 0, 0}, Membership.of(1, List.of()).encode());
     }
 
     @Test

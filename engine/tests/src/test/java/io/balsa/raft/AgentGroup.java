@@ -26,6 +26,7 @@ import io.balsa.raft.internal.status.NodeEvents;
 import io.balsa.raft.internal.status.StateChecks;
 import io.balsa.raft.internal.thread.LoopOwner;
 import io.balsa.raft.internal.thread.VirtualLoop;
+import io.balsa.raft.shared.member.MemberAccess;
 import io.balsa.raft.spi.RaftException;
 import io.balsa.raft.spi.StateMachine;
 import io.balsa.raft.testkit.internal.SimSnapshots;
@@ -295,6 +296,10 @@ final class AgentGroup {
 
     RaftAgent<Long> agent(int id) {
         return agents.get(id - 1);
+    }
+
+    MemberAccess<Long> access(int id) {
+        return MemberAccess.of(agent(id));
     }
 
     RingLog log(int id) {

@@ -14,6 +14,8 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.Function;
 
 import io.balsa.raft.shared.PortBatch;
+import io.balsa.raft.shared.member.MemberAccess;
+import io.balsa.raft.shared.member.NodeAccess;
 import io.balsa.raft.spi.Codec;
 import io.balsa.raft.spi.StateMachine;
 import org.agrona.concurrent.UnsafeBuffer;
@@ -55,6 +57,7 @@ class CommandArgumentsTest {
         final AgentGroup group = new AgentGroup(1, 256, 1 << 10, 1 << 20, machine());
         group.restarts(1, machine(), MemoryStorage::foundedToday);
         final RaftAgent<Long> agent = group.elect(1);
+        final MemberAccess<Long> access = group.access(1);
         final CompletableFuture<SubmitOutcome<Long>> opened = agent.openSession(PATIENCE);
         group.runsUntil(opened::isDone, "a session");
         session = opened.join().orElseThrow();
@@ -63,9 +66,9 @@ class CommandArgumentsTest {
             command -> agent.submit(command, PATIENCE),
             command -> agent.submit(nextId(), command, PATIENCE),
             command -> agent.stream().submitAsync(command, PATIENCE),
-            command -> agent.submitInOrder(nextId(), command, PATIENCE),
-            command -> agent.submitInOrder(nextId(), List.of(command), PATIENCE),
-            command -> agent.submitInOrder(nextId(),
+            command -> access.submitInOrder(nextId(), command, PATIENCE),
+            command -> access.submitInOrder(nextId(), PortBatch.ordered(List.of(command)), PATIENCE),
+            command -> access.submitInOrder(nextId(),
                 new PortBatch<Long>(List.of(command), false, (number, index, reply) -> {}), PATIENCE));
         for (final Function<byte[], ?> call : calls) {
             callAndOverwrite(call);
@@ -73,18 +76,17 @@ class CommandArgumentsTest {
             assertEquals(GIVEN, applied.remove(), "call " + calls.indexOf(call));
         }
         assertThrows(NullPointerException.class,
-            () -> agent.submitInOrder(nextId(), Arrays.asList(new byte[1], null), PATIENCE));
+            () -> access.submitInOrder(nextId(), PortBatch.ordered(Arrays.asList(new byte[1], null)), PATIENCE));
         assertEquals(0, group.parts(1).submissions().size(), "a batch with a null is refused whole");
     }
 
     @ParameterizedTest
     @ValueSource(booleans = {false, true})
     @Tag("system")
-    @SuppressWarnings("deprecation") // it keeps its promises
     void theCallsOfANodeCopy(boolean hasGuard) throws InterruptedException {
         try (RaftNode<Long> plain = RaftNode.start(RaftConfig.builder(1, List.of(1)).maxCommandBytes(256).build(),
             new MemoryStorage(1, new RingLog(256, 512)).foundedToday(), new Loopback(1, 1 << 12).port(1), machine())) {
-            final RaftNode<Long> node = hasGuard ? plain.guardedBy((command, level) -> {
+            final RaftNode<Long> node = hasGuard ? NodeAccess.of(plain).guardedBy((command, level) -> {
                 command[0]++;
                 return command;
             }) : plain;
@@ -97,8 +99,9 @@ class CommandArgumentsTest {
                 command -> node.submitAsync(nextId(), command, PATIENCE),
                 command -> node.stream().submitAsync(command, PATIENCE),
                 command -> node.<String>stream(text -> command).submitAsync("encoded", PATIENCE),
-                command -> node.submitInOrder(nextId(), List.of(command), PATIENCE),
-                command -> node.submitForPort(nextId(), command, PATIENCE));
+                command -> NodeAccess.of(node).submitInOrder(nextId(), command, PATIENCE),
+                command -> NodeAccess.of(node).submitInOrder(nextId(),
+                    new PortBatch<Long>(List.of(command), false, (number, index, reply) -> {}), PATIENCE));
             for (final Function<byte[], ?> call : calls) {
                 node.read(() -> callAndOverwrite(call), PATIENCE); // on the loop, which takes the command afterwards
                 assertEquals(logged, applied.poll(PATIENCE.toSeconds(), TimeUnit.SECONDS),

@@ -114,9 +114,9 @@ class DoubtfulPeersTest {
     }
 
     private void restore(int id) {
-        final Membership.Entry members = new Membership.Entry(50, new Membership(Levels.newest(),
+        final Membership.Entry members = new Membership.Entry(50, Membership.of(Levels.newest(),
             IntStream.rangeClosed(1, 3)
-                .mapToObj(one -> new Membership.Member(one, true, false, false, Membership.ANY_STORE, "at" + one))
+                .mapToObj(one -> new Membership.Member(one, true, false, false, Membership.ANY_STORE, "at" + one, 0))
                 .toList()));
         start(id, former -> {
             final MemoryStorage storage = former.wipedAs(Standing.VOTER);

@@ -260,7 +260,7 @@ class EarlyCommandsTest {
                 reported.add(sequence + " needs " + version);
             }
         });
-        assertEquals("[1, NOT_UPGRADED]", ends(group.agent(2).submitInOrder(new CommandId(session, 1), batch, LONG)));
+        assertEquals("[1, NOT_UPGRADED]", ends(group.access(2).submitInOrder(new CommandId(session, 1), batch, LONG)));
         assertEquals(List.of("2 needs 1"), reported);
     }
 

@@ -269,7 +269,7 @@ class FeedTest {
         for (final CommandId id : List.of(new CommandId(session, 1), new CommandId(session, 1),
             new CommandId(session, 3, 1), new CommandId(session, 2), new CommandId(session + 2, 1),
             new CommandId(session, 1), new CommandId(session, 3))) {
-            await(group.agent(1).submitInOrder(id, COMMAND, LONG));
+            await(group.access(1).submitInOrder(id, COMMAND, LONG));
         }
         assertEquals(List.of(base + 1, base + 4, base + 7), indexes(batch(1, Position.after(base), MUCH)));
         group.restarts(1, withSessions(1));

@@ -31,11 +31,11 @@ class FencedChangesTest {
     }
 
     private ChangeFence fence() {
-        return group.agent(1).changeFence().orElseThrow();
+        return group.access(1).changeFence().orElseThrow();
     }
 
     private ChangeOutcome ask(int id, Change change, ChangeFence fence) {
-        final CompletableFuture<ChangeOutcome> outcome = group.agent(id).change(change, fence);
+        final CompletableFuture<ChangeOutcome> outcome = group.access(id).change(change, fence);
         group.runsUntil(outcome::isDone, "an outcome");
         return outcome.join();
     }
@@ -75,7 +75,7 @@ class FencedChangesTest {
     @Test
     void aRepetitionWaitsForTheSameResult() {
         final ChangeFence fence = fence();
-        final CompletableFuture<ChangeOutcome> first = group.agent(1).change(Change.remove(3), fence);
+        final CompletableFuture<ChangeOutcome> first = group.access(1).change(Change.remove(3), fence);
         group.cycle();
         final ChangeOutcome second = done(Change.remove(3), fence);
         assertEquals(first.resultNow(), second);
@@ -84,7 +84,7 @@ class FencedChangesTest {
 
     @Test
     void aFollowerDoesNotPassItOn() {
-        assertTrue(group.agent(2).changeFence().isEmpty());
+        assertTrue(group.access(2).changeFence().isEmpty());
         assertEquals(new ChangeOutcome.NotLeader(1), ask(2, Change.remove(3), fence()));
         assertTrue(members().membership().find(3).isPresent());
     }

@@ -145,7 +145,7 @@ class LeaseReadsTest {
     void aWallClockThatWentOnEndsThatLease() {
         group.parts(1).reads.compareWith(group::elapsedMs);
         group.runsFor(1_000);
-        assertTrue(group.nowNs(1) < group.agent(1).leaseEndNs(), "while the clocks agree");
+        assertTrue(group.nowNs(1) < group.access(1).leaseEndNs(), "while the clocks agree");
         cutOffNode1();
         group.suspends(1, true, this::hasSuccessor);
         assertInstanceOf(LookOutcome.NotReadable.class, await(look(1, Reading.LEASE)));

@@ -45,7 +45,7 @@ final class MemoryStorage implements Storage {
     }
 
     MemoryStorage(int nodeId, RingLog log, long run, Durability durability) {
-        this(new Identity(CLUSTER, nodeId, 1_000 + nodeId, true).with(durability), log, new Votes(),
+        this(new Identity(CLUSTER, nodeId, 1_000 + nodeId, Standing.VOTER).with(durability), log, new Votes(),
             new SimSnapshots(), run, new TreeSet<>(), 1);
     }
 
@@ -75,8 +75,8 @@ final class MemoryStorage implements Storage {
 
     /** The same directory in another group. */
     MemoryStorage inCluster(long clusterId) {
-        return new MemoryStorage(new Identity(clusterId, identity.nodeId(), identity.storeId(), true), log, votes,
-            snapshots, boot >> 32, founders, newestLevel);
+        return new MemoryStorage(new Identity(clusterId, identity.nodeId(), identity.storeId(), Standing.VOTER), log,
+            votes, snapshots, boot >> 32, founders, newestLevel);
     }
 
     /** The same directory with another standing. */

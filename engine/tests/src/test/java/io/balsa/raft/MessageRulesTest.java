@@ -118,8 +118,9 @@ final class MessageRulesTest {
 
     /** The entry stays uncommitted, since a committed one would fence all of the peer's messages. */
     private void listAnotherStoreForPeer() {
-        final byte[] entry = new Membership(2, List.of(new Member(1, true, false, false, 1_001, ""),
-            new Member(2, true, false, false, PEER_STORE + 100, ""), new Member(3, true, false, false, 1_003, "")))
+        final byte[] entry = Membership.of(2, List.of(new Member(1, true, false, false, 1_001, "", 0),
+            new Member(2, true, false, false, PEER_STORE + 100, "", 0),
+            new Member(3, true, false, false, 1_003, "", 0)))
             .encode();
         log.append(1, RaftLog.CONFIGURATION, new UnsafeBuffer(entry), 0, entry.length);
         storage.votes().persist(1, VoteStore.NOBODY);

@@ -34,8 +34,8 @@ import org.junit.jupiter.api.Test;
 /** Feeds whole nodes with changed messages of their peers. */
 @Tag("fuzz")
 class MessagesFuzzTest {
-    private static final Membership MEMBERS = new Membership(2, List.of(new Member(1, true, false, false, 1_001, "a"),
-        new Member(2, true, false, false, 1_002, "b"), new Member(4, false, false, false, 1_004, "ö")));
+    private static final Membership MEMBERS = Membership.of(2, List.of(new Member(1, true, false, false, 1_001, "a", 0),
+        new Member(2, true, false, false, 1_002, "b", 0), new Member(4, false, false, false, 1_004, "ö", 0)));
 
     /** A malformed frame is dropped. A well-formed one may prove that the node must stop, and the node says why. */
     private static Fuzzer fuzzer(String name, Supplier<FedNode> nodes) {
@@ -167,9 +167,9 @@ class MessagesFuzzTest {
             assertEquals(read, Membership.decode(new UnsafeBuffer(again), 0, again.length));
             return true;
         }).refusal(RaftException.class).allocates(64 << 10, 16).run(List.of(MEMBERS.encode(),
-            new Membership(Levels.LEADER_POLICY, MEMBERS.members()).encode(),
-            new Membership(Levels.LEADER_POLICY, MEMBERS.members().stream()
-                .map(member -> member.withPriority(member.id())).toList(), Duration.ofMillis(200)).encode()),
+            Membership.of(Levels.LEADER_POLICY, MEMBERS.members()).encode(),
+            Membership.of(Levels.LEADER_POLICY, MEMBERS.members().stream()
+                .map(member -> member.withPriority(member.id())).toList()).withLease(Duration.ofMillis(200)).encode()),
             6_000);
     }
 

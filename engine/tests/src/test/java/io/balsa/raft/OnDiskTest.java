@@ -542,7 +542,7 @@ class OnDiskTest {
 
     @Test
     void aMarkKeepsItsFormatAndNoticesEveryFlippedBit() {
-        final Membership members = new Membership(2, List.of(new Membership.Member(2, true, false, false, 3, "h:1")));
+        final Membership members = Membership.of(2, List.of(new Membership.Member(2, true, false, false, 3, "h:1", 0)));
         final StateMark mark = new StateMark(1, 2, 3, 4, 5, 6, 7, 11,
             Optional.of(new Membership.Entry(8, members)), new UnsafeBuffer(new byte[] {9, 10}));
         assertEquals("00000001000000000000000100000002000000000000000300000000000000040000000000000005"

@@ -76,7 +76,8 @@ class RaftHostTest {
             return Optional.empty();
         });
         final Map<String, Object> own =
-            Map.of("groupName", group, "votes", votes, "identity", new Storage.Identity(group.hashCode(), 1, 7, true));
+            Map.of("groupName", group, "votes", votes, "identity",
+                new Storage.Identity(group.hashCode(), 1, 7, Storage.Standing.VOTER));
         return host.start(RaftConfig.builder(1, List.of(1)).maxCommandBytes(64).build(),
             changed(Storage.class, storage, method -> Optional.ofNullable(own.get(method))), Map.of(), machine);
     }

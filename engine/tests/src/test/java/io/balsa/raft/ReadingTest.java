@@ -11,6 +11,7 @@ import java.util.Optional;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.stream.IntStream;
 
+import io.balsa.raft.shared.call.ReadAges;
 import io.balsa.raft.testkit.Seeds;
 import io.balsa.raft.testkit.SimLab;
 import io.balsa.raft.testkit.Simulation;
@@ -109,7 +110,7 @@ class ReadingTest {
         assertEquals("age PT0S: positive, or use ANYWHERE for all that is committed",
             assertThrows(IllegalArgumentException.class, () -> Reading.atMost(Duration.ZERO)).getMessage());
         assertEquals("atMost(PT1S)", Reading.atMost(Duration.ofSeconds(1)).toString());
-        assertEquals(Long.MAX_VALUE - 1, Reading.atMost(Duration.ofSeconds(Long.MAX_VALUE)).maxAgeNs());
+        assertEquals(Long.MAX_VALUE - 1, ReadAges.of(Reading.atMost(Duration.ofSeconds(Long.MAX_VALUE))));
     }
 
     private static SimLab<Long> group(int servers) {

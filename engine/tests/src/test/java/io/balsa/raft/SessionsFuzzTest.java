@@ -77,8 +77,8 @@ class SessionsFuzzTest {
     /** The checksum is made to fit, since hardly any changed mark would pass it. */
     @Test
     void marks() throws IOException {
-        final Membership members = new Membership(Levels.LEADER_POLICY,
-            List.of(new Membership.Member(1, true, false, false, 3, "a:1", 2)), Duration.ofMillis(200));
+        final Membership members = Membership.of(Levels.LEADER_POLICY,
+            List.of(new Membership.Member(1, true, false, false, 3, "a:1", 2))).withLease(Duration.ofMillis(200));
         final UnsafeBuffer table = new UnsafeBuffer(tableOf(after(history(true))));
         final Optional<Membership.Entry> entry = Optional.of(new Membership.Entry(8, members));
         Fuzzer.of("state-mark", input -> {

@@ -10,6 +10,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 
+import io.balsa.raft.shared.member.MemberAccess;
 import io.balsa.raft.spi.Codec;
 import io.balsa.raft.spi.StateMachine;
 import org.junit.jupiter.api.Tag;
@@ -88,7 +89,7 @@ class StalledForceTest {
             case SUBMIT -> promptly(agent.submit(COMMAND, LONG)).orElseThrow();
             case STREAM -> promptly(agent.stream().submitAsync(COMMAND, LONG)).orElseThrow();
             case PORT -> promptly(agent.submit(firstId(), COMMAND, LONG)).orElseThrow();
-            case PORT_STREAM -> promptly(agent.submitInOrder(firstId(), COMMAND, LONG)).orElseThrow();
+            case PORT_STREAM -> promptly(MemberAccess.of(agent).submitInOrder(firstId(), COMMAND, LONG)).orElseThrow();
             case READ -> assertInstanceOf(LookOutcome.Seen.class, promptly(agent.look(() -> 1, Reading.ANYWHERE)));
             case BOUNDED_READ -> assertInstanceOf(LookOutcome.Seen.class,
                 promptly(agent.look(() -> 1, Reading.atMost(Duration.ofMillis(1)))));

@@ -19,6 +19,7 @@ import io.balsa.raft.SubmitOutcome.Reason;
 import io.balsa.raft.SubmitOutcome.Rejected;
 import io.balsa.raft.SubmitOutcome.Unknown;
 import io.balsa.raft.internal.NodeReports;
+import io.balsa.raft.shared.PortBatch;
 import io.balsa.raft.spi.Codec;
 import io.balsa.raft.spi.Levels;
 import io.balsa.raft.spi.StateMachine;
@@ -137,8 +138,9 @@ class StreamTest {
     void aBatchOfAttemptsIsNumberedInARowAndEndsAtARejection() {
         start(MemoryStorage::foundedToday);
         final long session = await(group.agent(1).openSession(LONG)).orElseThrow();
-        final List<CompletableFuture<SubmitOutcome<Long>>> batch = group.agent(2).submitInOrder(
-            new CommandId(session, 1), List.of(new byte[] {0}, new byte[] {1}, new byte[32 << 20], new byte[1]), LONG);
+        final List<CompletableFuture<SubmitOutcome<Long>>> batch = group.access(2).submitInOrder(
+            new CommandId(session, 1),
+            PortBatch.ordered(List.of(new byte[] {0}, new byte[] {1}, new byte[32 << 20], new byte[1])), LONG);
         assertEquals(3, batch.size());
         assertEquals(new SubmitOutcome.Rejected<Long>(SubmitOutcome.Reason.TOO_LARGE), batch.getLast().resultNow());
         await(batch.get(1)).orElseThrow();
@@ -151,10 +153,10 @@ class StreamTest {
         final long session = await(group.agent(1).openSession(LONG)).orElseThrow();
         final CommandId second = new CommandId(session, 2, 1);
         assertEquals(new Unknown<Long>(Cause.TIMEOUT),
-            await(group.agent(2).submitInOrder(second, new byte[] {1}, LONG)));
-        await(group.agent(3).submitInOrder(new CommandId(session, 1), new byte[] {0}, LONG)).orElseThrow();
-        final SubmitOutcome<Long> outcome = await(group.agent(2).submitInOrder(second, new byte[] {1}, LONG));
-        assertEquals(outcome, await(group.agent(1).submitInOrder(second, new byte[] {1}, LONG)));
+            await(group.access(2).submitInOrder(second, new byte[] {1}, LONG)));
+        await(group.access(3).submitInOrder(new CommandId(session, 1), new byte[] {0}, LONG)).orElseThrow();
+        final SubmitOutcome<Long> outcome = await(group.access(2).submitInOrder(second, new byte[] {1}, LONG));
+        assertEquals(outcome, await(group.access(1).submitInOrder(second, new byte[] {1}, LONG)));
         assertApplied(2);
     }
 
@@ -166,7 +168,7 @@ class StreamTest {
         final long lastIndex = group.log(1).lastIndex();
         submit(1, SHORT);
         submit(1, LONG);
-        outcomes.add(group.agent(3).submitInOrder(new CommandId(1, 1), new byte[1], SHORT));
+        outcomes.add(group.access(3).submitInOrder(new CommandId(1, 1), new byte[1], SHORT));
         outcomes.add(group.agent(1).enableFeed(SHORT));
         outcomes.forEach(outcome -> assertEquals(new Rejected<Long>(Reason.NOT_UPGRADED), await(outcome)));
         assertEquals(lastIndex, group.log(1).lastIndex());

@@ -587,11 +587,11 @@ class SubmitTest {
         group.winsElection(1);
         group.network.cut(1, 2);
         group.network.cut(1, 3);
-        assertEquals(new Rejected<>(Reason.NO_LEADER), await(group.agent(1).submitInOrder(id, COMMAND, SHORT)));
+        assertEquals(new Rejected<>(Reason.NO_LEADER), await(group.access(1).submitInOrder(id, COMMAND, SHORT)));
         assertTrue(group.agent(1).leadership().leads());
         assertEquals(Levels.FIRST, group.agent(1).leadership().level(), "it knows of no committed upgrade yet");
         group.network.heal();
-        await(group.agent(1).submitInOrder(id, COMMAND, LONG)).orElseThrow();
+        await(group.access(1).submitInOrder(id, COMMAND, LONG)).orElseThrow();
         assertApplied(1);
     }
 

@@ -132,9 +132,11 @@ class SubmittedRunsTest {
     void batchesOfAPortThatOverlapShareTheirEntries(int id) {
         final long session = replies(List.of(group.agent(id).openSession(LONG))).getFirst();
         final List<CompletableFuture<SubmitOutcome<Long>>> first =
-            group.agent(id).submitInOrder(new CommandId(session, 1), Collections.nCopies(70, new byte[] {1}), LONG);
+            group.access(id).submitInOrder(new CommandId(session, 1),
+                PortBatch.ordered(Collections.nCopies(70, new byte[] {1})), LONG);
         final List<CompletableFuture<SubmitOutcome<Long>>> second =
-            group.agent(id).submitInOrder(new CommandId(session, 61, 1), Collections.nCopies(20, new byte[] {2}), LONG);
+            group.access(id).submitInOrder(new CommandId(session, 61, 1),
+                PortBatch.ordered(Collections.nCopies(20, new byte[] {2})), LONG);
         assertEquals(Collections.nCopies(70, 1L), replies(first));
         assertEquals(80, applied.size());
         assertEquals(applied.subList(60, 80), replies(second));
@@ -147,7 +149,7 @@ class SubmittedRunsTest {
         final List<Long> laterCommands = new ArrayList<>();
         final PortBatch<Long> batch = new PortBatch<>(Collections.nCopies(100, new byte[1]), isOrdered,
             (sequence, index, reply) -> laterCommands.add(applied.size() - sequence));
-        replies(group.agent(3).submitInOrder(new CommandId(session, 1), batch, LONG));
+        replies(group.access(3).submitInOrder(new CommandId(session, 1), batch, LONG));
         assertEquals(Collections.nCopies(100, 0L), laterCommands);
     }
 

@@ -290,7 +290,7 @@ class VersionsTest {
         group.runsUntil(() -> versionAt(1) == 1, "the leader has appended the raise");
         done(group.agent(1).takeSnapshot());
         assertFalse(raise.isDone());
-        assertEquals(0, group.agent(1).openSnapshot().orElseThrow().members().membership().version());
+        assertEquals(0, group.access(1).openSnapshot().orElseThrow().members().membership().version());
     }
 
     @Test

@@ -13,6 +13,7 @@ import io.balsa.raft.CommandStream;
 import io.balsa.raft.RaftNode;
 import io.balsa.raft.SubmitOutcome;
 import io.balsa.raft.SubmitOutcome.Reason;
+import io.balsa.raft.shared.member.NodeAccess;
 import io.balsa.raft.spi.Levels;
 import io.balsa.typed.internal.codec.CborOutput;
 import org.jspecify.annotations.Nullable;
@@ -117,7 +118,7 @@ final class CommandGate<C, R> {
     private CompletableFuture<Optional<Reason>> awaitExactLevelAsync(Duration timeout) {
         final long limitNs = Math.clamp(TimeUnit.NANOSECONDS.convert(timeout), 0, Long.MAX_VALUE / 2)
             + node.config().electionTimeout().toNanos();
-        return node.awaitLevelAsync(Levels.EXACT_RECORDS, timeout, true)
+        return NodeAccess.of(node).awaitLevelAsync(Levels.EXACT_RECORDS, timeout, true)
             .completeOnTimeout(Optional.of(Reason.NO_LEADER), limitNs, TimeUnit.NANOSECONDS);
     }
 

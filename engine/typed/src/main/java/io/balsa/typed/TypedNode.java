@@ -19,6 +19,7 @@ import io.balsa.raft.RaftNode;
 import io.balsa.raft.Reading;
 import io.balsa.raft.SessionLimits;
 import io.balsa.raft.SubmitOutcome;
+import io.balsa.raft.shared.member.NodeAccess;
 import io.balsa.raft.shared.member.WarmUp;
 import io.balsa.raft.spi.Codec;
 import io.balsa.raft.spi.RaftException;
@@ -53,7 +54,7 @@ public final class TypedNode<C, R> implements GuardedNode<R>, AutoCloseable {
     private TypedNode(BalsaNode member, RaftNode<R> node, EncodedMachine<C, R, ?> machine) {
         this.member = member;
         this.node = node;
-        guarded = node.guardedBy(machine.guard());
+        guarded = NodeAccess.of(node).guardedBy(machine.guard());
         replies = machine.sentReplies();
         commands = new CommandGate<>(node, machine.commands());
         commandCodec = machine.commands();

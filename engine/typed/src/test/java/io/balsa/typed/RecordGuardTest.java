@@ -20,6 +20,8 @@ import io.balsa.raft.CommandId;
 import io.balsa.raft.CommandStream;
 import io.balsa.raft.Outcome;
 import io.balsa.raft.RaftNode;
+import io.balsa.raft.shared.PortBatch;
+import io.balsa.raft.shared.member.NodeAccess;
 import io.balsa.raft.spi.Levels;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -148,9 +150,10 @@ class RecordGuardTest {
             assertRefused(() -> raft.submit(id, wrong, PATIENCE));
             assertRefused(() -> raft.submitAsync(wrong, PATIENCE).join());
             assertRefused(() -> raft.submitAsync(id, wrong, PATIENCE).join());
-            assertRefused(() -> raft.submitInOrder(id, List.of(right, wrong), PATIENCE));
+            assertRefused(() -> NodeAccess.of(raft).submitInOrder(id, PortBatch.ordered(List.of(right, wrong)),
+                PATIENCE));
             assertRefused(() -> stream.submitAsync(wrong, PATIENCE).join());
-            assertRefused(() -> raft.guardedBy((command, level) -> wrong).submit(right, PATIENCE));
+            assertRefused(() -> NodeAccess.of(raft).guardedBy((command, level) -> wrong).submit(right, PATIENCE));
             assertEquals(1, stream.submitAsync(right, PATIENCE).join().orElseThrow());
             assertEquals(2, ((Outcome.Committed<Long>) raft.propose(right, PATIENCE)).reply());
 

@@ -18,6 +18,7 @@ import io.balsa.raft.RaftStatus;
 import io.balsa.raft.ReadCompletion;
 import io.balsa.raft.Reading;
 import io.balsa.raft.SubmitOutcome;
+import io.balsa.raft.shared.member.NodeAccess;
 import io.balsa.raft.spi.SnapshotStore;
 import io.balsa.raft.spi.Storage;
 import org.agrona.DirectBuffer;
@@ -193,7 +194,7 @@ public interface Replica {
 
             @Override
             public CompletableFuture<Optional<SubmitOutcome.Reason>> awaitLevel(int level, Duration timeout) {
-                return node.awaitLevelAsync(level, timeout, false);
+                return NodeAccess.of(node).awaitLevelAsync(level, timeout, false);
             }
 
             @Override

@@ -10,6 +10,7 @@ import java.util.OptionalLong;
 import io.balsa.raft.RaftStatus;
 import io.balsa.raft.core.Role;
 import io.balsa.raft.spi.Durability;
+import io.balsa.raft.spi.Membership;
 import org.junit.jupiter.api.Test;
 
 /** Reports a node that is behind, and only such a node. */
@@ -55,6 +56,7 @@ final class CatchUpReportTest {
         nowNs += 3_000_000_000L;
         report.look(new RaftStatus(1, Role.FOLLOWER, 1, 0, applied, applied, applied, applied, voter, 1,
             Durability.FORCED, Optional.empty(), 0, List.of(new RaftStatus.Peer(0, 0, 0, false, true, "leader:1")), 0,
-            0, snapshots, RaftStatus.StateCheck.NONE, RaftStatus.SlowApplies.NONE, List.of(), Optional.empty()));
+            0, snapshots, RaftStatus.StateCheck.NONE, RaftStatus.SlowApplies.NONE, List.of(), Optional.empty(),
+            new Membership.Entry(0, Membership.of(1, List.of())), false));
     }
 }

@@ -61,7 +61,7 @@ class Lab3BTest {
     @DisplayName("3B-02 once more: the snapshot as a file")
     void sizeOfTheFile(@TempDir Path directory) {
         final byte[] state = SnapshotStoreLab.stateAfterSize();
-        MmapStorage.format(directory, new Storage.Identity(1, 0, 1, true));
+        MmapStorage.format(directory, new Storage.Identity(1, 0, 1, Storage.Standing.VOTER));
         try (Storage storage = MmapStorage.open(directory, MmapConfig.defaults())) {
             final SnapshotStore.Snapshot snapshot = storage.snapshots()
                 .save(1_000, 1, 1, new TreeSet<>(List.of(0, 1, 2)), out -> out.write(state));

@@ -65,7 +65,8 @@ final class RealLab implements LabGroup, AutoCloseable {
         members = freeEndpoints(servers);
         links = new Links(servers, random);
         for (int server = 0; server < servers; server++) {
-            MmapStorage.format(directoryOf(server), new Storage.Identity(clusterId, server, server + 1, true));
+            MmapStorage.format(directoryOf(server),
+                new Storage.Identity(clusterId, server, server + 1, Storage.Standing.VOTER));
             nodes.add(null);
             storages.add(null);
         }

@@ -52,7 +52,7 @@ class RealStoreLabTest {
     void start() {
         for (int server = 0; server < SERVERS; server++) {
             final Path dir = directory.resolve("node" + server);
-            MmapStorage.format(dir, new Storage.Identity(clusterId, server, server + 1, true));
+            MmapStorage.format(dir, new Storage.Identity(clusterId, server, server + 1, Storage.Standing.VOTER));
             storages.add(new WatchedStorage(MmapStorage.open(dir, LOG), 0, (index, term, command, offset) -> {}));
             links.setConnected(server, true);
         }

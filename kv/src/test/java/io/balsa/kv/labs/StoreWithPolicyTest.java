@@ -56,7 +56,7 @@ class StoreWithPolicyTest {
     }
 
     private Storage storage(int id) {
-        MmapStorage.format(dir(id), new Storage.Identity(CLUSTER_ID, id, id + 1, true));
+        MmapStorage.format(dir(id), new Storage.Identity(CLUSTER_ID, id, id + 1, Storage.Standing.VOTER));
         return MmapStorage.open(dir(id), new MmapConfig(4 << 20, 1 << 20));
     }
 

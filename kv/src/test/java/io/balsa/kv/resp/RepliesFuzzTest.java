@@ -104,7 +104,7 @@ class RepliesFuzzTest {
     /** An empty piece stands for an absent value. */
     @Test
     void theAnnouncementOfASnapshot() {
-        final Membership members = new Membership(2, List.of(new Membership.Member(1, true, false, false, 5, "a:1")));
+        final Membership members = Membership.of(2, List.of(new Membership.Member(1, true, false, false, 5, "a:1", 0)));
         final KvReply sample = new SnapshotReply(new Snapshot(7, 2, -3, 4, 100), 9, new TreeSet<>(List.of(1, 2)),
             Optional.of(new Membership.Entry(2, members))).words();
         Fuzzer.of("snapshot-reply", input -> {

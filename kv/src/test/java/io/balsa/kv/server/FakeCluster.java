@@ -329,12 +329,12 @@ public final class FakeCluster implements AutoCloseable {
             }
         }
         final List<Membership.Member> members = IntStream.range(0, listsMembers ? machines.size() : 0)
-            .mapToObj(member -> new Membership.Member(member, true, false, false, 0, "member-" + member)).toList();
+            .mapToObj(member -> new Membership.Member(member, true, false, false, 0, "member-" + member, 0)).toList();
         return new RaftStatus(id, leader == id ? Role.LEADER : Role.FOLLOWER, term, leader, applied, applied, applied,
             applied, true, this.id, Durability.FORCED, Optional.empty(), 1,
             Collections.unmodifiableList(peers), 0, 0,
             RaftStatus.Snapshots.NONE, RaftStatus.StateCheck.NONE, RaftStatus.SlowApplies.NONE, List.of(),
-            Optional.empty(), new Membership.Entry(0, new Membership(level, members)), false);
+            Optional.empty(), new Membership.Entry(0, Membership.of(level, members)), false);
     }
 
     private static DirectBuffer copy(DirectBuffer buffer, int offset, int length) {

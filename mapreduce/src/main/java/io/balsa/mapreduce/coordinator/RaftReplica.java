@@ -12,6 +12,7 @@ import io.balsa.raft.RaftNode;
 import io.balsa.raft.RaftStatus;
 import io.balsa.raft.ReadCompletion;
 import io.balsa.raft.Reading;
+import io.balsa.raft.shared.member.NodeAccess;
 import io.balsa.raft.spi.Levels;
 import org.agrona.concurrent.UnsafeBuffer;
 
@@ -46,7 +47,7 @@ final class RaftReplica implements Replica {
             catchUp(status.term());
         }
         if (leads && level() == Levels.FIRST) {
-            mayRise = node.mayRise();
+            mayRise = NodeAccess.of(node).mayRise();
         }
         leadership = new Leadership(leads && caughtUpIn == status.term(), status.term(),
             status.removed() ? "" : address(status, status.leaderId())); // a removed one hears of no other leader

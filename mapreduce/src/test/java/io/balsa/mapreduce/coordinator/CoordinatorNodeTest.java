@@ -123,7 +123,7 @@ final class CoordinatorNodeTest {
 
     @Test
     void theDirectoryOfAnotherGroupIsRefused() {
-        MmapStorage.format(dir.resolve("c0"), new Storage.Identity(1, 0, 1, true));
+        MmapStorage.format(dir.resolve("c0"), new Storage.Identity(1, 0, 1, Storage.Standing.VOTER));
         final String why = assertThrows(RaftException.class, () -> start(false, machine -> machine)).getMessage();
         assertTrue(why.contains("belongs to coordinator 0 of a group with other members or addresses"), why);
     }

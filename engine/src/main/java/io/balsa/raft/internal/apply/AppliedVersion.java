@@ -18,7 +18,7 @@ final class AppliedVersion {
     private final VersionRange knownVersions;
     private final ApplyCall<?> call;
 
-    private LongFunction<Membership> membersAt = index -> new Membership(Levels.FIRST, List.of());
+    private LongFunction<Membership> membersAt = index -> Membership.of(Levels.FIRST, List.of());
     private int version;
 
     AppliedVersion(VersionRange knownVersions, ApplyCall<?> call) {

@@ -8,8 +8,8 @@ import java.util.function.LongSupplier;
 
 import io.balsa.raft.Outcome;
 import io.balsa.raft.RaftMetrics;
-import io.balsa.raft.Reading;
 import io.balsa.raft.SubmitOutcome;
+import io.balsa.raft.shared.call.ReadAges;
 import io.balsa.raft.spi.DurationRecorder;
 
 /**
@@ -70,7 +70,7 @@ public final class CallMeters {
      * {@code maxAgeNs} is how old the state may be: 0 for a linearizable read, and more for a bounded one.
      */
     void readAsked(int slot, long maxAgeNs) {
-        if (timedSlot == Slots.NONE && maxAgeNs != Reading.STALE.maxAgeNs()) {
+        if (timedSlot == Slots.NONE && maxAgeNs != ReadAges.STALE) {
             timedSlot = slot;
             timedIsBounded = maxAgeNs > 0;
             askedNs = clock.getAsLong();

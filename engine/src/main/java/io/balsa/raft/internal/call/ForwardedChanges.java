@@ -11,6 +11,7 @@ import io.balsa.raft.internal.peer.ChangeFields;
 import io.balsa.raft.internal.peer.Links;
 import io.balsa.raft.internal.peer.Outbox;
 import io.balsa.raft.internal.peer.PartAssembly;
+import io.balsa.raft.shared.Bounds;
 import io.balsa.raft.shared.ChangeRefusals;
 import io.balsa.raft.spi.Levels;
 import io.balsa.raft.spi.Membership;
@@ -76,7 +77,7 @@ public final class ForwardedChanges {
         } else if (fields.isRaise() && credentials.versions().of(row).range().newest() == 0) {
             outcome.complete(
                 new ChangeOutcome.Refused(ChangeRefusals.ofUndeclaredLeader(core.leaderId(), fields.member())));
-        } else if (!fields.isPolicy() && !Membership.holdsAddress(fields.address())) {
+        } else if (!fields.isPolicy() && !Bounds.isAddress(fields.address())) {
             outcome.complete(new ChangeOutcome.Refused(
                 "the address of node " + fields.member() + " is too long: " + fields.address()));
         } else {

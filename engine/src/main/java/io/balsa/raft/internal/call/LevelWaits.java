@@ -91,7 +91,7 @@ public final class LevelWaits {
     }
 
     /**
-     * Asks for a level, as {@link io.balsa.raft.RaftNode#awaitLevelAsync} does; the loop answers. Any thread may call
+     * Asks for a level, as {@code NodeAccess.awaitLevelAsync} does; the loop answers. Any thread may call
      * it. The future's value is empty once {@code level} is committed, and otherwise the reason. A group that stays
      * below the level gives {@code NOT_UPGRADED} without waiting for the timeout. With {@code awaitsFounders}, a group
      * that stays at level 1 is given all of {@code timeoutNs} instead.
@@ -103,7 +103,7 @@ public final class LevelWaits {
     }
 
     /**
-     * Asks whether the group leaves level 1 by itself, as {@link io.balsa.raft.RaftNode#mayRise} does. Any thread may
+     * Asks whether the group leaves level 1 by itself, as {@code NodeAccess.mayRise} does. Any thread may
      * call it. The answer is also true above level 1, while the verdict is {@code OPEN}, and after {@code stop}.
      */
     public CompletableFuture<Boolean> askWhetherRising() {

@@ -19,6 +19,7 @@ import io.balsa.raft.shared.BufferGrowth;
 import io.balsa.raft.shared.HeapReserve;
 import io.balsa.raft.shared.MemoryBudget;
 import io.balsa.raft.shared.Threads;
+import io.balsa.raft.shared.call.ReadAges;
 import io.balsa.raft.spi.RaftLog;
 import org.agrona.BitUtil;
 import org.agrona.DirectBuffer;
@@ -157,7 +158,7 @@ public class Proposals<R> {
      */
     public int offerRead(Reading reading, ReadCompletion completion) {
         Objects.requireNonNull(completion, "completion");
-        final int code = publish(READ, completion, reading.maxAgeNs(), 0, null, 0, 0);
+        final int code = publish(READ, completion, ReadAges.of(reading), 0, null, 0, 0);
         if (code == OVERLOADED) {
             callers.meters().readRefused();
         }

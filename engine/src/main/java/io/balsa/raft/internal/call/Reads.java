@@ -10,6 +10,7 @@ import io.balsa.raft.core.RaftCore;
 import io.balsa.raft.internal.peer.Links;
 import io.balsa.raft.internal.peer.Outbox;
 import io.balsa.raft.internal.status.Members;
+import io.balsa.raft.shared.call.ReadAges;
 import io.balsa.raft.spi.Levels;
 import org.agrona.collections.IntArrayQueue;
 
@@ -91,7 +92,7 @@ public final class Reads {
     }
 
     /**
-     * Starts the read in {@code slot}, in the way that {@code maxAgeNs} selects: it is the {@link Reading#maxAgeNs} of
+     * Starts the read in {@code slot}, in the way that {@code maxAgeNs} selects: it is the {@link ReadAges#of age} of
      * the requested kind of read. At {@linkplain Levels level} 1 followers serve only stale reads, since the leader may
      * be an older version that answers no ReadIndex requests.
      */
@@ -102,7 +103,7 @@ public final class Reads {
             callers.notReadable(slot, Outcome.Reason.NOT_LEADER, Outcome.Rejected.NO_LEADER);
         } else if (core.belonging().isOut()) {
             atLeader.ask(slot); // only a leader serves it: this state falls behind, or never was the group's
-        } else if (maxAgeNs == Reading.STALE.maxAgeNs()) {
+        } else if (maxAgeNs == ReadAges.STALE) {
             if (freshness.ageNs(nowNs) >= NEWS_NS && othersAnswer()) {
                 requests.refresh();
             }
@@ -111,7 +112,7 @@ public final class Reads {
             } else {
                 callers.readable(slot, appliedIndex);
             }
-        } else if (maxAgeNs == Reading.LEASE.maxAgeNs() && core.leaseNs() > 0) {
+        } else if (maxAgeNs == ReadAges.LEASE && core.leaseNs() > 0) {
             leased.ask(slot);
         } else if (maxAgeNs < 0 || !othersAnswer()) {
             atLeader.ask(slot);

@@ -11,6 +11,7 @@ import io.balsa.raft.internal.peer.Links;
 import io.balsa.raft.internal.peer.Outbox;
 import io.balsa.raft.internal.status.QuorumTrouble;
 import io.balsa.raft.internal.thread.NodeThread;
+import io.balsa.raft.shared.Bounds;
 import io.balsa.raft.spi.Membership;
 import io.balsa.raft.spi.RaftException;
 import io.balsa.raft.spi.Storage;
@@ -141,7 +142,7 @@ public final class HandshakeReceiver {
     private static int endOfAddress(DirectBuffer buffer, int at, int end) {
         final int begin = at + HelloDecoder.atHeaderLength();
         final int textEnd = endOfText(buffer, at, end);
-        return textEnd <= end && Membership.holdsAddress(buffer.getStringWithoutLengthUtf8(begin, textEnd - begin))
+        return textEnd <= end && Bounds.isAddress(buffer.getStringWithoutLengthUtf8(begin, textEnd - begin))
             ? textEnd : end + 1;
     }
 

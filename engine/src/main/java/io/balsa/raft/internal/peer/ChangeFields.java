@@ -10,6 +10,7 @@ import java.util.stream.Collectors;
 
 import io.balsa.raft.Change;
 import io.balsa.raft.internal.status.VersionRange;
+import io.balsa.raft.shared.call.ChangeRules;
 import io.balsa.raft.spi.Levels;
 import io.balsa.raft.spi.Membership;
 import io.balsa.raft.spi.Membership.Member;
@@ -34,7 +35,7 @@ public record ChangeFields(ChangeKind kind, int member, int leaving, String addr
      * zero turns leases off.
      */
     public static ChangeFields ofLease(Duration length) {
-        final Membership checked = new Membership(Levels.LEADER_POLICY, List.of(), length);
+        final Membership checked = Membership.of(Levels.LEADER_POLICY, List.of()).withLease(length);
         return new ChangeFields(ChangeKind.LEASE, (int) checked.lease().toMillis(), 0, "");
     }
 
@@ -43,7 +44,7 @@ public record ChangeFields(ChangeKind kind, int member, int leaving, String addr
      * keys are node ids. Members that the map omits get priority 0.
      */
     public static ChangeFields ofPriorities(Map<Integer, Integer> priorities) {
-        final Membership checked = new Membership(Levels.LEADER_POLICY, priorities.entrySet().stream()
+        final Membership checked = Membership.of(Levels.LEADER_POLICY, priorities.entrySet().stream()
             .map(one -> new Member(one.getKey(), true, false, false, Membership.ANY_STORE, "", one.getValue()))
             .toList());
         return new ChangeFields(ChangeKind.PRIORITIES, 0, 0, checked.members().stream()
@@ -100,7 +101,7 @@ public record ChangeFields(ChangeKind kind, int member, int leaving, String addr
         return kind == ChangeKind.LEASE || kind == ChangeKind.PRIORITIES;
     }
 
-    /** Returns whether the membership {@code now} already reflects this change; see {@link Change#isDone}. */
+    /** Returns whether the membership {@code now} already reflects this change; see {@link ChangeRules#isDone}. */
     public boolean isDone(Membership now) {
         return switch (kind) {
             case LEASE -> now.lease().toMillis() == member;
@@ -109,14 +110,14 @@ public record ChangeFields(ChangeKind kind, int member, int leaving, String addr
                 yield wanted.keySet().stream().allMatch(id -> now.find(id).isPresent())
                     && now.members().stream().allMatch(one -> one.priority() == wanted.getOrDefault(one.id(), 0));
             }
-            default -> change().isDone(now);
+            default -> ChangeRules.isDone(change(), now);
         };
     }
 
     /**
-     * Returns the membership that this change asks for, starting from {@code now}; see {@link Change#from}. A change of
-     * priorities gives 0 to the members that it omits, and throws an {@code IllegalArgumentException} if it names a
-     * node that is no member.
+     * Returns the membership that this change asks for, starting from {@code now}; see {@link ChangeRules#next}. A
+     * change of priorities gives 0 to the members that it omits, and throws an {@code IllegalArgumentException} if it
+     * names a node that is no member.
      */
     public Membership from(Membership now) {
         return switch (kind) {
@@ -132,7 +133,7 @@ public record ChangeFields(ChangeKind kind, int member, int leaving, String addr
                 yield now.withMembers(
                     now.members().stream().map(one -> one.withPriority(wanted.getOrDefault(one.id(), 0))).toList());
             }
-            default -> change().from(now);
+            default -> ChangeRules.next(change(), now);
         };
     }
 

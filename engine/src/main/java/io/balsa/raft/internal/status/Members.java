@@ -28,8 +28,8 @@ public final class Members implements Configuration {
     /** Returns the founding members, without addresses and storage ids. */
     public static Members founding(Iterable<Integer> ids) {
         final Stream.Builder<Member> members = Stream.builder();
-        ids.forEach(id -> members.add(new Member(id, true, false, false, Membership.ANY_STORE, "")));
-        return new Members(new Membership(Levels.FIRST, members.build().toList()));
+        ids.forEach(id -> members.add(new Member(id, true, false, false, Membership.ANY_STORE, "", 0)));
+        return new Members(Membership.of(Levels.FIRST, members.build().toList()));
     }
 
     private int[] idsOf(Predicate<Member> which) {

@@ -1,2 +1,2 @@
-/** Holds the arguments of calls that only Balsa's modules make, where they name the API's values. It is no API. */
+/** Holds what several of Balsa's modules share about the API's changes and readings. It is no API. */
 package io.balsa.raft.shared.call;

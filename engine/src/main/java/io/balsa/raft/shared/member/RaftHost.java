@@ -5,19 +5,15 @@ import java.util.Collection;
 import java.util.Map;
 import java.util.Set;
 import java.util.SortedMap;
-import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 import java.util.function.UnaryOperator;
 
-import io.balsa.raft.ChangeOutcome;
 import io.balsa.raft.RaftConfig;
 import io.balsa.raft.RaftNode;
 import io.balsa.raft.internal.HostRunner;
-import io.balsa.raft.internal.peer.ChangeFields;
 import io.balsa.raft.shared.GroupId;
 import io.balsa.raft.shared.GuardedLogger;
 import io.balsa.raft.shared.Threads;
-import io.balsa.raft.shared.call.ChangeFence;
 import io.balsa.raft.spi.StateMachine;
 import io.balsa.raft.spi.Storage;
 import io.balsa.raft.spi.Transport;
@@ -110,14 +106,6 @@ public final class RaftHost {
      */
     public static boolean followsSnapshotLength(RaftConfig.Builder raft) {
         return (boolean) Facades.FOLLOWS_SNAPSHOT_LENGTH.get(raft);
-    }
-
-    /**
-     * Raises the version of any member, hosted or single, for a remote sender. The rules are those of
-     * {@link RaftNode#changeAsync(Change, ChangeFence)}. It stands here so that the API needs no method for ports.
-     */
-    public static CompletableFuture<ChangeOutcome> raiseVersion(RaftNode<?> member, int version, ChangeFence fence) {
-        return Facades.runnerOf(member).promise(Facades.runnerOf(member).parts().changes.ask(ChangeFields.ofVersion(version), fence));
     }
 
     /** Returns the thread pool on which the members' logs write and fsync. */

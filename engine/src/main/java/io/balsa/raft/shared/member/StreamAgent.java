@@ -54,12 +54,12 @@ public final class StreamAgent<R extends @Nullable Object> {
         /** Asks for a session, as {@link RaftNode#openSession} does. {@code NOT_UPGRADED} ends the stream. */
         CompletableFuture<SubmitOutcome<Long>> openSession();
 
-        /** Returns {@link RaftNode#foundingTrouble}, which explains a {@code NOT_UPGRADED}. The default is empty. */
+        /** Returns {@link MemberAccess#foundingTrouble}, which explains a {@code NOT_UPGRADED}; by default empty. */
         default Optional<String> foundingTrouble() {
             return Optional.empty();
         }
 
-        /** Sends {@code command} once, as {@link RaftNode#submitInOrder} does. The route must not change the array. */
+        /** Sends {@code command} once, as {@link MemberAccess#submitInOrder} does, and leaves the array as it is. */
         CompletableFuture<SubmitOutcome<R>> submit(CommandId id, byte[] command);
 
         /**

@@ -18,7 +18,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** When the note of a clean stop counts. It is written in run 5. */
 class CommittedFileTest {
-    private static final Identity OWNER = new Identity(1, 2, 3, true);
+    private static final Identity OWNER = new Identity(1, 2, 3, Standing.VOTER);
     private static final Committed NOTE = new Committed(40, 7);
 
     @TempDir
@@ -42,7 +42,7 @@ class CommittedFileTest {
 
     @Test
     void anotherStoreAndARebuiltOneIgnoreIt() {
-        assertEquals(Optional.empty(), foundBy(new Identity(1, 2, 4, true), 6));
+        assertEquals(Optional.empty(), foundBy(new Identity(1, 2, 4, Standing.VOTER), 6));
         assertEquals(Optional.empty(), foundBy(OWNER.with(Standing.REBUILDING), 6));
         assertEquals(Optional.empty(), foundBy(OWNER.with(Standing.VOTE_LOST), 6));
     }

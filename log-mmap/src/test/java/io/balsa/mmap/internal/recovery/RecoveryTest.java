@@ -27,6 +27,7 @@ import io.balsa.raft.spi.LogCorruptException;
 import io.balsa.raft.spi.RaftException;
 import io.balsa.raft.spi.RaftLog;
 import io.balsa.raft.spi.Storage.Identity;
+import io.balsa.raft.spi.Storage.Standing;
 import org.agrona.concurrent.UnsafeBuffer;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
@@ -190,7 +191,7 @@ class RecoveryTest {
     @Test
     void aSegmentOfAnotherServerIsRefused() throws IOException {
         final Path other = temp.resolve("other");
-        MmapStorage.format(other, new Identity(Directories.IDENTITY.clusterId(), 9, 77, true));
+        MmapStorage.format(other, new Identity(Directories.IDENTITY.clusterId(), 9, 77, Standing.VOTER));
         Directories.use(other, storage -> Directories.appendDurably(storage.log(), 1, 3, 100));
         Directories.use(dir, storage -> Directories.appendDurably(storage.log(), 1, 3, 100));
         final Path segment = Directories.segments(dir).getFirst();
@@ -203,7 +204,7 @@ class RecoveryTest {
     void aLogOfAnotherClusterIsRefusedAlsoWhereNodeAndStoreAreCalledTheSame() throws IOException {
         final Identity own = Directories.IDENTITY;
         final Path other = temp.resolve("other");
-        MmapStorage.format(other, new Identity(own.clusterId() + 1, own.nodeId(), own.storeId(), true));
+        MmapStorage.format(other, new Identity(own.clusterId() + 1, own.nodeId(), own.storeId(), Standing.VOTER));
         Directories.use(other, storage -> Directories.appendDurably(storage.log(), 1, 3, 100));
         Directories.use(dir, storage -> Directories.appendDurably(storage.log(), 1, 3, 100));
         Directories.delete(dir.resolve("log"));
@@ -295,7 +296,7 @@ class RecoveryTest {
             image = in.readNBytes(2_000);
         }
         final Path copied = temp.resolve("copied");
-        MmapStorage.format(copied, new Identity(1, 1, 4711, true));
+        MmapStorage.format(copied, new Identity(1, 1, 4711, Standing.VOTER));
         final Path killed;
         try (MmapStorage storage = MmapStorage.open(copied, Directories.SMALL)) {
             Directories.appendDurably(storage.log(), 1, 5, 100);

@@ -33,7 +33,7 @@ class SnapshotFuzzTest {
     private static final Snapshot ABOUT = new Snapshot(7, 2, 99, 0, 0);
     private static final StateMachine.View STATE = out -> out.write(new byte[] {1, 2, 3});
     private static final Membership.Entry MEMBERS =
-        new Membership.Entry(2, new Membership(2, List.of(new Membership.Member(1, true, false, false, 5, "a:1"))));
+        new Membership.Entry(2, Membership.of(2, List.of(new Membership.Member(1, true, false, false, 5, "a:1", 0))));
 
     @TempDir(factory = MemoryDir.class)
     private Path dir;

@@ -19,6 +19,7 @@ import io.balsa.mmap.internal.segment.SegmentFiles;
 import io.balsa.mmap.internal.segment.SegmentSpace;
 import io.balsa.raft.spi.RaftLog;
 import io.balsa.raft.spi.Storage.Identity;
+import io.balsa.raft.spi.Storage.Standing;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -43,7 +44,7 @@ class StaggeredSegmentsTest {
     @Test
     void aFullDiskLetsTheFirstSegmentFillPastItsStaggeredEnd() {
         final Path dir = temp.resolve("node");
-        MmapStorage.format(dir, new Identity(1, 7, 1, true));
+        MmapStorage.format(dir, new Identity(1, 7, 1, Standing.VOTER));
         final AtomicInteger segments = new AtomicInteger();
         final PlainDisk roomForOne = new PlainDisk() {
             @Override
@@ -70,7 +71,7 @@ class StaggeredSegmentsTest {
 
     private List<Long> beginningsOfTwoSegments(int nodeId) {
         final Path dir = temp.resolve("node" + nodeId);
-        MmapStorage.format(dir, new Identity(1, nodeId, 1, true));
+        MmapStorage.format(dir, new Identity(1, nodeId, 1, Standing.VOTER));
         final List<Long> beginnings = new ArrayList<>();
         try (MmapStorage storage = Seams.open(dir, CONFIG, new PlainDisk())) {
             final RaftLog log = storage.log();

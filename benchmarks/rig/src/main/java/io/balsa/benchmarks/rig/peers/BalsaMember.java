@@ -27,6 +27,7 @@ import io.balsa.raft.RaftStatus;
 import io.balsa.raft.ReadCompletion;
 import io.balsa.raft.Reading;
 import io.balsa.raft.core.Role;
+import io.balsa.raft.shared.member.NodeAccess;
 import io.balsa.raft.spi.Durability;
 import io.balsa.raft.spi.Levels;
 import io.balsa.raft.spi.StateMachine;
@@ -132,7 +133,7 @@ public final class BalsaMember implements Member {
 
     @Override
     public void restartStages() {
-        node.restartStages();
+        NodeAccess.of(node).restartStages();
     }
 
     @Override

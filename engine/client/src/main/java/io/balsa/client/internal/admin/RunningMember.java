@@ -23,7 +23,7 @@ import io.balsa.raft.Reading;
 import io.balsa.raft.shared.PoolGuard;
 import io.balsa.raft.shared.ThreadGuard;
 import io.balsa.raft.shared.call.ChangeFence;
-import io.balsa.raft.shared.member.RaftHost;
+import io.balsa.raft.shared.member.NodeAccess;
 import io.balsa.raft.spi.RaftException;
 
 /** Administers a {@link RaftNode}. Its threads begin with a request, and end when they are idle. */
@@ -35,12 +35,14 @@ final class RunningMember implements AdministeredMember {
     private static final Duration HAND_OVER = Duration.ofMinutes(10);
 
     private final RaftNode<?> node;
+    private final NodeAccess<?> access;
     private final ThreadPoolExecutor threads;
     /** The JDK's timer never ends, and keeps the class loader of its first caller. */
     private final ScheduledThreadPoolExecutor timer;
 
     RunningMember(RaftNode<?> node) {
         this.node = node;
+        access = NodeAccess.of(node);
         final ThreadFactory factory = Thread.ofPlatform().daemon().name(node.name() + "-admin").factory();
         threads = new IdleFirstPool(THREADS, MAX_WAITING, Duration.ofSeconds(2), factory);
         threads.setRejectedExecutionHandler((task, pool) -> {
@@ -66,10 +68,10 @@ final class RunningMember implements AdministeredMember {
     @Override
     public CompletableFuture<ChangeOutcome> change(WantedChange change, ChangeFence fence) {
         return switch (change) {
-            case WantedChange.OfMembers members -> node.changeAsync(members.change(), fence);
-            case WantedChange.OfLease lease -> node.setLeaseAsync(lease.length(), fence);
-            case WantedChange.OfPriorities ranks -> node.setPrioritiesAsync(ranks.priorities(), fence);
-            case WantedChange.OfVersion raise -> RaftHost.raiseVersion(node, raise.version(), fence);
+            case WantedChange.OfMembers members -> access.change(members.change(), fence);
+            case WantedChange.OfLease lease -> access.setLease(lease.length(), fence);
+            case WantedChange.OfPriorities ranks -> access.setPriorities(ranks.priorities(), fence);
+            case WantedChange.OfVersion raise -> access.raiseVersion(raise.version(), fence);
         };
     }
 
@@ -96,12 +98,12 @@ final class RunningMember implements AdministeredMember {
 
     @Override
     public Optional<ChangeFence> changeFence() {
-        return node.changeFence();
+        return access.changeFence();
     }
 
     @Override
     public Optional<OpenSnapshot> openSnapshot() {
-        return node.openSnapshot();
+        return access.openSnapshot();
     }
 
     @Override

@@ -15,6 +15,7 @@ import io.balsa.client.wire.MessageHeaderEncoder;
 import io.balsa.client.wire.WantedChangeDecoder;
 import io.balsa.client.wire.WantedChangeEncoder;
 import io.balsa.raft.Change;
+import io.balsa.raft.shared.Bounds;
 import io.balsa.raft.spi.Levels;
 import io.balsa.raft.spi.Membership;
 import org.agrona.ExpandableArrayBuffer;
@@ -28,7 +29,7 @@ public sealed interface WantedChange {
     /** Wants another lease. */
     record OfLease(Duration length) implements WantedChange {
         public OfLease {
-            length = new Membership(Levels.LEADER_POLICY, List.of(), length).lease();
+            length = Membership.of(Levels.LEADER_POLICY, List.of()).withLease(length).lease();
         }
     }
 
@@ -36,7 +37,7 @@ public sealed interface WantedChange {
     record OfPriorities(Map<Integer, Integer> priorities) implements WantedChange {
         public OfPriorities {
             priorities = new TreeMap<>(priorities);
-            final Membership unused = new Membership(Levels.LEADER_POLICY,
+            final Membership unused = Membership.of(Levels.LEADER_POLICY,
                 priorities.entrySet().stream()
                     .map(one -> new Membership.Member(one.getKey(), true, false, false, Membership.ANY_STORE, "",
                         one.getValue()))
@@ -73,7 +74,7 @@ public sealed interface WantedChange {
     }
 
     private static byte[] finish(WantedChangeEncoder out, int kind, String address, Map<Integer, Integer> priorities) {
-        if (!Membership.holdsAddress(address)) {
+        if (!Bounds.isAddress(address)) {
             throw new IllegalArgumentException("address: at most 255 bytes, as host:port");
         }
         final byte[] text = Fields.utf8(address);

@@ -8,6 +8,7 @@ import java.util.stream.Stream;
 import io.balsa.aeron.Endpoint;
 import io.balsa.client.internal.message.Result;
 import io.balsa.raft.Reading;
+import io.balsa.raft.shared.call.ReadAges;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -25,7 +26,7 @@ final class QueryWindows {
     }
 
     QueryWindow of(Reading reading) {
-        return all.get(reading.equals(Reading.STALE) ? 3 : 1 + Long.signum(reading.maxAgeNs()));
+        return all.get(reading.equals(Reading.STALE) ? 3 : 1 + Long.signum(ReadAges.of(reading)));
     }
 
     QueryWindow ofCommands() {

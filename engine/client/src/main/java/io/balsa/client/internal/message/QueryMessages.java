@@ -14,6 +14,7 @@ import io.balsa.client.wire.QueryEncoder;
 import io.balsa.client.wire.QueryResultDecoder;
 import io.balsa.client.wire.QueryResultEncoder;
 import io.balsa.raft.Reading;
+import io.balsa.raft.shared.call.ReadAges;
 import org.agrona.concurrent.UnsafeBuffer;
 import org.jspecify.annotations.Nullable;
 
@@ -34,7 +35,7 @@ public final class QueryMessages {
         final byte[] bytes =
             new byte[FIELDS + QueryEncoder.BLOCK_LENGTH + 2 * DATA_HEADER + name.length + query.question.length];
         new QueryEncoder().wrapAndApplyHeader(new UnsafeBuffer(bytes), 0, new MessageHeaderEncoder())
-            .maxAgeNs(query.reading.maxAgeNs()).putName(name, 0, name.length)
+            .maxAgeNs(ReadAges.of(query.reading)).putName(name, 0, name.length)
             .putQuestion(query.question, 0, query.question.length);
         return bytes;
     }
@@ -47,7 +48,7 @@ public final class QueryMessages {
 
     private static Reading reading(long maxAgeNs) {
         for (final Reading constant : CONSTANTS) {
-            if (constant.maxAgeNs() == maxAgeNs) {
+            if (ReadAges.of(constant) == maxAgeNs) {
                 return constant;
             }
         }

@@ -17,6 +17,7 @@ import io.balsa.client.wire.RepliesEncoder;
 import io.balsa.client.wire.SessionDecoder;
 import io.balsa.client.wire.SessionEncoder;
 import io.balsa.raft.CommandId;
+import io.balsa.raft.shared.Bounds;
 import io.balsa.raft.shared.member.StreamAgent;
 import org.agrona.concurrent.UnsafeBuffer;
 
@@ -100,7 +101,7 @@ public final class StreamMessages {
             new CommandsDecoder().wrapAndApplyHeader(in.buffer(), 0, new MessageHeaderDecoder());
         final int count = in.group(0);
         MessageReader.require(count >= 1 && count <= StreamAgent.WINDOW, "number of commands");
-        MessageReader.require(CommandId.areInRange(fields.sequence(), fields.firstUnanswered())
+        MessageReader.require(Bounds.isCommandId(fields.sequence(), fields.firstUnanswered())
             && fields.sequence() < Long.MAX_VALUE - count, "sequence");
         final List<byte[]> commands = new ArrayList<>(count);
         while (commands.size() < count) {

@@ -16,6 +16,7 @@ import io.balsa.raft.RaftNode;
 import io.balsa.raft.Reading;
 import io.balsa.raft.SubmitOutcome;
 import io.balsa.raft.shared.PortBatch;
+import io.balsa.raft.shared.member.NodeAccess;
 import io.balsa.raft.spi.Levels;
 import org.jspecify.annotations.Nullable;
 
@@ -33,7 +34,7 @@ public interface LocalMember<R extends @Nullable Object> {
         return !known.hasLeader() && known.level() < Levels.MEMBERS;
     }
 
-    /** As {@link RaftNode#foundingTrouble}. */
+    /** As {@link NodeAccess#foundingTrouble}. */
     default Optional<String> foundingTrouble() {
         return Optional.empty();
     }
@@ -41,18 +42,18 @@ public interface LocalMember<R extends @Nullable Object> {
     /** As {@link RaftNode#lookAsync}. */
     <T> CompletableFuture<LookOutcome<T>> look(Supplier<T> function, Reading reading);
 
-    /** As {@link RaftNode#openSessionAsync}. */
+    /** As {@link NodeAccess#openSession}. */
     CompletableFuture<SubmitOutcome<Long>> openSession(Duration timeout);
 
-    /** As {@link RaftNode#closeSessionAsync}. By default the session stays open, as below level 8. */
+    /** As {@link NodeAccess#closeSession}. By default the session stays open, as below level 8. */
     default CompletableFuture<SubmitOutcome<Long>> closeSession(long session, Duration timeout) {
         return CompletableFuture.completedFuture(new SubmitOutcome.Rejected<>(SubmitOutcome.Reason.NOT_UPGRADED));
     }
 
-    /** As {@link RaftNode#streamWindow}. */
+    /** As {@link NodeAccess#streamWindow}. */
     int streamWindow();
 
-    /** As {@link RaftNode#submitInOrder}. */
+    /** As {@link NodeAccess#submitInOrder}. */
     List<CompletableFuture<SubmitOutcome<R>>> submit(CommandId first, PortBatch<R> batch, Duration timeout);
 
     /** As {@link RaftNode#feedAsync}. */
@@ -65,6 +66,7 @@ public interface LocalMember<R extends @Nullable Object> {
 
     /** Returns the calls of a node. */
     static <R extends @Nullable Object> LocalMember<R> of(RaftNode<R> node) {
+        final NodeAccess<R> access = NodeAccess.of(node);
         return new LocalMember<>() {
             @Override
             public RaftConfig config() {
@@ -78,7 +80,7 @@ public interface LocalMember<R extends @Nullable Object> {
 
             @Override
             public Optional<String> foundingTrouble() {
-                return node.foundingTrouble();
+                return access.foundingTrouble();
             }
 
             @Override
@@ -88,23 +90,23 @@ public interface LocalMember<R extends @Nullable Object> {
 
             @Override
             public CompletableFuture<SubmitOutcome<Long>> openSession(Duration timeout) {
-                return node.openSessionAsync(timeout);
+                return access.openSession(timeout);
             }
 
             @Override
             public CompletableFuture<SubmitOutcome<Long>> closeSession(long session, Duration timeout) {
-                return node.closeSessionAsync(session, timeout);
+                return access.closeSession(session, timeout);
             }
 
             @Override
             public int streamWindow() {
-                return node.streamWindow();
+                return access.streamWindow();
             }
 
             @Override
             public List<CompletableFuture<SubmitOutcome<R>>> submit(CommandId first, PortBatch<R> batch,
                                                                     Duration timeout) {
-                return node.submitInOrder(first, batch, timeout);
+                return access.submitInOrder(first, batch, timeout);
             }
 
             @Override

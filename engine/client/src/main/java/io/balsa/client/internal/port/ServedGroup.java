@@ -83,7 +83,7 @@ public final class ServedGroup {
      *
      * @param advertisesPort  whether members advertise their client ports, so that answers can name the leader's
      * @param clock           monotonic, in nanoseconds, for any thread
-     * @param leaderSilenceNs as {@link io.balsa.raft.RaftNode#leaderSilence}
+     * @param leaderSilenceNs as {@code NodeAccess.leaderSilenceNs}
      */
     public ServedGroup(String name, long clusterId, Duration electionTimeout, Supplier<Leadership> leadership,
                        boolean advertisesPort, LongSupplier clock, LongSupplier leaderSilenceNs) {
@@ -111,7 +111,7 @@ public final class ServedGroup {
         return this;
     }
 
-    /** Has answers list the members' ports. Takes {@link io.balsa.raft.RaftNode#advertised}. */
+    /** Has answers list the members' ports. Takes {@code MemberAccess.advertised}. */
     public void listPorts(Supplier<List<String>> advertised) {
         ports = new AdvertisedPorts(advertisesPort ? advertised : List::of);
     }

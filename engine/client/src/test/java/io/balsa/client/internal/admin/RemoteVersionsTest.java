@@ -32,6 +32,7 @@ import io.balsa.raft.Feed;
 import io.balsa.raft.RaftMetrics.Versions;
 import io.balsa.raft.RaftNode;
 import io.balsa.raft.shared.call.ChangeFence;
+import io.balsa.raft.shared.member.NodeAccess;
 import io.balsa.raft.spi.Codec;
 import io.balsa.raft.spi.StateMachine;
 import io.balsa.raft.spi.Versioned;
@@ -106,7 +107,7 @@ class RemoteVersionsTest {
              ClientPort port = ClientPort.on(address).serve(node).start();
              BalsaClient client = BalsaClient.of(List.of(address)).cluster("development").open()) {
             node.enableFeed(PATIENCE).orElseThrow();
-            final ChangeFence early = node.changeFence().orElseThrow();
+            final ChangeFence early = NodeAccess.of(node).changeFence().orElseThrow();
             assertInstanceOf(ChangeOutcome.Done.class, client.admin().setLease(Duration.ofMillis(1), PATIENCE));
             assertEquals(ChangeFence.PASSED, AdministeredMember.of(node).change(RAISE, early).join());
             assertEquals(0, node.submit(new byte[1], PATIENCE).orElseThrow());

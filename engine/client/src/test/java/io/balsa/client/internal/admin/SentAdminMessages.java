@@ -23,8 +23,8 @@ import io.balsa.raft.spi.SnapshotStore.Snapshot;
 
 /** Holds a sample of each message of administration. */
 public final class SentAdminMessages {
-    private static final Membership.Entry MEMBERS = new Membership.Entry(40, new Membership(Levels.LEADER_POLICY,
-        List.of(new Membership.Member(1, true, false, false, 41, "a:1", 2)), Duration.ofMillis(42)));
+    private static final Membership.Entry MEMBERS = new Membership.Entry(40, Membership.of(Levels.LEADER_POLICY,
+        List.of(new Membership.Member(1, true, false, false, 41, "a:1", 2))).withLease(Duration.ofMillis(42)));
     static final Survey SURVEY = new Survey(new ChangeFence(43, 44, 45), new RaftStatus(1, Role.LEADER, 2, 3,
         4, 5, 6, 7, true, 8, Durability.MEMORY_QUORUM, Optional.of("trouble"), 9,
         List.of(new RaftStatus.Peer(10, 11, 12, true, false, "é:1"), new RaftStatus.Peer(13, 14, 15, false, true, "")),

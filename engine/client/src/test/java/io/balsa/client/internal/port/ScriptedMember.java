@@ -32,6 +32,7 @@ import io.balsa.raft.Reading;
 import io.balsa.raft.SubmitOutcome;
 import io.balsa.raft.shared.PortBatch;
 import io.balsa.raft.shared.PortLook;
+import io.balsa.raft.shared.call.ReadAges;
 import io.balsa.raft.shared.member.StreamAgent;
 import io.balsa.raft.spi.Codec;
 import io.balsa.raft.spi.Levels;
@@ -147,7 +148,7 @@ public final class ScriptedMember implements LocalMember<String> {
         if (readsHang) {
             return new CompletableFuture<>();
         }
-        if (reading.maxAgeNs() < 0 && !leadership.leads()) {
+        if (ReadAges.of(reading) < 0 && !leadership.leads()) {
             return completedFuture(new LookOutcome.NotReadable<>(Outcome.Reason.NOT_LEADER, leadership.leaderId()));
         }
         final CompletableFuture<LookOutcome<T>> outcome = new CompletableFuture<>();
@@ -184,7 +185,7 @@ public final class ScriptedMember implements LocalMember<String> {
     public List<CompletableFuture<SubmitOutcome<String>>> submit(CommandId first, PortBatch<String> batch,
                                                                  Duration timeout) {
         final List<CompletableFuture<SubmitOutcome<String>>> made = new ArrayList<>();
-        for (final byte[] command : batch) {
+        for (final byte[] command : batch.commands()) {
             final CommandId id =
                 new CommandId(first.session(), first.sequence() + made.size(), first.firstUnanswered());
             submitted.add(id);

@@ -16,6 +16,7 @@ import io.balsa.raft.RaftStatus;
 import io.balsa.raft.ReadOutcome;
 import io.balsa.raft.Reading;
 import io.balsa.raft.shared.call.ChangeFence;
+import io.balsa.raft.shared.member.MemberAccess;
 
 /** Administers a simulated process. Work aside is an event of its own, which ends with the process. */
 record SimAdministered(SimProcess<?> process, Schedule schedule) implements AdministeredMember {
@@ -37,9 +38,9 @@ record SimAdministered(SimProcess<?> process, Schedule schedule) implements Admi
     @Override
     public CompletableFuture<ChangeOutcome> change(WantedChange change, ChangeFence fence) {
         return switch (change) {
-            case WantedChange.OfMembers members -> process.agent().change(members.change(), fence);
-            case WantedChange.OfLease lease -> process.agent().setLease(lease.length(), fence);
-            case WantedChange.OfPriorities ranks -> process.agent().setPriorities(ranks.priorities(), fence);
+            case WantedChange.OfMembers members -> access().change(members.change(), fence);
+            case WantedChange.OfLease lease -> access().setLease(lease.length(), fence);
+            case WantedChange.OfPriorities ranks -> access().setPriorities(ranks.priorities(), fence);
             case WantedChange.OfVersion raise -> throw new AssertionError("no script of these ports raises a version");
         };
     }
@@ -66,12 +67,12 @@ record SimAdministered(SimProcess<?> process, Schedule schedule) implements Admi
 
     @Override
     public Optional<ChangeFence> changeFence() {
-        return process.agent().changeFence();
+        return access().changeFence();
     }
 
     @Override
     public Optional<OpenSnapshot> openSnapshot() {
-        return process.agent().openSnapshot();
+        return access().openSnapshot();
     }
 
     @Override
@@ -86,5 +87,9 @@ record SimAdministered(SimProcess<?> process, Schedule schedule) implements Admi
                 task.run();
             }
         });
+    }
+
+    private MemberAccess<?> access() {
+        return MemberAccess.of(process.agent());
     }
 }

@@ -37,6 +37,7 @@ import io.balsa.raft.RaftConfig;
 import io.balsa.raft.Reading;
 import io.balsa.raft.SubmitOutcome;
 import io.balsa.raft.shared.PortBatch;
+import io.balsa.raft.shared.member.MemberAccess;
 import io.balsa.raft.spi.Codec;
 
 /**
@@ -218,7 +219,7 @@ final class SimPorts<R> {
         final LocalMember<R> member = new AgentMember<>(process.agent());
         final ServedGroup group = new ServedGroup(GROUP, process.status().clusterId(), Duration.ofNanos(timeoutNs),
             () -> withPort(member.leadership()), advertised, world.schedule()::now, () -> 0);
-        group.listPorts(() -> process.agent().advertised().stream()
+        group.listPorts(() -> MemberAccess.of(process.agent()).advertised().stream()
             .map(host -> addresses().get(Integer.parseInt(host.substring(1))).toString()).toList());
         final QueryHandler queries = new QueryHandler(group, member,
             task -> world.schedule().after(1 + random.nextLong(timeoutNs / 10), task));
@@ -277,12 +278,12 @@ final class SimPorts<R> {
 
         @Override
         public int streamWindow() {
-            return agent.streamWindow();
+            return MemberAccess.of(agent).streamWindow();
         }
 
         @Override
         public List<CompletableFuture<SubmitOutcome<R>>> submit(CommandId first, PortBatch<R> batch, Duration timeout) {
-            return agent.submitInOrder(first, batch, timeout);
+            return MemberAccess.of(agent).submitInOrder(first, batch, timeout);
         }
 
         @Override

@@ -45,7 +45,7 @@ public abstract class MemoryQuorumLogContract {
     }
 
     private void appendConfiguration(long term) {
-        final byte[] members = new Membership(Levels.MEMBERS, List.of()).encode();
+        final byte[] members = Membership.of(Levels.MEMBERS, List.of()).encode();
         log.append(term, RaftLog.CONFIGURATION, new UnsafeBuffer(members), 0, members.length);
     }
 

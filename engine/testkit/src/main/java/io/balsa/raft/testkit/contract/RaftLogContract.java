@@ -526,8 +526,9 @@ public abstract class RaftLogContract {
 
     /** Appends an entry that names the members of the group. */
     protected final long appendConfiguration(long term, int... voters) {
-        final byte[] bytes = new Membership(Levels.MEMBERS, Arrays.stream(voters)
-            .mapToObj(id -> new Membership.Member(id, true, false, false, 1_000 + id, "host-" + id + ":9000")).toList())
+        final byte[] bytes = Membership.of(Levels.MEMBERS, Arrays.stream(voters)
+            .mapToObj(id -> new Membership.Member(id, true, false, false, 1_000 + id, "host-" + id + ":9000", 0))
+            .toList())
             .encode();
         return log.append(term, RaftLog.CONFIGURATION, new UnsafeBuffer(bytes), 0, bytes.length);
     }

@@ -145,10 +145,10 @@ public abstract class SnapshotStoreContract {
 
     @Test
     void theLargestConfigurationFits() throws Exception {
-        final Membership.Entry members = new Membership.Entry(Long.MAX_VALUE, new Membership(Levels.newest(),
+        final Membership.Entry members = new Membership.Entry(Long.MAX_VALUE, Membership.of(Levels.newest(),
             IntStream.rangeClosed(1, Membership.MOST_MEMBERS).mapToObj(id -> new Membership.Member(id, true, true, true,
-                Long.MIN_VALUE + id, "a".repeat(255), 255)).toList(),
-            Duration.ofMillis(Integer.MAX_VALUE)).withVersion(0xFFFF));
+                Long.MIN_VALUE + id, "a".repeat(255), 255)).toList())
+            .withLease(Duration.ofMillis(Integer.MAX_VALUE)).withVersion(0xFFFF));
         final Snapshot sent = other.save(10, 3, 77, members, view(SMALL));
         final Receiving receiving = store.receive(sent);
         transfer(sent, receiving, sent.length());
@@ -193,8 +193,8 @@ public abstract class SnapshotStoreContract {
     }
 
     private static Membership members(int... ids) {
-        return new Membership(Levels.MEMBERS, Arrays.stream(ids)
-            .mapToObj(id -> new Membership.Member(id, true, id > 1, id > 2, 1_000 + id, "host-" + id + ":9000"))
+        return Membership.of(Levels.MEMBERS, Arrays.stream(ids)
+            .mapToObj(id -> new Membership.Member(id, true, id > 1, id > 2, 1_000 + id, "host-" + id + ":9000", 0))
             .toList());
     }
 

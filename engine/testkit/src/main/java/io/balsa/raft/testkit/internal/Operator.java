@@ -12,6 +12,7 @@ import io.balsa.raft.Change;
 import io.balsa.raft.ChangeOutcome;
 import io.balsa.raft.Outcome;
 import io.balsa.raft.RaftStatus;
+import io.balsa.raft.shared.call.ChangeRules;
 import io.balsa.raft.spi.Membership;
 import io.balsa.raft.spi.Membership.Member;
 import io.balsa.raft.testkit.checks.Violation;
@@ -222,7 +223,7 @@ final class Operator<R> {
     /** Returns whether a majority of the voters after the change still has its disks. */
     private boolean leavesAMajority(Change change, Membership now) {
         try {
-            final Set<Integer> voters = change.from(now).members().stream()
+            final Set<Integer> voters = ChangeRules.next(change, now).members().stream()
                 .filter(member -> member.willVote() || (member.votes() && !(change instanceof Change.Remove)))
                 .map(Member::id).collect(Collectors.toSet());
             return cluster.keepsMajority(voters);
@@ -280,7 +281,7 @@ final class Operator<R> {
                             throw new Violation("n" + node.id() + " answers " + change + " from the members of entry "
                                 + end.index() + ", though entry " + toldBefore + " had changed them before");
                         }
-                        if (!change.isDone(end.members())) {
+                        if (!ChangeRules.isDone(change, end.members())) {
                             throw new Violation("n" + node.id() + " says that " + change + " is done with " + end);
                         }
                     });

@@ -9,6 +9,7 @@ import io.balsa.raft.CommandId;
 import io.balsa.raft.CommandStream;
 import io.balsa.raft.RaftAgent;
 import io.balsa.raft.SubmitOutcome;
+import io.balsa.raft.shared.member.MemberAccess;
 import io.balsa.raft.shared.member.StreamAgent;
 
 /**
@@ -59,7 +60,7 @@ final class RoamingStream<R> implements StreamAgent.Route<R> {
 
     @Override
     public CompletableFuture<SubmitOutcome<R>> submit(CommandId id, byte[] command) {
-        return ask(member -> member.submitInOrder(id, command, Duration.ofNanos(2 * timeoutNs)));
+        return ask(member -> MemberAccess.of(member).submitInOrder(id, command, Duration.ofNanos(2 * timeoutNs)));
     }
 
     private interface Call<R, T> {

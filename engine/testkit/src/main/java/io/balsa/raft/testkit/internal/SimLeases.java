@@ -15,6 +15,7 @@ import java.util.random.RandomGenerator;
 
 import io.balsa.raft.ChangeOutcome;
 import io.balsa.raft.RaftAgent;
+import io.balsa.raft.shared.member.MemberAccess;
 import io.balsa.raft.spi.Membership;
 import io.balsa.raft.spi.Membership.Member;
 import io.balsa.raft.testkit.checks.Violation;
@@ -140,7 +141,7 @@ final class SimLeases<R> {
     }
 
     boolean isHeldBy(SimNode<R> node) {
-        return node.leads() && node.clock() < node.process().orElseThrow().agent().leaseEndNs();
+        return node.leads() && node.clock() < MemberAccess.of(node.process().orElseThrow().agent()).leaseEndNs();
     }
 
     /** Checks that no leader holds a lease once a later term has a leader. Must be called after every event. */

@@ -166,8 +166,8 @@ class LeaderSpreadTest {
         @Override
         public Membership membership() {
             membershipReads++;
-            return new Membership(Levels.MEMBERS, Stream.of(SELF, PEER, UNHEARD)
-                .map(id -> new Membership.Member(id, true, false, false, Membership.ANY_STORE, "n" + id)).toList());
+            return Membership.of(Levels.MEMBERS, Stream.of(SELF, PEER, UNHEARD)
+                .map(id -> new Membership.Member(id, true, false, false, Membership.ANY_STORE, "n" + id, 0)).toList());
         }
 
         @Override

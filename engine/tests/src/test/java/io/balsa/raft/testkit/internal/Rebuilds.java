@@ -177,7 +177,7 @@ final class Rebuilds<R> implements SimWorkload<R> {
     /** Returns this id's place in the log that ends with {@code last}, which is null for an empty log. */
     private Optional<Member> listing(LogEntry last, int id) {
         if (last == null || last.configuration() == null) {
-            return Optional.of(new Member(id, true, false, false, Membership.ANY_STORE, ""))
+            return Optional.of(new Member(id, true, false, false, Membership.ANY_STORE, "", 0))
                 .filter(founder -> id < world.setup().founders());
         }
         return Deciders.members(last.configuration()).find(id);

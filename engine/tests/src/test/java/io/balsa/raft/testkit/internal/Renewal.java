@@ -14,6 +14,7 @@ import io.balsa.raft.Change;
 import io.balsa.raft.ChangeOutcome;
 import io.balsa.raft.RaftConfig;
 import io.balsa.raft.RaftStatus;
+import io.balsa.raft.shared.call.ChangeRules;
 import io.balsa.raft.spi.Durability;
 import io.balsa.raft.spi.Membership;
 import io.balsa.raft.testkit.checks.Violation;
@@ -122,13 +123,14 @@ final class Renewal implements SimWorld.Story<Long> {
         cutOff(leader);
         final CompletableFuture<ChangeOutcome> unused = ask(leader, change);
         runFor(RELEASE_TIMEOUTS * TIMEOUT_NS);
-        require(change.isDone(status(leader).members().membership()), "n" + leader + " has not appended " + change);
+        require(ChangeRules.isDone(change, status(leader).members().membership()),
+            "n" + leader + " has not appended " + change);
         require(world.network().peersOf(leader).containsAll(peersDueAt(leader)),
             "n" + leader + " has released a member before " + change + " was committed");
         await("another member leads", () -> voters.stream().anyMatch(this::leadsWithAllCommitted));
         world.network().heal();
         awaitAgreement();
-        require(!change.isDone(status(leader).members().membership()), change + " was not truncated");
+        require(!ChangeRules.isDone(change, status(leader).members().membership()), change + " was not truncated");
     }
 
     /** Adds and removes learners that never start, faster than their silence would release them. */

@@ -13,8 +13,8 @@ import java.util.function.Supplier;
 import java.util.random.RandomGenerator;
 import java.util.stream.Collectors;
 
-import io.balsa.raft.shared.MemberAccess;
 import io.balsa.raft.shared.StateContents;
+import io.balsa.raft.shared.member.MemberAccess;
 import io.balsa.raft.spi.StateMachine;
 import io.balsa.raft.testkit.checks.Violation;
 
@@ -131,7 +131,7 @@ final class Rounds implements SimWorkload<Long> {
     }
 
     private static Optional<String> findingAt(SimNode<Long> node) {
-        return node.process().flatMap(process -> MemberAccess.stateDifference(process.agent()));
+        return node.process().flatMap(process -> MemberAccess.of(process.agent()).stateDifference());
     }
 
     @Override
