@@ -33,9 +33,8 @@ final class ModulesTest {
     private static final Pattern PACKAGE = Pattern.compile("\\b(io\\.balsa|picocli)(\\.[a-z]\\w*)*");
     private static final Pattern COMMAND_LINE = Pattern.compile("picocli|.*\\.cli(\\..*)?");
 
-    /** What a module offers to the others, beside its top package and {@code shared}. */
+    /** What a module offers to the others, beside its top package and all below {@code shared}. */
     private static final Set<String> OFFERED = Set.of("io.balsa.raft.spi", "io.balsa.raft.core", "io.balsa.raft.wire",
-        "io.balsa.raft.shared.call", "io.balsa.raft.shared.member",
         "io.balsa.mmap.disk", "io.balsa.monitor.cli", "io.balsa.cli.remote");
     /** These serve tests and measurements, and offer all their packages. */
     private static final Set<String> TOOLS =
@@ -117,7 +116,7 @@ final class ModulesTest {
 
     private static boolean isOffered(String name) {
         final boolean isTop = !ownerOf(parentOf(name)).equals(ownerOf(name));
-        return isTop || name.endsWith(".shared") || OFFERED.contains(name) || TOOLS.contains(ownerOf(name));
+        return isTop || name.matches(".*\\.shared\\b.*") || OFFERED.contains(name) || TOOLS.contains(ownerOf(name));
     }
 
     /** Returns a package's module, or "" for a library's. A generated package belongs to the one above it. */
