@@ -73,7 +73,7 @@ final class CommandsTest {
 
     /** Is reported as skipped without the rig, so that a build shows when it leaves the rig's commands unparsed. */
     @ParameterizedTest
-    @ValueSource(strings = {"rig --systems wrong", "rig pause wrong"})
+    @ValueSource(strings = {"rig --systems wrong", "rig reads wrong"})
     void aMistakeInACommandOfTheRigIsFound(String script) {
         assumeTrue(IS_RIG_BUILT, "the commands of the rig are parsed only with -Prig");
         aMistakeIsFound(script);

@@ -1,6 +1,5 @@
 package io.balsa.benchmarks.rig;
 
-import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 
@@ -8,18 +7,14 @@ import io.balsa.benchmarks.rig.peers.Contender;
 import io.balsa.benchmarks.rig.plan.OptionParser;
 import io.balsa.benchmarks.rig.plan.Plan;
 import io.balsa.benchmarks.rig.plan.PlanOptions;
-import io.balsa.benchmarks.rig.scenarios.Growth;
 import io.balsa.benchmarks.rig.scenarios.LeaseReads;
 import io.balsa.benchmarks.rig.scenarios.QueryCosts;
 import io.balsa.benchmarks.rig.scenarios.ReadPlaces;
 import io.balsa.benchmarks.rig.scenarios.Rig;
-import io.balsa.benchmarks.rig.scenarios.SnapshotPause;
-import io.balsa.benchmarks.rig.scenarios.Young;
 import io.balsa.benchmarks.rig.scenarios.groups.GroupsJob;
 import io.balsa.benchmarks.rig.scenarios.groups.GroupsPlan;
 import io.balsa.benchmarks.rig.scenarios.groups.GroupsReport;
 import io.balsa.benchmarks.rig.scenarios.overload.CallerProcess;
-import io.balsa.benchmarks.rig.scenarios.overload.ManyStreams;
 import io.balsa.benchmarks.rig.scenarios.overload.Overload;
 import io.balsa.benchmarks.rig.scenarios.overload.OverloadPlan;
 import io.balsa.benchmarks.rig.scenarios.overload.SlowGroup;
@@ -85,11 +80,6 @@ public final class RigCommands {
         }
     }
 
-    @Command(description = "What a commit costs as members, bytes, waiting threads and the log grow; drawn to FILE.")
-    Benchmark growth(@Parameters(paramLabel = "FILE") Path picture, @Parameters(paramLabel = "REPEATS") int repeats) {
-        return () -> Growth.run(picture, repeats);
-    }
-
     @Command(description = "What a read costs the leader as reads move to other members.")
     Benchmark reads(@Parameters(paramLabel = "REPEATS") int repeats) {
         return () -> ReadPlaces.run(repeats);
@@ -108,34 +98,14 @@ public final class RigCommands {
         return () -> QueryCosts.run(rounds, Duration.ofMillis(turnMs));
     }
 
-    @Command(description = "Latency while a large state is written.", showDefaultValues = true)
-    Benchmark pause(@Parameters(paramLabel = "persistent|copied") SnapshotPause.Form form,
-                    @Parameters(paramLabel = "SECONDS", arity = "0..1", defaultValue = "48") int seconds,
-                    @Parameters(paramLabel = "RATE", arity = "0..1", defaultValue = "5000") int rate,
-                    @Parameters(paramLabel = "ACCOUNTS", arity = "0..1", defaultValue = "1000000") int accounts) {
-        return () -> SnapshotPause.run(form, seconds, rate, accounts);
-    }
-
-    @Command(description = "Start, idle CPU and first commands of three fresh JVMs.", showDefaultValues = true)
-    Benchmark young(@Parameters(index = "0", paramLabel = "REPEATS", arity = "0..1", defaultValue = "2") int repeats,
-                    @Parameters(index = "1..*", paramLabel = "typed|store") Young.Program[] programs) {
-        return () -> Young.run(repeats, List.of(programs == null ? Young.Program.values() : programs));
-    }
-
     @Command(description = "What a group completes of several times the load that it can serve.",
         showDefaultValues = true)
-    Benchmark overload(@Mixin OverloadPlan.Loads plan) {
+    Benchmark overload(@Mixin OverloadPlan plan) {
         plan.check();
         if (plan.hasCallerProcess()) {
             return () -> System.exit(CallerProcess.run(plan, words.subList(1, words.size())));
         }
         return () -> Overload.run(plan, hasKeys -> new SlowGroup(hasKeys, plan.callBytes));
-    }
-
-    @Command(description = "Timeouts and elections with many streams at once.", showDefaultValues = true)
-    Benchmark streams(@Mixin OverloadPlan.Streams plan) {
-        plan.check();
-        return () -> ManyStreams.run(plan);
     }
 
     @Command(description = "The rate of many groups on three hosts, beside other engines.", showDefaultValues = true)

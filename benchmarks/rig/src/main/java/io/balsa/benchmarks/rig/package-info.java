@@ -182,7 +182,7 @@
  * {@code emulated} in the JSON, and {@code --from} keeps them apart from real figures.
  * </ul>
  *
- * <h2>Overload, and many streams</h2>
+ * <h2>Overload</h2>
  * <ul>
  * <li>Each call is a virtual thread, so one that waits for room in a stream delays no arrival. Its time runs from when
  * it was due.
@@ -196,8 +196,6 @@
  * <li>Elections are new terms, from the start of a load until its recovery.
  * <li>With {@code --call-us 0} the processors set the best rate, and the callers share them: raise
  * {@code --outstanding}, and see whether the load was really offered.
- * <li>In {@code rig streams}, the time includes the opening of the streams. The commands of a stream that gets no
- * session count as refused, and so do those after a refusal.
  * </ul>
  *
  * <h2>Many groups</h2>

@@ -57,18 +57,17 @@ final class RigCommandsTest {
 
     @Test
     void optionsReplaceTheDefaultsOfTheirBenchmark() {
-        final OverloadPlan.Loads plan = new OverloadPlan.Loads();
+        final OverloadPlan plan = new OverloadPlan();
         OptionParser.parse(plan, words("--ways query,query --timeout 0.5"));
         plan.check();
         assertEquals(List.of(Way.QUERY), plan.ways);
         assertEquals(Duration.ofMillis(500), plan.timeout());
         assertEquals(1_000_000, plan.callNs());
-        assertEquals(0, new OverloadPlan.Streams().callNs());
     }
 
     @Test
     void aLinkLeavesTheRemoteWaysWithKeys() {
-        final OverloadPlan.Loads plan = new OverloadPlan.Loads();
+        final OverloadPlan plan = new OverloadPlan();
         OptionParser.parse(plan, words("--link 2mbit"));
         plan.check();
         assertEquals(List.of(Way.STREAM, Way.QUERY), plan.ways);
@@ -78,19 +77,19 @@ final class RigCommandsTest {
     @ParameterizedTest
     @CsvSource({"overload --ways door,--ways", "overload --keys,--keys", "overload --keys maybe,--keys",
         "overload --times 0,--times", "overload --times NaN,--times", "overload --rounds 1.5,--rounds",
-        "overload --streams 8,--streams", "streams --outstanding 8,--outstanding", "streams --clients 251,--clients",
+        "overload --streams 8,--streams", "overload --clients 251,--clients",
         "overload --link wide,wide", "overload --link 2mbit --keys no,--keys", "overload --throttle 0,--throttle",
         "overload --throttle 30 --ways submit,--ways", "overload --size 7,--size",
-        "growth picture.svg,REPEATS", "reads often,REPEATS", "pause,persistent|copied", "young 1 raw,raw",
+        "reads,REPEATS", "reads often,REPEATS",
         "--quick lease,lease must be the first word", "--durability none,--durability", "--reads 1,--reads",
         "--layout hosts --tcp reno,--tcp", "--layout hosts --state 1,--state", "grow,grow",
         "--baseline=,--baseline needs", "groups --baseline=,--baseline needs", "queries 0,ROUNDS",
         "--disk-us 0,--disk-us", "--stalls leader,needs --disk-us", "--disk-us 9 --stall-ms 5,needs --stalls",
         "--apply-ms NaN,--apply-ms", "--apply-ms 1 --layout sockets,--layout", "--disk-us 9 --systems etcd,etcd",
         "--kill-timeouts long,--kill-timeouts", "--keys 0,--keys", "--keys 9 --systems ratis,ratis",
-        "--records,--keys", "--keys 9 --records --map copy-on-write,--records", "--burst 0,--burst",
+        "--records,--keys", "--keys 9 --records --map copied,--records", "--burst 0,--burst",
         "--burst 10,--rates",
-        "--map small,--keys", "--keys 9 --map cow,copy-on-write", "--snapshots -1,--snapshots",
+        "--map small,--keys", "--keys 9 --map cow,state-map", "--snapshots -1,--snapshots",
         "--keys 9 --trim 1,--trim", "--keys 9 --layout sockets,--layout", "--keys 9 --layout hosts,--keys",
         "--disk-us 9 --kills 1,--kills", "--disk-us 9 --durability memory,forced", "--apply-ms 2 --rates 500,keep up",
         "--disk-us 9 --stalls all --rates 50,between two calls"})

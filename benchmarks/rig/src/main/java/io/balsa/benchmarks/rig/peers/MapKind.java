@@ -6,8 +6,6 @@ import java.util.Locale;
 public enum MapKind {
     /** Keeps one {@code TreePMap}. */
     PERSISTENT,
-    /** Keeps many mutable maps, and copies each at its first write after a snapshot. */
-    COPY_ON_WRITE,
     /** Keeps only 1,024 of the keys in a {@code TreePMap}, which shows the tail of a small state in the same run. */
     SMALL,
     /** Keeps one {@code StateMap}. */

@@ -9,7 +9,7 @@ import java.util.Optional;
 import io.balsa.benchmarks.rig.load.Subject;
 
 /** Programs beside this one that are measured as they are: Balsa's own launcher and redis-server; see EtcdProgram. */
-public final class Programs {
+final class Programs {
     /** The port of a Balsa node for its clients; peers have the first two. */
     private static final int CLIENTS = 5;
 
@@ -17,7 +17,7 @@ public final class Programs {
     }
 
     /** Where a program is: the property {@code rig.NAME} says so, or it is on the PATH. */
-    public static Optional<Path> find(String name) {
+    static Optional<Path> find(String name) {
         final String named = System.getProperty("rig." + name, "");
         if (!named.isEmpty()) {
             return Optional.of(Path.of(named));

@@ -9,7 +9,7 @@ import java.nio.charset.StandardCharsets;
 import java.util.Arrays;
 
 /** One connection in the protocol of Redis with one request under way, for a thread that does not wait. */
-public final class RespClient implements AutoCloseable {
+final class RespClient implements AutoCloseable {
     private static final int REPLY_BYTES = 64 << 10;
     private static final String END = "\r\n";
 
@@ -35,7 +35,7 @@ public final class RespClient implements AutoCloseable {
     }
 
     /** A request as it is sent. */
-    public static byte[] request(byte[]... words) {
+    static byte[] request(byte[]... words) {
         final ByteBuffer request = ByteBuffer.allocate(16 + Arrays.stream(words).mapToInt(w -> w.length + 16).sum());
         request.put(ascii("*" + words.length + END));
         for (byte[] word : words) {
@@ -44,7 +44,7 @@ public final class RespClient implements AutoCloseable {
         return Arrays.copyOf(request.array(), request.position());
     }
 
-    public static byte[] ascii(String text) {
+    static byte[] ascii(String text) {
         return text.getBytes(StandardCharsets.US_ASCII);
     }
 

@@ -9,7 +9,7 @@ import io.balsa.raft.spi.StateMachine;
  *
  * @param <S> the stored type
  */
-sealed interface Sums<S extends Map<String, ?>> permits PersistentSums, CopyOnWriteSums, StateMapSums, CopiedSums {
+sealed interface Sums<S extends Map<String, ?>> permits PersistentSums, StateMapSums, CopiedSums {
     void add(String name, long amount);
 
     /** Returns a view that later calls leave as it is. */

@@ -46,8 +46,6 @@ abstract class TypedSums<S extends Map<String, ?>> implements TypedMachine<Typed
             case PERSISTENT, SMALL ->
                 new TypedSums<Map<String, Long>>(applied, new PersistentSums<>(SumType.NUMBER)) {
                 };
-            case COPY_ON_WRITE -> new TypedSums<Map<String, Long>>(applied, new CopyOnWriteSums()) {
-            };
             case COPIED -> new TypedSums<Map<String, Long>>(applied, new CopiedSums()) {
             };
         };

@@ -20,8 +20,6 @@ public record Build(Optional<Path> checkout) {
     public static final String MARK = "@";
     public static final String HELP = "other checkouts, each with a built rig, whose Balsa is measured beside this one";
     private static final String LIBRARIES = "benchmarks/rig/target/own";
-    /** Up to 1.5.0 the rig was a part of the module {@code benchmarks}. */
-    private static final String FORMER_LIBRARIES = "benchmarks/target/rig/own";
 
     /** Returns this build and, for Balsa's systems, those of the baselines. */
     public static List<Build> of(Contender system, List<Path> baselines) {
@@ -34,7 +32,7 @@ public record Build(Optional<Path> checkout) {
         if (of(Contender.BALSA, baselines).stream().map(Build::suffix).distinct().count() <= baselines.size()) {
             return Optional.of("--baseline names rows by their folders: give folders with different names");
         }
-        return baselines.stream().filter(root -> !Files.isDirectory(librariesOf(root)))
+        return baselines.stream().filter(root -> !Files.isDirectory(root.resolve(LIBRARIES)))
             .findFirst().map(root -> "--baseline " + root + " has no built rig: run benchmarks/bin/rig --help there");
     }
 
@@ -58,17 +56,7 @@ public record Build(Optional<Path> checkout) {
     }
 
     private String moved(String own) {
-        return checkout.map(root -> moved(Path.of(own), root).toString()).orElse(own);
-    }
-
-    private static Path moved(Path own, Path root) {
-        final Path relative = ownRoot().relativize(own);
-        return relative.startsWith(LIBRARIES) ? librariesOf(root).resolve(own.getFileName()) : root.resolve(relative);
-    }
-
-    /** Goes by the sources, since a checkout keeps the libraries of another commit that was built in it. */
-    private static Path librariesOf(Path root) {
-        return root.resolve(Files.exists(root.resolve("benchmarks/rig/pom.xml")) ? LIBRARIES : FORMER_LIBRARIES);
+        return checkout.map(root -> root.resolve(ownRoot().relativize(Path.of(own))).toString()).orElse(own);
     }
 
     private static Path ownRoot() {

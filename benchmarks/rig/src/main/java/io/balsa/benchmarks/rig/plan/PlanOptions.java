@@ -62,10 +62,9 @@ public final class PlanOptions {
         + "take about 120 MB in each member, so raise the heap by --jvm. As processes, each member's heap is reported")
     int keys;
     @Option(names = "--map", paramLabel = "NAME", description = "how each system keeps those sums: state-map; "
-        + "persistent; copy-on-write; copied; small (persistent, with only 1,024 of the keys)" + DEFAULT)
+        + "persistent; copied; small (persistent, with only 1,024 of the keys)" + DEFAULT)
     List<MapKind> maps = List.of(MapKind.PERSISTENT);
-    @Option(names = "--records", description = "keeps each of those sums in a record of four components; "
-        + "not with copy-on-write or copied")
+    @Option(names = "--records", description = "keeps each of those sums in a record of four components; not with copied")
     boolean records;
     @Option(names = "--rates", paramLabel = "N", description = "operations a second in an open loop of the first size")
     List<Integer> rates = List.of();
@@ -187,9 +186,8 @@ public final class PlanOptions {
         }
         require(!given.hasMatchedOption("--map") || (given.hasMatchedOption("--keys") && !maps.isEmpty()),
             "--map takes a name, and needs --keys");
-        require(!records || (given.hasMatchedOption("--keys") && !maps.contains(MapKind.COPY_ON_WRITE)
-            && !maps.contains(MapKind.COPIED)),
-            "--records needs --keys, and a --map other than copy-on-write or copied");
+        require(!records || (given.hasMatchedOption("--keys") && !maps.contains(MapKind.COPIED)),
+            "--records needs --keys, and a --map other than copied");
         require(warmCap > 0 || snapshotSeconds.size() <= 1, "--warmup-cap 0 takes one time for --snapshots");
         if (hosts) {
             fitToHosts(given, durable);

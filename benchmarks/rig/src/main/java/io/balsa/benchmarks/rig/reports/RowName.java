@@ -1,7 +1,6 @@
 package io.balsa.benchmarks.rig.reports;
 
 import java.math.BigDecimal;
-import java.util.List;
 import java.util.Objects;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
@@ -12,7 +11,7 @@ import io.balsa.benchmarks.rig.plan.Build;
 import io.balsa.benchmarks.rig.plan.Plan;
 
 /**
- * Splits the name of a row, such as {@code typed/copy-on-write+snapshots:10s@former}. A part after the system includes
+ * Splits the name of a row, such as {@code typed/state-map+snapshots:10s@former}. A part after the system includes
  * its mark, and is empty unless the run compares several of its kind.
  */
 public record RowName(String system, String map, String snapshots, String build) {
@@ -44,18 +43,13 @@ public record RowName(String system, String map, String snapshots, String build)
         return map + snapshots + build;
     }
 
-    /** Orders the maps: a ratio has the higher one above the line, and maps of one rank have none. */
-    private int rank() {
-        return List.of("/" + MapKind.COPY_ON_WRITE, "/" + MapKind.STATE_MAP).indexOf(map);
-    }
-
     /** Tells whether a report gives the ratio of this row to the other. */
     boolean isComparedWith(RowName other) {
         if (!snapshots.equals(other.snapshots)) {
             return other.equals(new RowName(system, map, "", build));
         }
         if (!map.equals(other.map)) {
-            return rank() > other.rank() && system.equals(other.system) && build.equals(other.build);
+            return map.equals("/" + MapKind.STATE_MAP) && system.equals(other.system) && build.equals(other.build);
         }
         if (system.equals(other.system)) {
             return build.isEmpty() && !other.build.isEmpty();

@@ -75,16 +75,12 @@ final class JobRunnerTest {
         assertTrue(JobRunner.prepareFolder(dir.resolve("new/data")).isEmpty());
     }
 
-    @ParameterizedTest
-    @CsvSource({"benchmarks/rig, benchmarks/rig/target/own, benchmarks/target/rig/own",
-        "benchmarks, benchmarks/target/rig/own, benchmarks/rig/target/own"})
-    void aBaselineRunsThisRigOnItsOwnEngine(String module, String libraries, String leftOver, @TempDir Path old)
-        throws IOException {
+    @Test
+    void aBaselineRunsThisRigOnItsOwnEngine(@TempDir Path old) throws IOException {
+        final String libraries = "benchmarks/rig/target/own";
         System.setProperty("rig.root", "/new");
         System.setProperty("rig.own", "/new/engine/target/classes:/new/benchmarks/rig/target/own/*");
         final List<Path> baselines = List.of(old);
-        Files.createFile(Files.createDirectories(old.resolve(module)).resolve("pom.xml"));
-        Files.createDirectories(old.resolve(leftOver));
         assertTrue(Build.obstacle(baselines).orElseThrow().contains(old + " has no built rig"));
 
         Files.createDirectories(old.resolve(libraries));

@@ -21,7 +21,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 
 final class KeySpaceTest {
     @ParameterizedTest
-    @CsvSource({"PERSISTENT,false,2000", "COPY_ON_WRITE,false,2000", "SMALL,false,1024", "STATE_MAP,false,2000",
+    @CsvSource({"PERSISTENT,false,2000", "SMALL,false,1024", "STATE_MAP,false,2000",
         "PERSISTENT,true,2000", "STATE_MAP,true,2000", "COPIED,false,2000"})
     void updatesReachAllKeysAndLeaveASnapshotAsItWas(MapKind kind, boolean records, int keys) {
         final KeySpace space = new KeySpace(2_000, kind, records);
@@ -46,7 +46,7 @@ final class KeySpaceTest {
     }
 
     @ParameterizedTest
-    @CsvSource({"PERSISTENT,false", "COPY_ON_WRITE,false", "SMALL,false", "STATE_MAP,false", "PERSISTENT,true",
+    @CsvSource({"PERSISTENT,false", "SMALL,false", "STATE_MAP,false", "PERSISTENT,true",
         "STATE_MAP,true", "COPIED,false"})
     void aRestoreThroughThePeerReplacesTheSumsTheCountAndTheHash(MapKind kind, boolean records) throws IOException {
         final TypedSums<?> map = TypedSums.filled(count -> {}, new KeySpace(2_000, kind, records));

@@ -14,11 +14,10 @@ import org.junit.jupiter.params.provider.CsvSource;
 final class RowNameTest {
     @ParameterizedTest
     @CsvSource({"typed,typed@former,true", "typed@former,jgroupstyped,true", "typedzgc/small,typed/small,true",
-        "typed/copy-on-write,typed/persistent,true", "typed/copy-on-write,jgroupstyped/copy-on-write,true",
-        "typed/small+snapshots:0.5s,typed/small,true", "typed/copy-on-write,jgroupstyped/persistent,false",
-        "typed/state-map,typed/persistent,true", "typed/state-map,typed/copy-on-write,true",
+        "typed/small+snapshots:0.5s,typed/small,true", "typed/state-map,jgroupstyped/persistent,false",
+        "typed/state-map,typed/persistent,true", "typed/state-map,typed/copied,true",
         "typed/state-map,jgroupstyped/state-map,true", "typed/small,typed/persistent,false",
-        "typed+snapshots:9s,jgroupstyped,false", "typed/copy-on-write,typed/small@former,false", "typed,typed,false"})
+        "typed+snapshots:9s,jgroupstyped,false", "typed/state-map,typed/small@former,false", "typed,typed,false"})
     void aRatioNeedsTheSameWorkOrASingleDifference(String one, String other, boolean isCompared) {
         assertEquals(isCompared, RowName.parse(one).isComparedWith(RowName.parse(other)));
         assertFalse(RowName.parse(other).isComparedWith(RowName.parse(one)));

@@ -32,7 +32,7 @@ public final class CallerProcess {
     }
 
     /** Runs the plan that these options gave, and returns the exit status. */
-    public static int run(OverloadPlan.Loads plan, List<String> options) throws IOException, InterruptedException {
+    public static int run(OverloadPlan plan, List<String> options) throws IOException, InterruptedException {
         if (plan.link == null) {
             return await(jvm(CallerProcess.class), options, jvm(GroupProcess.class));
         }
@@ -74,7 +74,7 @@ public final class CallerProcess {
         Thread.ofPlatform().daemon().name("end").start(NodeProcess::endWithInput);
         NodeLogs.warningsOnly();
         final int groupAt = 1 + Integer.parseInt(args[0]);
-        final OverloadPlan.Loads plan = new OverloadPlan.Loads();
+        final OverloadPlan plan = new OverloadPlan();
         OptionParser.parse(plan, List.of(args).subList(1, groupAt));
         plan.check();
         try (Responder group = new Responder("the group's process", List.of(args).subList(groupAt, args.length))) {

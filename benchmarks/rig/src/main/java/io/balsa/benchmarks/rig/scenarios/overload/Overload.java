@@ -39,7 +39,7 @@ public final class Overload implements AutoCloseable {
     private static final Duration BEST_WINDOW = Duration.ofSeconds(1);
     private static final long PROBE_PAUSE_NS = 5_000_000;
 
-    private final OverloadPlan.Loads plan;
+    private final OverloadPlan plan;
     private final Way way;
     private final LoadedGroup group;
     private final Arrivals arrivals;
@@ -73,7 +73,7 @@ public final class Overload implements AutoCloseable {
         }
     }
 
-    private Overload(OverloadPlan.Loads plan, Way way, LoadedGroup group) {
+    private Overload(OverloadPlan plan, Way way, LoadedGroup group) {
         this.plan = plan;
         this.way = way;
         this.group = group;
@@ -110,7 +110,7 @@ public final class Overload implements AutoCloseable {
      *
      * @param groups starts a group, with keys or without
      */
-    public static void run(OverloadPlan.Loads plan, Function<Boolean, LoadedGroup> groups) {
+    public static void run(OverloadPlan plan, Function<Boolean, LoadedGroup> groups) {
         final Table<Row> table = plan.times.isEmpty() ? bestRates() : TABLE;
         System.out.println(table.header());
         try {
@@ -132,7 +132,7 @@ public final class Overload implements AutoCloseable {
     }
 
     /** Returns a row for each load. A group that fails to recover is replaced, with its backlog. */
-    private static List<Row> measure(OverloadPlan.Loads plan, Way way, boolean hasKeys,
+    private static List<Row> measure(OverloadPlan plan, Way way, boolean hasKeys,
                                      Function<Boolean, LoadedGroup> groups) {
         final List<Double> closedLoops = new ArrayList<>();
         final Map<Double, List<Figures>> found = new LinkedHashMap<>();

@@ -1,5 +1,5 @@
 /**
  * Measures a group that is offered more than it can serve. {@link io.balsa.benchmarks.rig.scenarios.overload.Overload}
- * raises the rate of calls, and {@code ManyStreams} opens many remote streams at once. Both call a {@code SlowGroup}.
+ * raises the rate of calls at a {@code SlowGroup}.
  */
 package io.balsa.benchmarks.rig.scenarios.overload;

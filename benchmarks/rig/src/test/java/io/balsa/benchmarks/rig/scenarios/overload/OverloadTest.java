@@ -145,9 +145,4 @@ final class OverloadTest {
                 new Overload.Figures(9, 0, 1, 0, 1, Double.POSITIVE_INFINITY, 2, Double.POSITIVE_INFINITY),
                 new Overload.Figures(10, 0.9, 1, 0.91, 0, 1.1, 0, 0.25)))));
     }
-
-    @Test
-    void theStreamsShareAllCommands() {
-        assertEquals(List.of(4, 3, 3), IntStream.range(0, 3).mapToObj(i -> ManyStreams.share(10, 3, i)).toList());
-    }
 }
