@@ -4,8 +4,8 @@ import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import org.agrona.IoUtil;
 
-import io.balsa.raft.shared.Trees;
 
 /** A directory on the disk to be measured, gone afterwards: under {@code -Dbalsa.bench.dir}, else the working one. */
 public final class Scratch implements AutoCloseable {
@@ -32,10 +32,6 @@ public final class Scratch implements AutoCloseable {
 
     @Override
     public void close() {
-        try {
-            Trees.delete(path);
-        } catch (IOException e) {
-            throw new UncheckedIOException(e);
-        }
+        IoUtil.delete(path.toFile(), false);
     }
 }

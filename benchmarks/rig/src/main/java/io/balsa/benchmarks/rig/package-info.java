@@ -44,7 +44,8 @@
  * caller leaves the {@code Gate}. What remains shows as the CPU of others.
  * <li>{@code --baseline} measures each of Balsa's systems in other checkouts too, as rows such as
  * {@code stream@former}. They run this rig's classes and JVM flags on their own engine and libraries, and at the
- * sockets their own packaged store. With this checkout as the baseline, the ratios show the method's error.
+ * sockets their own packaged store. A baseline is 1.7.0 or later, and reports no stages. With this checkout as the
+ * baseline, the ratios show the method's error.
  * </ul>
  *
  * <h2>Method</h2>

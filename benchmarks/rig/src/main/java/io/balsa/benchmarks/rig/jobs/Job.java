@@ -34,7 +34,8 @@ public record Job(String title, Class<?> main, Contender system, String map, Bui
         return around.apply(Launch.of(Jvm.JAVA).with(JvmArguments.ofBalsa()).with(JVM_OPTIONS)
             .with(options.apply(memory))
             .with("-Djava.io.tmpdir=" + scratch, "-Drig.etcd=" + System.getProperty("rig.etcd", ""),
-                "-Drig.balsa=" + build.launcher(), "-D" + Ports.PROPERTY + '=' + firstPort)
+                "-Drig.balsa=" + build.launcher(), "-D" + Ports.PROPERTY + '=' + firstPort,
+                "-D" + Build.IS_BASELINE + '=' + build.checkout().isPresent())
             .with("-cp", build.classPath(system), main.getName(), data, memory).with(arguments).words());
     }
 }

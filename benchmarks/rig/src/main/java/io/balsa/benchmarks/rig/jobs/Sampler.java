@@ -1,5 +1,6 @@
 package io.balsa.benchmarks.rig.jobs;
 
+import java.util.List;
 import java.io.IOException;
 import java.util.Map;
 import java.util.Optional;
@@ -15,6 +16,7 @@ import io.balsa.benchmarks.rig.peers.Board;
 import io.balsa.benchmarks.rig.peers.OwnNetwork;
 import io.balsa.benchmarks.rig.peers.Ports;
 import io.balsa.benchmarks.rig.peers.Setting;
+import io.balsa.benchmarks.rig.plan.Build;
 import io.balsa.benchmarks.rig.reports.Cell;
 import io.balsa.benchmarks.rig.watch.Device;
 import io.balsa.benchmarks.rig.watch.KernelCalls;
@@ -24,6 +26,8 @@ import org.HdrHistogram.Histogram;
 
 /** Takes the samples of a measuring process, and keeps the work that they cause within its own turns. */
 public final class Sampler {
+    /** The call that restarts the stages is internal, so a baseline may lack it. */
+    private static final boolean HAS_STAGES = !Boolean.getBoolean(Build.IS_BASELINE);
     /** After a wait, caches are cold and congestion windows small. */
     private static final long SETTLE_NS = TimeUnit.MILLISECONDS.toNanos(100);
     private static final int FURTHER_BYTES = 64;
@@ -93,7 +97,9 @@ public final class Sampler {
     public Cell sample(Map<String, String> circumstances, Load load, int commandBytes, long ns) throws Exception {
         FreePages.touch(setting.dir(), loggedBytes);
         load.run(SETTLE_NS);
-        subject.restartStages();
+        if (HAS_STAGES) {
+            subject.restartStages();
+        }
         final OptionalLong writtenBytes = device.writtenBytes();
         final long udpReads = KernelCalls.udpReads();
         final long clockNs = board.clockNs(System.nanoTime());
@@ -116,7 +122,7 @@ public final class Sampler {
             .with(Map.of("cpuUsPerOp", cpuNs / 1e3 / count, "lagMs", applied.msSince(answered),
                 "deferredMs", done.msSince(checked)))
             .with(Ports.host(0).equals(OwnNetwork.ADDRESS) ? Map.of(KernelCalls.UDP_READS, readsPer1000) : Map.of())
-            .with(device.figureSince(writtenBytes, nodes, count)).with(subject.stages());
+            .with(device.figureSince(writtenBytes, nodes, count)).with(HAS_STAGES ? subject.stages() : List.of());
     }
 
     /** Waits until the system's processes and the disk are idle. Returns the end of their work, if they had any. */

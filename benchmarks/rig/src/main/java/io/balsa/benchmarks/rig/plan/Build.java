@@ -19,6 +19,8 @@ public record Build(Optional<Path> checkout) {
     /** Stands between a system and the name of another checkout, as in {@code stream@former}. */
     public static final String MARK = "@";
     public static final String HELP = "other checkouts, each with a built rig, whose Balsa is measured beside this one";
+    /** Names the system property that is true in a process which measures another checkout. */
+    public static final String IS_BASELINE = "rig.isBaseline";
     private static final String LIBRARIES = "benchmarks/rig/target/own";
 
     /** Returns this build and, for Balsa's systems, those of the baselines. */
@@ -41,7 +43,7 @@ public record Build(Optional<Path> checkout) {
         return checkout.map(root -> MARK + root.getFileName()).orElse("");
     }
 
-    /** Keeps this rig's classes first, so that all builds get the same load. */
+    /** Keeps this rig's classes first, so that all builds get the same load. They must keep to Balsa's API. */
     public String classPath(Contender system) {
         final String own = System.getProperty(system.isPeer() ? "rig.peers" : "rig.own");
         return checkout.isEmpty() ? own : Stream.concat(

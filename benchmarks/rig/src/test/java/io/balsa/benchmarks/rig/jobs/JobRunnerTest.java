@@ -8,7 +8,11 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Comparator;
 import java.util.HashSet;
+import java.util.HashSet;
 import java.util.List;
+import java.util.Set;
+import java.util.regex.Pattern;
+import java.util.stream.Stream;
 import java.util.Map;
 import java.util.Random;
 import java.util.Set;
@@ -90,6 +94,23 @@ final class JobRunnerTest {
                 + old + "/engine/target/classes:" + old.resolve(libraries) + "/*",
             Build.of(Contender.STREAM, baselines).getLast().classPath(Contender.STREAM));
         assertEquals(List.of(Build.OWN), Build.of(Contender.JGROUPS, baselines));
+    }
+
+    /** ExitStatus is compiled in, JobProcess measures nothing, and Sampler guards the call of BalsaMember. */
+    @Test
+    void theClassesThatRunOnABaselineKeepToTheApi() throws IOException {
+        final Pattern internal = Pattern.compile("io\\.balsa\\.[a-z.]*(shared|internal)\\.(?!ExitStatus)");
+        final Set<String> users = new HashSet<>();
+        for (final String folder : List.of("src/main/java", "../src/main/java")) {
+            try (Stream<Path> files = Files.walk(Path.of(folder))) {
+                for (final Path file : files.filter(Files::isRegularFile).toList()) {
+                    if (internal.matcher(Files.readString(file)).find()) {
+                        users.add(file.getFileName().toString());
+                    }
+                }
+            }
+        }
+        assertEquals(Set.of("BalsaMember.java", "JobProcess.java"), users);
     }
 
     private static Job job(Contender system, int turns) {

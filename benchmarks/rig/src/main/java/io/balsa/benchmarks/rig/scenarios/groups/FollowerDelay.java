@@ -24,9 +24,9 @@ import io.balsa.node.BalsaHost;
 import io.balsa.node.BalsaNode;
 import io.balsa.raft.ExactlyOnce;
 import io.balsa.raft.RaftNode;
-import io.balsa.raft.shared.Trees;
 import io.balsa.raft.spi.Codec;
 import org.agrona.CloseHelper;
+import org.agrona.IoUtil;
 
 /** Measures how much later than their leader the followers apply a lone command. */
 final class FollowerDelay implements AutoCloseable {
@@ -61,7 +61,7 @@ final class FollowerDelay implements AutoCloseable {
     void start(Setting setting, int hostedGroups) throws IOException {
         final boolean isHosted = members == Members.HOSTED;
         for (int id = 0; id < Subject.NODES; id++) {
-            Trees.delete(setting.home(id));
+            IoUtil.delete(setting.home(id).toFile(), false);
             if (isHosted) {
                 hosts.add(BalsaMember.host(id, setting, false));
             }

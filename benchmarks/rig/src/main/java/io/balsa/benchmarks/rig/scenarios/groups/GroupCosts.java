@@ -32,7 +32,7 @@ import io.balsa.harness.Child;
 import io.balsa.harness.Jvm;
 import io.balsa.harness.Launch;
 import io.balsa.harness.report.Spread;
-import io.balsa.raft.shared.Trees;
+import org.agrona.IoUtil;
 
 /** Takes three {@link HostProcess}es through a start, a rest, a load, a kill and each {@link Disturbance}. */
 final class GroupCosts implements AutoCloseable {
@@ -85,10 +85,10 @@ final class GroupCosts implements AutoCloseable {
     }
 
     private void launchAll(boolean asHosts) throws IOException {
-        Trees.delete(setting.memory());
+        IoUtil.delete(setting.memory().toFile(), false);
         Files.createDirectories(setting.memory());
         for (int id = 0; id < hosts.length; id++) {
-            Trees.delete(setting.home(id));
+            IoUtil.delete(setting.home(id).toFile(), false);
             launch(id, asHosts);
         }
     }

@@ -19,8 +19,8 @@ import io.balsa.benchmarks.rig.load.Subject;
 import io.balsa.benchmarks.rig.peers.HostedMembers;
 import io.balsa.benchmarks.rig.peers.Progress;
 import io.balsa.benchmarks.rig.peers.Setting;
-import io.balsa.raft.shared.Trees;
 import org.HdrHistogram.Histogram;
+import org.agrona.IoUtil;
 
 /** Forms groups of {@link HostedMembers}, and writes at their leader. */
 final class HostedGroup implements AutoCloseable {
@@ -52,7 +52,7 @@ final class HostedGroup implements AutoCloseable {
         countedTerm = NOT_FORMED;
         onAll(id -> {
             members.stop(id);
-            Trees.delete(setting.home(id));
+            IoUtil.delete(setting.home(id).toFile(), false);
         });
         onAll(id -> members.start(id, snapshots));
         running.addAll(ALL);
