@@ -27,7 +27,7 @@
       <type name="from" primitiveType="uint16"/>
       <type name="to" primitiveType="uint16"/>
       <type name="reserved" primitiveType="uint32"
-            description="in a Hello, bit 0: the sender has sessions; bit 1: it buffers 16 MiB of a snapshot, not 2; for the others see Credentials, StorageFence and FoundingFence. In a Forward, bit 0: the sender takes a ForwardRefusal"/>
+            description="in a Hello, bit 0: the sender has sessions; bit 1: it buffers 16 MiB of a snapshot, not 2; for the others see Credentials, StorageFence and FoundingFence. In a Forward and a ForwardRun, bit 0: the sender takes a ForwardRefusal. In an AppendEntries, bit 0: the members' states differ. In an AppendResult: see there"/>
     </composite>
     <enum name="BooleanType" encodingType="uint8">
       <validValue name="NO">0</validValue>
@@ -154,15 +154,28 @@
     <data name="part" id="11" type="varDataEncoding"/>
   </sbe:message>
 
+  <!--
+    An AppendResult also carries the follower's report of itself, which FollowerReport packs and unpacks. Three fields
+    have a second meaning for it. Give a new fact a field of its own, with a sinceVersion.
+
+    envelope.reserved  bits 0 to 30: 1 + the backlog, so 1 to 2^31 - 1. The backlog is the number of unapplied entries
+                       up to matchIndex (success) or lastLogIndex (rejection).
+                       bit 31: the sender has a priority and could lead now.
+    prevLogIndex       in a success, bit 0: the sender declines offers of the leadership.
+                       With that bit cleared, the field is the lag of the sender's disk in nanoseconds.
+    checkIndex         with a stateHash: where the sender last hashed its state.
+                       With a stateHash of 0: the check that it asks for, or 0 for none.
+                       A sender that has both a hash and a request takes turns, one in each answer.
+  -->
   <sbe:message name="AppendResult" id="6" description="Figure 2, AppendEntries RPC, results">
     <field name="envelope" id="1" type="Envelope"/>
     <field name="term" id="2" type="int64"/>
     <field name="round" id="3" type="int64" description="of the newest message from this leader"/>
     <field name="matchIndex" id="4" type="int64" description="success: equal to the leader's log and durable up to here"/>
     <field name="verifiedIndex" id="5" type="int64" description="success: equal to the leader's log up to here"/>
-    <field name="prevLogIndex" id="6" type="int64" description="rejection: the index that did not match; success: see Outbox.DECLINES_OFFERS"/>
+    <field name="prevLogIndex" id="6" type="int64" description="rejection: the index that did not match; success: the disk's lag and a flag, see above"/>
     <field name="lastLogIndex" id="7" type="int64" description="rejection: where this log ends"/>
-    <field name="checkIndex" id="8" type="int64" description="0, or where the sender last digested its state"/>
+    <field name="checkIndex" id="8" type="int64" description="0, or where the sender last digested its state, or the check that it asks for"/>
     <field name="stateHash" id="9" type="int64" description="what it found there; 0 asks for that check"/>
     <field name="success" id="10" type="BooleanType"/>
     <field name="voter" id="11" type="BooleanType" description="NO: this answer counts for nothing but flow"/>

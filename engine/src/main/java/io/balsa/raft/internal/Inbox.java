@@ -16,6 +16,7 @@ import io.balsa.raft.internal.identity.HandshakeReceiver;
 import io.balsa.raft.internal.identity.StorageFence;
 import io.balsa.raft.internal.peer.DeferredAppends;
 import io.balsa.raft.internal.peer.FieldRanges;
+import io.balsa.raft.internal.peer.FollowerReport;
 import io.balsa.raft.internal.peer.Links;
 import io.balsa.raft.internal.peer.Outbox;
 import io.balsa.raft.internal.peer.PartAssembly;
@@ -29,7 +30,6 @@ import io.balsa.raft.internal.status.StateChecks;
 import io.balsa.raft.shared.WrongClusterId;
 import io.balsa.raft.spi.RaftLog;
 import io.balsa.raft.spi.SnapshotStore.Snapshot;
-import io.balsa.raft.spi.StateMachine;
 import io.balsa.raft.spi.Storage;
 import io.balsa.raft.spi.Transport;
 import io.balsa.raft.wire.AppendEntriesDecoder;
@@ -553,18 +553,16 @@ public final class Inbox implements Transport.FrameHandler {
         links.recordPromise(row, appendResult.term(), appendResult.matchIndex());
         final boolean voter = appendResult.voter() == BooleanType.YES && credentials.count(row);
         core.onPeerDiskFull(envelope.from(), appendResult.diskFull() == BooleanType.YES);
-        final long heldIndex = Math.max(appendResult.matchIndex(), appendResult.lastLogIndex());
-        final long backlog = envelope.reserved() & ~Outbox.READY_TO_LEAD;
-        core.onPeerApplied(row, backlog == 0 ? Long.MAX_VALUE : heldIndex - (backlog - 1));
-        core.onPeerReady(row, (envelope.reserved() & Outbox.READY_TO_LEAD) != 0);
-        if (appendResult.stateHash() == StateMachine.NO_HASH && appendResult.checkIndex() > 0) {
+        core.onPeerApplied(row, FollowerReport.appliedIndex(appendResult));
+        core.onPeerReady(row, FollowerReport.isReadyToLead(appendResult));
+        if (FollowerReport.asksForCheck(appendResult)) {
             checks.requested(appendResult.checkIndex());
         } else if (voter) {
             checks.reported(row, appendResult.checkIndex(), appendResult.stateHash());
         }
         if (appendResult.success() == BooleanType.YES) {
-            final long report = appendResult.prevLogIndex();
-            core.stalls().onPeerReport(row, (report & Outbox.DECLINES_OFFERS) != 0, report & ~Outbox.DECLINES_OFFERS);
+            core.stalls().onPeerReport(row, FollowerReport.declinesOffers(appendResult),
+                FollowerReport.diskLagNs(appendResult));
             core.onAppendSuccess(envelope.from(), appendResult.term(), appendResult.round(), appendResult.matchIndex(),
                 appendResult.verifiedIndex(), voter, nowNs);
             return;

@@ -64,7 +64,7 @@ final class MemberMemory {
         host.reserveForEntry(entryBytes);
         parts.proposals.borrowFrom(proposals);
         parts.peers.deferred.borrowFrom(shares.deferred(), entryBytes);
-        copies.addAll(List.of(parts.inbox.assembly(), parts.peers.outbox, parts.state.applier));
+        copies.addAll(List.of(parts.inbox.assembly(), parts.peers.outbox.partSender(), parts.state.applier));
         if (parts.sessions != null) {
             parts.sessions.forwarded.borrowFrom(hasOwnSizes ? MemoryBudget.UNBOUNDED : shares.forwarded());
             copies.add(parts.sessions.forwarded);
@@ -103,7 +103,7 @@ final class MemberMemory {
         if (nowNs - stallCheckNs >= STALL_NS) {
             stallCheckNs = nowNs;
             parts.inbox.assembly().abandonIfStalled();
-            parts.peers.outbox.abandonStalledEntries();
+            parts.peers.outbox.partSender().abandonStalledEntries();
             if (parts.sessions != null) {
                 parts.sessions.forwarded.abandonStalledEntries();
             }

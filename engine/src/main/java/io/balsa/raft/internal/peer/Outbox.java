@@ -11,7 +11,6 @@ import io.balsa.raft.shared.Shrinkable;
 import io.balsa.raft.spi.Durability;
 import io.balsa.raft.spi.RaftLog;
 import io.balsa.raft.spi.SnapshotStore.Snapshot;
-import io.balsa.raft.spi.StateMachine;
 import io.balsa.raft.spi.StorageException;
 import io.balsa.raft.spi.Transport;
 import io.balsa.raft.wire.AppendEntriesEncoder;
@@ -41,7 +40,6 @@ import io.balsa.raft.wire.StandingHere;
 import io.balsa.raft.wire.TimeoutNowEncoder;
 import io.balsa.raft.wire.VoteEncoder;
 import org.agrona.DirectBuffer;
-import org.agrona.ExpandableArrayBuffer;
 import org.agrona.concurrent.UnsafeBuffer;
 
 /**
@@ -52,7 +50,7 @@ import org.agrona.concurrent.UnsafeBuffer;
  * <p>A {@code ticket} identifies a request among those of its sender. A {@code round} is one of the core's
  * {@code Rounds}.
  */
-public final class Outbox implements Rows.Table, Shrinkable {
+public final class Outbox implements Rows.Table {
     /** Writes what this member says of itself in a handshake. */
     public interface HandshakeWriter {
         /** Writes the fields for the peer in this row, {@code advertised} among them. */
@@ -64,40 +62,11 @@ public final class Outbox implements Rows.Table, Shrinkable {
         }
     }
 
-    /** The entry that one peer is sent in parts. */
-    private static final class LongEntry {
-        /**
-         * The unsent bytes, copied under back pressure to the offsets that they have in the entry. Without the copy,
-         * the log would verify the whole entry for each retry.
-         */
-        private final ExpandableArrayBuffer copy = new ExpandableArrayBuffer();
-        /** Whether the leader has tried to send it since the last {@link Outbox#abandonStalledEntries}. */
-        private boolean wasTried;
-        /** The entry's index while sending waits to resume after back pressure, and otherwise 0. */
-        private long index;
-        /** The term in which this node sends the entry, whereas {@code term} is the entry's own. */
-        private long leaderTerm;
-        private long term;
-        private byte kind;
-        private int length;
-        /** How many of the entry's bytes the transport has accepted. */
-        private int sent;
-    }
-
     /** This flag in the reserved field of a Forward says that the sender understands a ForwardRefusal. */
     public static final long TAKES_REFUSAL = 1;
 
     /** This flag in the reserved field of an AppendEntries tells the follower {@link StateChecks#statesDiffer}. */
     public static final long STATES_DIFFER = 1;
-
-    /** This flag in the reserved field of an AppendResult says that the sender has a priority and could lead now. */
-    public static final long READY_TO_LEAD = 1L << 31;
-
-    /**
-     * This flag in the {@code prevLogIndex} of a successful AppendResult says that the sender declines offers of the
-     * leadership. The other bits hold the lag of its disk in nanoseconds. Older versions send 0, and ignore the field.
-     */
-    public static final long DECLINES_OFFERS = 1;
 
     private static final int ENTRY_OVERHEAD = AppendEntriesEncoder.EntriesEncoder.sbeBlockLength()
         + AppendEntriesEncoder.EntriesEncoder.commandHeaderLength();
@@ -114,6 +83,8 @@ public final class Outbox implements Rows.Table, Shrinkable {
     private final String advertise;
     private final int maxAppendFrame;
     private final int maxSnapshotBytes;
+    private final FollowerReport report;
+    private final PartSender partSender;
 
     private final UnsafeBuffer frame;
     private final MessageHeaderEncoder header = new MessageHeaderEncoder();
@@ -138,7 +109,6 @@ public final class Outbox implements Rows.Table, Shrinkable {
     private final InstallSnapshotEncoder installSnapshot = new InstallSnapshotEncoder();
     private final SnapshotResultEncoder snapshotResult = new SnapshotResultEncoder();
     private final RaftLog.EntryConsumer packEntry = this::packEntry;
-    private final RaftLog.EntryConsumer beginParts = this::beginParts;
 
     private AppendEntriesEncoder.EntriesEncoder entries;
     /** The log index that {@code lastPacked} returns. */
@@ -148,25 +118,12 @@ public final class Outbox implements Rows.Table, Shrinkable {
     private long packedTerm;
     private long packedFrom;
 
-    private final LongEntry[] longEntries = new LongEntry[Rows.MAX];
-    /** The row of the peer that {@code appendInParts} is sending to. */
-    private int partRow;
-    /** The transport's result for the last part that was offered. */
-    private int partsCode;
-
     private LongSupplier durableIndex = () -> 0;
     private HandshakeWriter handshakeWriter = (to, row, advertised) -> {
         throw new IllegalStateException("this node has nothing to say of itself yet");
     };
-    private boolean diskFull;
-    /** Whether the last answer carried the request for a check, if any, in place of a hash. */
-    private boolean asksForCheck;
     /** Has a bit for each row whose entries wait for the next tick, because their read found no free descriptor. */
     private long unreadRows;
-    private boolean readyToLead;
-    private boolean declinesOffers;
-    private long diskLagNs;
-    private long appliedIndex;
     private long helloFlags;
     private long refused;
     private boolean sentFlag;
@@ -189,12 +146,13 @@ public final class Outbox implements Rows.Table, Shrinkable {
             - InstallSnapshotEncoder.BLOCK_LENGTH - InstallSnapshotEncoder.bytesHeaderLength();
         frame = new UnsafeBuffer(new byte[Math.max(maxAppendFrame,
             Math.max(transport.maxFrameLength(Transport.CONTROL), transport.maxFrameLength(Transport.SNAPSHOT)))]);
+        report = new FollowerReport(checks);
+        partSender = new PartSender(links.rows(), appendPart, maxAppendFrame, this::read, this::send);
         links.rows().register(this);
     }
 
     @Override
     public void clear(int row) {
-        longEntries[row] = new LongEntry();
         unreadRows &= ~(1L << row);
     }
 
@@ -326,34 +284,22 @@ public final class Outbox implements Rows.Table, Shrinkable {
 
     /**
      * Tells the leader that this log equals its own up to {@code verifiedIndex}, and is also durable up to
-     * {@code matchIndex}. The answer carries the latest state digest too.
+     * {@code matchIndex}. The answer carries the {@link FollowerReport} too.
      */
     public void appendSuccess(int row, long term, long round, long matchIndex, long verifiedIndex) {
-        address(appendResult.wrapAndApplyHeader(frame, 0, header).envelope(), row).reserved(backlog(matchIndex));
+        address(appendResult.wrapAndApplyHeader(frame, 0, header).envelope(), row);
         appendResult.term(term).round(round).matchIndex(matchIndex).verifiedIndex(verifiedIndex)
-            .prevLogIndex((diskLagNs & ~DECLINES_OFFERS) | (declinesOffers ? DECLINES_OFFERS : 0))
-            .lastLogIndex(0).success(BooleanType.YES).voter(bool(voter)).diskFull(bool(diskFull)).runsCount(0);
-        putCheck();
+            .lastLogIndex(0).success(BooleanType.YES).voter(bool(voter)).runsCount(0);
+        report.writeToSuccess(appendResult, matchIndex);
         send(row, Transport.CONTROL, appendResult.limit());
-    }
-
-    /**
-     * Reports the newest hash, or asks for a check by an index without a hash, which older leaders ignore. A member
-     * that has both takes turns, since its older hash may decide a disagreement.
-     */
-    private void putCheck() {
-        final boolean hasReport = checks.checkIndex() > 0 && !checks.lacksHash();
-        asksForCheck = !hasReport || (checks.askedIndex() > 0 && !asksForCheck);
-        appendResult.checkIndex(asksForCheck ? checks.askedIndex() : checks.checkIndex())
-            .stateHash(asksForCheck ? StateMachine.NO_HASH : checks.stateHash());
     }
 
     /** Tells the leader that {@code prevLogIndex} did not match. {@code runs} says where terms begin in this log. */
     public void appendRejection(int row, long term, long round, long prevLogIndex, long lastLogIndex, TermRuns runs) {
-        address(appendResult.wrapAndApplyHeader(frame, 0, header).envelope(), row).reserved(backlog(lastLogIndex));
+        address(appendResult.wrapAndApplyHeader(frame, 0, header).envelope(), row);
         appendResult.term(term).round(round).matchIndex(0).verifiedIndex(0).prevLogIndex(prevLogIndex)
-            .lastLogIndex(lastLogIndex).success(BooleanType.NO).voter(bool(voter)).diskFull(bool(diskFull));
-        putCheck();
+            .lastLogIndex(lastLogIndex).success(BooleanType.NO).voter(bool(voter));
+        report.writeToRejection(appendResult, lastLogIndex);
         final AppendResultEncoder.RunsEncoder group = appendResult.runsCount(runs.count());
         for (int i = 0; i < runs.count(); i++) {
             group.next().runTerm(runs.termOf(i)).firstIndex(runs.firstIndexOf(i));
@@ -484,38 +430,13 @@ public final class Outbox implements Rows.Table, Shrinkable {
         send(row, Transport.CONTROL, snapshotResult.limit());
     }
 
-    /** Sets whether this node's disk is full, which later answers to AppendEntries report. */
-    public void setDiskFull(boolean full) {
-        diskFull = full;
+    /** Returns what this member's answers to AppendEntries say of it. */
+    public FollowerReport report() {
+        return report;
     }
 
-    /** Sets the applied index, from which later answers to AppendEntries compute their backlog. */
-    public void setAppliedIndex(long index) {
-        appliedIndex = index;
-    }
-
-    /** Sets whether later answers to AppendEntries carry {@link #READY_TO_LEAD}. */
-    public void setReadyToLead(boolean ready) {
-        readyToLead = ready;
-    }
-
-    /** Sets whether later answers to AppendEntries carry {@link #DECLINES_OFFERS}. */
-    public void setDeclinesOffers(boolean declines) {
-        declinesOffers = declines;
-    }
-
-    /** Sets the lag of this member's disk that later answers to AppendEntries report. */
-    public void setDiskLag(long lagNs) {
-        diskLagNs = lagNs;
-    }
-
-    /**
-     * Returns the reserved field of an AppendResult: the number of unapplied entries plus 1, and
-     * {@link #READY_TO_LEAD}. The 1 tells an empty backlog from the 0 that older versions send. The field has 32 bits,
-     * too few for an index.
-     */
-    private long backlog(long heldIndex) {
-        return 1 + Math.clamp(heldIndex - appliedIndex, 0, READY_TO_LEAD - 2) + (readyToLead ? READY_TO_LEAD : 0);
+    public PartSender partSender() {
+        return partSender;
     }
 
     /**
@@ -535,7 +456,7 @@ public final class Outbox implements Rows.Table, Shrinkable {
         packed = prevLogIndex;
         if (lastIndex == prevLogIndex) {
             appendEntries.entriesCount(0);
-        } else if (isHalfSent(row, term, prevLogIndex + 1)) {
+        } else if (partSender.isHalfSent(row, term, prevLogIndex + 1)) {
             return appendInParts(row, term, round, prevLogIndex, prevLogTerm, leaderCommit);
         } else {
             final long count =
@@ -609,115 +530,17 @@ public final class Outbox implements Rows.Table, Shrinkable {
         return true;
     }
 
-    /**
-     * Sends the remaining parts of the entry after {@code prevLogIndex}. Returns the transport's code for the last part
-     * tried. The next call resumes after back pressure, and starts over after any other refusal.
-     */
+    /** Sends the entry after {@code prevLogIndex} through the {@link PartSender}, and returns the transport's code. */
     private int appendInParts(int row, long term, long round, long prevLogIndex, long prevLogTerm, long leaderCommit) {
         address(appendPart.wrapAndApplyHeader(frame, 0, header).envelope(), row);
         appendPart.term(term).round(round).prevLogIndex(prevLogIndex).prevLogTerm(prevLogTerm)
             .leaderCommit(leaderCommit);
-        partRow = row;
-        final LongEntry entry = longEntries[row];
-        entry.wasTried = true;
-        if (isHalfSent(row, term, prevLogIndex + 1)) {
-            sendParts(entry, entry.copy, 0);
-        } else {
-            entry.leaderTerm = term;
-            if (!read(row, prevLogIndex + 1, prevLogIndex + 1, beginParts)) {
-                entry.index = 0;
-                return Transport.BACK_PRESSURED;
-            }
-        }
-        // An entry that has left, or was cut off, is sent again from its first part.
-        entry.index = partsCode == Transport.BACK_PRESSURED ? prevLogIndex + 1 : 0;
-        if (partsCode == Transport.ACCEPTED) {
+        final int code = partSender.send(row, term, prevLogIndex + 1);
+        if (code == Transport.ACCEPTED) {
             packed = prevLogIndex + 1;
+            bytesSent = partSender.entryLength(row);
         }
-        return partsCode;
-    }
-
-    /**
-     * Gives up each half-sent entry that {@code appendEntries} has not tried since the last call, so its copy can
-     * shrink. A later attempt starts at the first part.
-     */
-    public void abandonStalledEntries() {
-        for (final LongEntry entry : longEntries) {
-            if (entry != null) {
-                entry.index = entry.wasTried ? entry.index : 0;
-                entry.wasTried = false;
-            }
-        }
-    }
-
-    /** Returns by how much the copies of entries that went in parts have grown. */
-    @Override
-    public long grownBytes() {
-        long bytes = 0;
-        for (int row = 0; row < links.rows().count(); row++) {
-            bytes += grownBytes(row);
-        }
-        return bytes;
-    }
-
-    private int grownBytes(int row) {
-        return longEntries[row] == null ? 0 : longEntries[row].copy.capacity() - ExpandableArrayBuffer.INITIAL_CAPACITY;
-    }
-
-    /** Frees the grown copies, except those of entries that are still half sent. */
-    @Override
-    public void shrink() {
-        for (int row = 0; row < links.rows().count(); row++) {
-            if (grownBytes(row) > 0 && longEntries[row].index == 0) {
-                longEntries[row] = new LongEntry();
-            }
-        }
-    }
-
-    /**
-     * Returns whether back pressure interrupted the entry at {@code index} in {@code leaderTerm}, and sending it to
-     * this peer can resume.
-     */
-    private boolean isHalfSent(int row, long leaderTerm, long index) {
-        return longEntries[row].index == index && longEntries[row].leaderTerm == leaderTerm;
-    }
-
-    /**
-     * Sends an entry to {@code partRow} from its first part, and copies the rest under back pressure. Always returns
-     * true; the outcome is in {@code partsCode}.
-     */
-    private boolean beginParts(long index, long term, byte kind, DirectBuffer buffer, int offset, int length) {
-        final LongEntry entry = longEntries[partRow];
-        entry.term = term;
-        entry.kind = kind;
-        entry.length = length;
-        entry.sent = 0;
-        sendParts(entry, buffer, offset);
-        if (partsCode == Transport.BACK_PRESSURED) {
-            entry.copy.putBytes(entry.sent, buffer, offset + entry.sent, length - entry.sent);
-        }
-        return true;
-    }
-
-    /**
-     * Sends the unsent parts, and leaves the last result in {@code partsCode}. {@code offset} is where the whole entry
-     * begins in {@code buffer}.
-     */
-    private void sendParts(LongEntry entry, DirectBuffer buffer, int offset) {
-        final int fixed = MessageHeaderEncoder.ENCODED_LENGTH + AppendPartEncoder.BLOCK_LENGTH;
-        final int room = maxAppendFrame - fixed - AppendPartEncoder.partHeaderLength();
-        while (entry.sent < entry.length) {
-            final int part = Math.min(room, entry.length - entry.sent);
-            appendPart.limit(fixed);
-            appendPart.entryTerm(entry.term).kind(entry.kind).commandLength(entry.length).partOffset(entry.sent)
-                .putPart(buffer, offset + entry.sent, part);
-            partsCode = send(partRow, Transport.APPEND, appendPart.limit());
-            if (partsCode != Transport.ACCEPTED) {
-                return;
-            }
-            entry.sent += part;
-        }
-        bytesSent = entry.length;
+        return code;
     }
 
     private void beginAppend(int row, long term, long round, long prevLogIndex, long prevLogTerm, long leaderCommit) {
