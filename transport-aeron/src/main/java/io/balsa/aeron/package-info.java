@@ -30,8 +30,8 @@
  * <p><b>Between hosts.</b> Aeron keeps the logs, the framing, the order and the connections. Balsa decides when a
  * datagram leaves and which ones go again, through Aeron's {@code FlowControl} and {@code CongestionControl}. Aeron's
  * own Cubic works at the receiver: it cannot pace, takes every loss for congestion, and its NAKs repair one gap in a
- * round trip. On one host, and with a peer that knows no reports, Aeron's static window and NAKs remain;
- * between hosts, {@code NakPace} limits those NAKs.
+ * round trip. A sender to a loopback address keeps Aeron's static window and NAKs. If a forwarder takes its datagrams
+ * to another host, {@code NakPace} limits those NAKs.
  *
  * <pre>
  *  publication -> SendingSocket ------- numbered datagrams ------> ListeningSocket -> image

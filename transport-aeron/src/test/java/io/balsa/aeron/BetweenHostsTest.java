@@ -22,7 +22,6 @@ import java.util.function.UnaryOperator;
 import java.util.logging.Logger;
 
 import io.aeron.Aeron;
-import io.aeron.driver.DefaultCongestionControlSupplier;
 import io.aeron.driver.DefaultUnicastFlowControlSupplier;
 import io.aeron.driver.MediaDriver;
 import io.balsa.aeron.internal.flow.Bottleneck.Shape;
@@ -209,18 +208,16 @@ class BetweenHostsTest {
         assertEquals(1, count(line));
     }
 
-    @ParameterizedTest(name = "the sender is older: {0}")
-    @ValueSource(booleans = {false, true})
-    void aeronRepairsLossForAPeerThatKnowsNoReports(boolean senderIsOlder) throws IOException {
-        startWithoutReports(new Shape(1_000, 2, 4_000, 2), senderIsOlder);
+    @Test
+    void aeronRepairsLossForASenderThatIgnoresReports() throws IOException {
+        startWithoutReports(new Shape(1_000, 2, 4_000, 2));
         transfer(200);
         assertEquals(0, group.node(0).roundTripNs(1), "no report was read");
     }
 
-    @ParameterizedTest(name = "the sender is older: {0}")
-    @ValueSource(booleans = {false, true})
-    void naksDoNotFloodANarrowPathToAPeerThatKnowsNoReports(boolean senderIsOlder) throws IOException {
-        startWithoutReports(new Shape(2, 80, 64, 0), senderIsOlder);
+    @Test
+    void naksDoNotFloodANarrowPathFromASenderThatIgnoresReports() throws IOException {
+        startWithoutReports(new Shape(2, 80, 64, 0));
         final long endNs = nowNs + 2_000_000_000L;
         turnUntil(() -> {
             offer();
@@ -230,16 +227,13 @@ class BetweenHostsTest {
         assertTrue(relay.out.offeredBytes < 13_000_000, relay.out.offeredBytes + " bytes");
     }
 
-    private void startWithoutReports(Shape shape, boolean senderIsOlder) throws IOException {
+    /** Gives the senders the flow control that they use for a loopback address. */
+    private void startWithoutReports(Shape shape) throws IOException {
         start(shape, config -> config, new SteppedClock() {
             @Override
             public void apply(MediaDriver.Context driver, Aeron.Context client) {
                 super.apply(driver, client);
-                if (senderIsOlder) {
-                    driver.unicastFlowControlSupplier(new DefaultUnicastFlowControlSupplier());
-                } else {
-                    driver.congestControlSupplier(new DefaultCongestionControlSupplier());
-                }
+                driver.unicastFlowControlSupplier(new DefaultUnicastFlowControlSupplier());
             }
         });
     }

@@ -12,6 +12,7 @@ import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.nio.ByteBuffer;
+import java.nio.ByteOrder;
 import java.nio.channels.DatagramChannel;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -39,6 +40,7 @@ import io.balsa.aeron.internal.TransportThreads;
 import io.balsa.aeron.internal.buffer.BufferPlan;
 import io.balsa.aeron.internal.driver.ConnectionCap;
 import io.balsa.aeron.internal.driver.EmbeddedAeron;
+import io.balsa.aeron.internal.driver.Origin;
 import io.balsa.aeron.internal.link.KeyWatch;
 import io.balsa.aeron.internal.link.LinkFrame;
 import io.balsa.aeron.internal.link.LinkLimits;
@@ -382,7 +384,7 @@ final class ClientLinkTest {
         final DataHeaderFlyweight data = new DataHeaderFlyweight(ByteBuffer.allocate(64));
         data.sessionId(1).streamId(stream).headerType(HeaderFlyweight.HDR_TYPE_DATA)
             .flags(DataHeaderFlyweight.BEGIN_FLAG).frameLength(length);
-        sendFrames(port, stream, data.byteArray());
+        sendFrames(port, stream, 1, data.byteArray());
         final RequestLink client = keep(RequestLink.openAsClient(HOST, dir, Optional.empty(), new Patient()));
         final byte[] manyWindows = new byte[1 << 18];
         final CompletableFuture<byte[]> answer = client.ask(port.address(), manyWindows, PATIENCE);
@@ -406,14 +408,28 @@ final class ClientLinkTest {
             frames.put(header.byteArray());
             frames.put(LinkFrame.part(part[0], 0, 1, new byte[part[1]], part[2], 16).byteArray());
         }
-        sendFrames(port, stream, frames.array());
+        sendFrames(port, stream, 1, frames.array());
         Poll.await("the last request arrives", () -> heard.contains("16 bytes"));
         assertEquals(List.of("32 bytes", "16 bytes"), List.copyOf(heard));
     }
 
+    @Test
+    void aQuestionWithoutAReturnPathIsIgnored() throws IOException {
+        final RequestLink port = open(LinkRole.port(Optional.empty(), LinkLimits.OF_CLIENTS, this::tellGrant));
+        final int stream = LinkRole.client(Optional.empty()).stream();
+        final DataHeaderFlyweight header = new DataHeaderFlyweight(ByteBuffer.allocate(32));
+        header.sessionId(1).streamId(stream).headerType(HeaderFlyweight.HDR_TYPE_DATA)
+            .flags(DataHeaderFlyweight.BEGIN_AND_END_FLAGS).frameLength(64);
+        sendFrames(port, stream, Origin.NO_PATH, ByteBuffer.allocate(64).put(header.byteArray())
+            .put(LinkFrame.part(1, 0, port.address().port(), new byte[16], 0, 16).byteArray()).array());
+        askUntilAnswered(keep(RequestLink.openAsClient(HOST, dir, Optional.empty(), new Patient())), port);
+        assertTrue(heard.stream().noneMatch(question -> question.endsWith("\0")), heard::toString);
+    }
+
     /** Connects as session 1 of a stream, and sends one datagram. */
-    private static void sendFrames(RequestLink port, int stream, byte[] frames) throws IOException {
-        final SetupFlyweight setup = new SetupFlyweight(ByteBuffer.allocate(SetupFlyweight.HEADER_LENGTH));
+    private static void sendFrames(RequestLink port, int stream, long pathId, byte[] frames) throws IOException {
+        final SetupFlyweight setup = new SetupFlyweight(ByteBuffer.allocate(SetupFlyweight.HEADER_LENGTH + Long.BYTES));
+        setup.putLong(SetupFlyweight.HEADER_LENGTH, pathId, ByteOrder.LITTLE_ENDIAN);
         setup.sessionId(1).streamId(stream).termLength(BufferPlan.CONTROL_TERM).mtuLength(1024)
             .headerType(HeaderFlyweight.HDR_TYPE_SETUP).frameLength(SetupFlyweight.HEADER_LENGTH);
         try (DatagramChannel socket = DatagramChannel.open().bind(new InetSocketAddress(HOST, 0))) {

@@ -3,7 +3,6 @@ package io.balsa.aeron;
 import static io.balsa.harness.Poll.PATIENCE;
 import static org.junit.jupiter.api.Assertions.assertArrayEquals;
 import static org.junit.jupiter.api.Assertions.assertEquals;
-import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import java.io.IOException;
@@ -15,7 +14,6 @@ import java.util.List;
 import java.util.Optional;
 import java.util.SplittableRandom;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.CompletionException;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.TimeUnit;
 import java.util.function.BooleanSupplier;
@@ -57,13 +55,6 @@ final class ReturnPathTest {
     private static class Distant extends PatientLinks {
         @Override
         public boolean isOnThisHost(InetAddress address) {
-            return false;
-        }
-    }
-
-    private static final class Older extends Distant {
-        @Override
-        public boolean hasReturnPaths() {
             return false;
         }
     }
@@ -115,32 +106,6 @@ final class ReturnPathTest {
             turn(nat, answer::isDone);
             assertArrayEquals(message, answer.join());
         }
-    }
-
-    @ParameterizedTest
-    @EnumSource(names = {"CLIENT_KEY", "NO_KEY"})
-    void linksOfOlderVersionsAskAndAnswer(LinkKind kind) {
-        for (final boolean isAskerOlder : List.of(true, false)) {
-            final RequestLink port = answering(kind, isAskerOlder ? new Distant() : new Older(), ECHO);
-            final RequestLink client = keep(kind.asking(HOST, dir, isAskerOlder ? new Older() : new Distant()));
-            assertArrayEquals(message, client.ask(port.address(), message, PATIENCE).join());
-            Poll.await("no obstacle is named", () -> client.obstacle(port.address()).isEmpty());
-        }
-    }
-
-    @Test
-    void aTimeoutNamesAnOlderPortThatHearsAndHasNotConnectedBack() {
-        final RequestLink older = answering(LinkKind.CLIENT_KEY, new Older(), RequestHandler.NONE);
-        final RequestLink slow = answering(LinkKind.CLIENT_KEY, new Distant(), later);
-        final RequestLink client = keep(LinkKind.CLIENT_KEY.asking(HOST, dir, new Distant()));
-        Stream.of(older, slow).forEach(port -> {
-            final CompletableFuture<byte[]> unused = client.ask(port.address(), new byte[1], PATIENCE);
-        });
-        Poll.await("both hear", () -> owed.isDone() && client.obstacle(older.address()).isPresent());
-        final String told = assertThrows(CompletionException.class,
-            client.ask(older.address(), new byte[1], Duration.ZERO)::join).getMessage();
-        assertTrue(told.contains("hears this process, but its answers do not arrive: it has an older version"), told);
-        assertEquals(Optional.empty(), client.obstacle(slow.address()));
     }
 
     @Test

@@ -2,9 +2,6 @@ package io.balsa.client;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
-import java.io.IOException;
-import java.net.StandardProtocolFamily;
-import java.nio.channels.DatagramChannel;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
@@ -156,7 +153,7 @@ public final class BalsaClient implements AutoCloseable {
          * @throws TransportException when this host has no room for the buffers, or the JVM lacks a flag
          */
         public BalsaClient open() {
-            final RequestLink link = RequestLink.openAsClient(ownHost(), bufferDirectory, key);
+            final RequestLink link = RequestLink.openAsClient(RequestLink.LOOPBACK, bufferDirectory, key);
             try {
                 final ClientLink shared = new ClientLink(link, addresses, group);
                 if (crashHints) {
@@ -166,30 +163,6 @@ public final class BalsaClient implements AutoCloseable {
             } catch (RuntimeException | Error e) {
                 link.close();
                 throw e;
-            }
-        }
-
-        /**
-         * Returns where the client listens for ports of older versions, which connect back to it. That is a loopback
-         * address if all {@code addresses} are on loopback of one IP version, and otherwise a wildcard address.
-         */
-        private String ownHost() {
-            final List<String> hosts = addresses.stream().map(Endpoint::host).toList();
-            if (hosts.stream().allMatch(host -> host.equals("localhost") || host.startsWith("127."))) {
-                return "127.0.0.1";
-            }
-            if (!hosts.getFirst().contains(":") || !hasIpv6()) {
-                return "0.0.0.0";
-            }
-            return hosts.stream().allMatch("::1"::equals) ? "::1" : "::";
-        }
-
-        private static boolean hasIpv6() {
-            try {
-                DatagramChannel.open(StandardProtocolFamily.INET6).close();
-                return true;
-            } catch (UnsupportedOperationException | IOException e) { // the link reports a lack of sockets itself
-                return false;
             }
         }
     }
@@ -425,7 +398,7 @@ public final class BalsaClient implements AutoCloseable {
      * {@link io.balsa.raft.RaftNode#versionAt} does. It needs the right {@code feed}.
      *
      * @return empty if that entry is not committed, or every member that answers has only a snapshot of it
-     * @throws ClientException when the time runs out, or the ports refuse, as those of Balsa 1.3.0 and older do
+     * @throws ClientException when the time runs out, or the ports refuse
      */
     public OptionalInt versionAt(long index, Duration timeout) {
         final long timeoutNs = TimeUnit.NANOSECONDS.convert(timeout);

@@ -76,7 +76,7 @@ public final class RemoteCoordination implements Coordination, AutoCloseable {
         if (endpoints.isEmpty()) {
             throw new IllegalArgumentException("name at least one coordinator, host:port");
         }
-        final RequestLink link = RequestLink.open(bindFor(endpoints.get(0)), RequestLink.ANY_PORT,
+        final RequestLink link = RequestLink.open(RequestLink.LOOPBACK, RequestLink.ANY_PORT,
             AeronConfig.defaultDirectoryBase(), key, RequestHandler.NONE);
         final HostAddresses hosts = new HostAddresses(InetAddress::getAllByName,
             lookUp -> Thread.ofPlatform().daemon().name("mr-lookup").start(lookUp), System::nanoTime);
@@ -142,13 +142,6 @@ public final class RemoteCoordination implements Coordination, AutoCloseable {
     @Override
     public void close() {
         link.close();
-    }
-
-    /** Returns where the link listens for coordinators of older versions, which connect back to it. */
-    private static String bindFor(Endpoint coordinator) {
-        final String host = coordinator.host();
-        return host.equals("localhost") || host.startsWith("127.") ? "127.0.0.1" : host.equals("::1") ? host
-            : "0.0.0.0";
     }
 
     /**

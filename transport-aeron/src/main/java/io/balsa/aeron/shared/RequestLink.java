@@ -55,6 +55,8 @@ public final class RequestLink implements AutoCloseable {
     public static final int MAX_MESSAGE = LinkLimits.MAX_MESSAGE;
     /** The port number that makes {@link #open} choose any free port. */
     public static final int ANY_PORT = 0;
+    /** The host for a link that only asks. Answers return to the sockets of its questions, from any host. */
+    public static final String LOOPBACK = "127.0.0.1";
     /** The bytes that the buffers of all clients may take at a port, unless it is given another bound. */
     public static final long DEFAULT_BUFFER_BYTES = LinkLimits.DEFAULT_BUFFER_BYTES;
 
@@ -127,7 +129,7 @@ public final class RequestLink implements AutoCloseable {
     /**
      * Opens a link that asks client ports, on any host. A port that lacks the key gives no answer.
      *
-     * @param host where the link listens, on any free port, for the answers of ports of older versions
+     * @param host where the link listens, on any free port; {@link #LOOPBACK} serves for all ports
      * @param key  empty for ports without keys
      * @throws TransportException when the buffers find no room
      */
@@ -169,8 +171,10 @@ public final class RequestLink implements AutoCloseable {
         }
         // With port 0 the driver's socket chooses the port. Another process could take one that was chosen here.
         final InetSocketAddress own = new InetSocketAddress(address, port);
-        final BufferPlan plan = BufferPlan.of(Profile.SMALL, 0, SocketBuffers.granted(bind, own, SocketBuffers.WANTED),
-            tuning.isOnThisHost(address));
+        final SocketBuffers granted = SocketBuffers.granted(bind, own, SocketBuffers.WANTED);
+        final boolean loopback = tuning.isOnThisHost(address);
+        final BufferPlan plan =
+            role.isPort() ? BufferPlan.of(Profile.SMALL, 0, granted, loopback) : BufferPlan.ofAsker(granted, loopback);
         final LinkDirectory directory = LinkDirectory.claim(base);
         try {
             return new RequestLink(LinkLoop.start(directory, role, plan, own, names, tuning));
@@ -221,9 +225,8 @@ public final class RequestLink implements AutoCloseable {
     }
 
     /**
-     * Returns why the answers of {@code whom} cannot arrive and what to do, or empty if no cause is known. The known
-     * causes are a missing route, and a link of an older version that hears this one but has not connected back. Any
-     * thread may call this.
+     * Returns why the answers of {@code whom} cannot arrive and what to do, or empty if no cause is known. The one
+     * known cause is a missing route. Any thread may call this.
      */
     public Optional<String> obstacle(Endpoint whom) {
         return loop.obstacle(whom);

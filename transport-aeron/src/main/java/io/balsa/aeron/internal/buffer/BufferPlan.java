@@ -82,13 +82,22 @@ public record BufferPlan(Profile profile, int appendTerm, int receiverWindow, in
         return Optional.of(of(Profile.SMALL, peers, sockets, loopback)).filter(plan -> plan.total <= free);
     }
 
+    /** Returns the plan of a link that asks. Its sockets take answers from any host, wherever it listens. */
+    public static BufferPlan ofAsker(SocketBuffers granted, boolean loopback) {
+        return of(Profile.SMALL, 0, granted, loopback, SocketBuffers.WANTED);
+    }
+
     public static BufferPlan of(Profile profile, int peers, SocketBuffers granted, boolean loopback) {
+        return of(profile, peers, granted, loopback,
+            loopback ? ProfileSizes.of(profile).socketBuffer() : SocketBuffers.WANTED);
+    }
+
+    private static BufferPlan of(Profile profile, int peers, SocketBuffers granted, boolean loopback, int wanted) {
         final ProfileSizes sizes = ProfileSizes.of(profile);
         int term = sizes.maxAppendTerm();
         while (term > sizes.minAppendTerm() && total(sizes, peers + NEWCOMERS, term) > sizes.budget()) {
             term >>= 1;
         }
-        final int wanted = loopback ? sizes.socketBuffer() : SocketBuffers.WANTED;
         final SocketBuffers sockets =
             new SocketBuffers(Math.min(granted.receive(), wanted), Math.min(granted.send(), wanted));
         final int window = Math.min(sockets.receive() / 2, term / 2);

@@ -3,11 +3,8 @@ package io.balsa.aeron.internal.driver;
 import java.net.InetSocketAddress;
 import java.nio.ByteBuffer;
 
-import io.aeron.driver.DriverConductorProxy;
 import io.aeron.driver.MediaDriver;
 import io.aeron.driver.media.UdpChannel;
-import io.aeron.protocol.StatusMessageFlyweight;
-import org.agrona.concurrent.UnsafeBuffer;
 import org.agrona.concurrent.status.AtomicCounter;
 
 /**
@@ -20,7 +17,6 @@ final class AskingSocket extends SendingSocket {
 
     private final LinkSocket link;
     private final long pathId;
-    private boolean connectsBack;
 
     AskingSocket(DriverSockets sockets, LinkSocket link, long pathId, UdpChannel channel, AtomicCounter status,
                  MediaDriver.Context driver) {
@@ -31,11 +27,6 @@ final class AskingSocket extends SendingSocket {
 
     long pathId() {
         return pathId;
-    }
-
-    /** Returns whether the other end has an older version, and so answers by a connection of its own. */
-    boolean connectsBack() {
-        return connectsBack;
     }
 
     @Override
@@ -63,15 +54,6 @@ final class AskingSocket extends SendingSocket {
             }
         }
         return null;
-    }
-
-    @Override
-    public void onStatusMessage(StatusMessageFlyweight status, UnsafeBuffer buffer, int length,
-                                InetSocketAddress source, DriverConductorProxy conductor) {
-        if ((status.flags() & StatusMessageFlyweight.SEND_SETUP_FLAG) == 0) {
-            connectsBack = (status.flags() & ReturnFrames.RETURNS_ANSWERS) == 0;
-        }
-        super.onStatusMessage(status, buffer, length, source, conductor);
     }
 
     @Override

@@ -23,8 +23,7 @@ import io.balsa.aeron.internal.flow.SendFlow;
  * </pre>
  *
  * <p>Addresses cannot tell which socket leads to the sender of an image. So each driver has a random id, which it
- * states in its setup frames and as the receiver id of its status messages. Older versions state none in a setup frame,
- * and so get no such reports. If one reaches them all the same, they drop the datagram for its first frame's type.
+ * states in its setup frames and as the receiver id of its status messages.
  *
  * <p>Aeron's status messages go on beside these. They alone move its window, and show that a path works both ways.
  */

@@ -43,7 +43,6 @@ final class LinkSocket extends ListeningSocket {
     final Map<InetSocketAddress, AskingSocket> asking = new HashMap<>();
     /** The images of answers, and the socket through which each came. */
     private final Map<ReceiveFlow, AskingSocket> returned = new HashMap<>();
-    private final boolean asks;
     private final SecureRandom random = new SecureRandom();
     private final AddressProofs proofs = new AddressProofs(random);
     private final DriverConductorProxy conductor;
@@ -54,10 +53,9 @@ final class LinkSocket extends ListeningSocket {
     /** The socket whose datagram Aeron handles at this moment; null for this one. */
     private AskingSocket through;
 
-    LinkSocket(DriverSockets sockets, boolean asks, UdpChannel channel, DataPacketDispatcher dispatcher,
+    LinkSocket(DriverSockets sockets, UdpChannel channel, DataPacketDispatcher dispatcher,
                AtomicCounter state, MediaDriver.Context driver) {
         super(sockets, channel, dispatcher, state, driver);
-        this.asks = asks;
         conductor = DriverParts.conductor(driver);
     }
 
@@ -67,15 +65,7 @@ final class LinkSocket extends ListeningSocket {
         if (path.isPresent()) {
             return new ReturnSocket(sockets, this, path.get(), channel, state, context);
         }
-        return asks ? new AskingSocket(sockets, this, random.nextLong(1, Long.MAX_VALUE), channel, state, context)
-            : new SendingSocket(sockets, channel, state, context);
-    }
-
-    /** Returns whether a port answers by a connection of its own, and no such connection comes from its host. */
-    boolean missesConnectionOf(InetSocketAddress port) {
-        final AskingSocket socket = asking.get(port);
-        return socket != null && socket.connectsBack() && !sockets.flows.receivesAny(
-            image -> !returned.containsKey(image) && image.sender().getAddress().equals(port.getAddress()));
+        return new AskingSocket(sockets, this, random.nextLong(1, Long.MAX_VALUE), channel, state, context);
     }
 
     @Override

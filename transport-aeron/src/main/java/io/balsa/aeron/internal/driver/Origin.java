@@ -9,6 +9,6 @@ import io.balsa.aeron.Endpoint;
  * @param pathId  drawn by the sender's {@link AskingSocket}, or {@link #NO_PATH}
  */
 public record Origin(Endpoint address, long pathId) {
-    /** Stands for a link that is reached by a connection of its own, as askers of older versions are. */
+    /** Stands for a link that is asked, and so is reached at the port where it listens. */
     public static final long NO_PATH = 0;
 }

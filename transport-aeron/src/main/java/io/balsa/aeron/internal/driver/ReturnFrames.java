@@ -9,8 +9,8 @@ import io.aeron.protocol.SetupFlyweight;
 import org.agrona.DirectBuffer;
 
 /**
- * Defines what links add to Aeron's frames, so that answers return the way that their questions came. Older versions
- * ignore all of it, and connect back to the port that a question names. Numbers are little-endian.
+ * Defines what links add to Aeron's frames, so that answers return the way that their questions came. Numbers are
+ * little-endian.
  *
  * <pre>
  *  | Aeron's setup frame (40) | path id (8) |    of questions, and of their answers
@@ -18,7 +18,10 @@ import org.agrona.DirectBuffer;
  * </pre>
  */
 final class ReturnFrames {
-    /** A flag of status messages: the receiver has understood the path id. */
+    /**
+     * A flag of status messages: the receiver has understood the path id. Without it, an asker of 1.7.0 blames a late
+     * answer on its own firewall.
+     */
     static final short RETURNS_ANSWERS = 1;
     static final int CHALLENGE_LENGTH = HeaderFlyweight.MIN_HEADER_LENGTH + Long.BYTES;
     private static final int SETUP_LENGTH = SetupFlyweight.HEADER_LENGTH + Long.BYTES;

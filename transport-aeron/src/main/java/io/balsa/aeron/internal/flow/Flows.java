@@ -119,11 +119,6 @@ public final class Flows {
         return receiving.get(Hashing.compoundKey(sessionId, streamId));
     }
 
-    /** Returns whether the flow of some image satisfies {@code test}. */
-    public boolean receivesAny(Predicate<ReceiveFlow> test) {
-        return receiving.values().stream().anyMatch(test);
-    }
-
     public boolean isOnThisHost(InetSocketAddress address) {
         return isOnThisHost.test(address.getAddress());
     }

@@ -3,8 +3,8 @@ package io.balsa.aeron.internal.flow;
 import java.util.concurrent.TimeUnit;
 
 /**
- * Limits the rate of NAKs between hosts. NAKs repair the losses when the peer has an older version, without
- * {@link Report}s.
+ * Limits the rate of a receiver's NAKs between hosts. NAKs repair the losses of a sender that ignores {@link Report}s,
+ * since it takes the receiver for local, as when a container's port is published on its host's loopback address.
  *
  * <p>Aeron repeats a NAK until the gap closes, and answers each one with the whole gap at once. After a narrow link has
  * dropped most of a window, NAKs then come faster than the sender's loop can answer them, and heartbeats wait for as

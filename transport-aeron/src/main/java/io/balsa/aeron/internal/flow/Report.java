@@ -10,7 +10,7 @@ import org.agrona.MutableDirectBuffer;
 /**
  * Tells a sender which of its datagrams have arrived. It travels in the field for application feedback of Aeron's
  * status message. The sender numbers datagrams from 1, repeated ones anew, in the reserved value of their first frame.
- * Older versions ignore both fields. Between members, {@code CarriedReports} also sends it with data.
+ * Between members, {@code CarriedReports} also sends it with data.
  *
  * <pre>
  *  0        8         16        24             28                                                    60

@@ -10,8 +10,8 @@ import org.agrona.concurrent.UnsafeBuffer;
  * <pre>  0              8       12             16
  *        | request id   | flags | port, reply  | part ...        little-endian </pre>
  * The id is the asker's, and comes back with the answer. The port is where the sender listens, at the host that its
- * datagrams come from; answers go there if either end has an older version. Parts of one message follow each other
- * within one session of Aeron, which keeps their order, so only the first and the last need a flag.
+ * datagrams come from; it tells an asker which link has answered. Parts of one message follow each other within one
+ * session of Aeron, which keeps their order, so only the first and the last need a flag.
  */
 public final class LinkFrame {
     public static final int HEADER = 16;
@@ -43,7 +43,7 @@ public final class LinkFrame {
         return frame;
     }
 
-    /** Returns whether a frame has a whole header, with a port that an answer can go to. */
+    /** Returns whether a frame has a whole header, with a valid port. */
     public static boolean isWellFormed(DirectBuffer buffer, int offset, int length) {
         return length >= HEADER && port(buffer, offset) >= 1 && port(buffer, offset) <= 0xFFFF;
     }

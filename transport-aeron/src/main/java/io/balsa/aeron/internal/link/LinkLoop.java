@@ -126,9 +126,7 @@ public final class LinkLoop {
         this.names = names;
         giveUpNs = tuning.giveUpNs();
         restPeriodNs = tuning.restNs();
-        if (tuning.hasReturnPaths()) {
-            aeron.sockets().serveLink(!role.isPort());
-        }
+        aeron.sockets().serveLink();
         if (role.isPort()) {
             aeron.capConnections(role.limits().connections(), role.limits().bufferBytes());
         }
@@ -500,7 +498,7 @@ public final class LinkLoop {
         sweepNs = nowNs + MAX_SLEEP_NS;
         if (!questions.isEmpty() || !obstacles.isEmpty()) {
             final Map<Endpoint, String> found = new HashMap<>();
-            peers.forEach((route, peer) -> peer.obstacle(route.whom, address)
+            peers.forEach((route, peer) -> peer.obstacle(route.whom)
                 .ifPresent(obstacle -> found.put(route.whom, obstacle)));
             obstacles = found;
         }
@@ -546,12 +544,15 @@ public final class LinkLoop {
         }
 
         /**
-         * Passes a question to the handler, or completes the future of an answer. An answer without an open question is
-         * ignored.
+         * Passes a question to the handler, or completes the future of an answer. It ignores a question without a
+         * return path, and an answer without an open question.
          */
         @Override
         public void onMessage(LinkStream stream, Origin sender, long id, int flags, byte[] message) {
             if ((flags & LinkFrame.ANSWER) == 0) {
+                if (sender.pathId() == Origin.NO_PATH) {
+                    return;
+                }
                 final Route route = new Route(stream, sender);
                 gone.remove(route); // it has connected again
                 role.handler().onRequest(stream.grant(), message, new RouteReply(route, id, role.limits()));

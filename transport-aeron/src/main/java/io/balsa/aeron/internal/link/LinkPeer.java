@@ -147,13 +147,8 @@ public final class LinkPeer {
         return wasPortClosed && !before;
     }
 
-    /** Returns why this peer, {@code whom}, cannot answer the link at {@code own} and what to do, if that is known. */
-    Optional<String> obstacle(Endpoint whom, Endpoint own) {
-        if (outbound.isOneWay()) {
-            return Optional.of(whom + " hears this process, but its answers do not arrive: it has an older version, "
-                + "which sends them to UDP " + own + " here, where a firewall, a NAT or that address may keep them "
-                + "out; upgrade it, or let them in");
-        }
+    /** Returns why this peer, {@code whom}, cannot answer and what to do, if that is known. */
+    Optional<String> obstacle(Endpoint whom) {
         return outbound.refusal()
             .map(reason -> "this machine cannot send to " + whom + " (" + reason + "); check its route to there");
     }

@@ -108,14 +108,6 @@ public final class Outbound {
         return publication != null && publication.isConnected();
     }
 
-    /**
-     * Returns whether the publication is connected to a link of an older version that has not connected back. A link
-     * carries questions and answers, and older ones need a connection for each direction.
-     */
-    public boolean isOneWay() {
-        return isAnswered() && sockets.missesConnectionOf(channel.address());
-    }
-
     /** Returns whether the peer's port seems to have closed, if the sockets watch for that. */
     public boolean isPortClosed() {
         return channel != null && sockets.isClosed(channel.address());
@@ -236,8 +228,7 @@ public final class Outbound {
 
     /**
      * Returns the bytes that were accepted and are not known to have arrived, or 0 while unconnected. For a peer on
-     * this host, bytes count as arrived once they are sent. The same holds for a peer of an older version, which sends
-     * no reports.
+     * this host, bytes count as arrived once they are sent.
      */
     public long undeliveredBytes() {
         if (!isAnswered()) {

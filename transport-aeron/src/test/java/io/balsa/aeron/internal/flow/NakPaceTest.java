@@ -28,7 +28,7 @@ final class NakPaceTest {
     }
 
     @Test
-    void aReceiverPacesItsNaksToAnOlderSenderOnAnotherHost() {
+    void aReceiverPacesItsNaksToASenderOnAnotherHostThatNumbersNothing() {
         final ReceiveFlow flow = new ReceiveFlow(null, 0, 0, null, false, null, 0, WINDOW, 0);
         assertEquals(5, passed(nowNs -> flow.tryAcquireNak(WINDOW, nowNs)));
     }
