@@ -10,7 +10,6 @@ import java.util.concurrent.locks.LockSupport;
 import java.util.function.LongSupplier;
 
 import io.balsa.kv.client.CallException.Fate;
-import io.balsa.kv.data.ErrorWords;
 import io.balsa.kv.data.KvReply;
 import io.balsa.kv.resp.Connector;
 import io.balsa.kv.resp.HostPort;
@@ -143,11 +142,7 @@ public final class GroupCalls {
                 }
                 case UNAVAILABLE, OVERLOADED -> ": " + failure.message();
                 case NOAUTH, NOPERM -> throw denied(node + ": " + Denials.explained(failure));
-                default -> throw new CallException(Fate.REFUSED,
-                    failure.message().startsWith(ErrorWords.UNKNOWN_COMMAND)
-                        ? node
-                            + " runs an older program, which knows no such request: start the newest one on all nodes"
-                        : failure.message());
+                default -> throw new CallException(Fate.REFUSED, failure.message());
             });
             return false;
         }

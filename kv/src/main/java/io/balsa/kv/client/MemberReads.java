@@ -57,20 +57,19 @@ public final class MemberReads implements AutoCloseable {
         return ageMs < 0 ? Optional.empty() : Optional.of(Duration.ofMillis(ageMs));
     }
 
-    /** An older program refuses the two commands around the read, and serves the read only if it leads. */
     private KvReply exchange(RespConnection connection, List<byte[]> words, long deadlineNs) throws IOException {
         final boolean catchesUp = hasWritten && connection != caughtUp && reading.maxAge().isPresent();
         connection.send(ReadingWords.command(catchesUp ? Reading.ANYWHERE : reading));
         connection.send(words);
         connection.send(AGE);
         connection.flush();
-        final boolean switched = connection.receive(deadlineNs).equals(KvReply.Ok.OK);
+        connection.receive(deadlineNs); // a node that refuses the reading refuses the read too
         final long leftNs = deadlineNs - System.nanoTime();
         final KvReply reply = connection.receive(deadlineNs);
         // a long reply that arrives steadily may outlast the deadline
         final KvReply age = connection.receive(System.nanoTime() + leftNs);
         if (!(reply instanceof KvReply.Failure)) {
-            ageMs = age instanceof KvReply.Int(long millis) ? millis : switched ? ReadingWords.UNKNOWN_AGE : 0;
+            ageMs = age instanceof KvReply.Int(long millis) ? millis : ReadingWords.UNKNOWN_AGE;
             if (catchesUp) {
                 caughtUp = connection;
             }

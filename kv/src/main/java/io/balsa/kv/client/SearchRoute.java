@@ -87,7 +87,7 @@ final class SearchRoute {
         }
     }
 
-    /** Tells whether the hint can be checked or needs no check. Nodes up to 1.2.0 tell their id only after a login. */
+    /** Tells whether the hint can be checked or needs no check. */
     private boolean canFollowWithoutLogin(KvReply.Failure notLeader, RespConnection connection, long deadlineNs)
         throws IOException {
         final Optional<HostPort> hint = hintOf(notLeader);

@@ -74,8 +74,8 @@ public record Connector(Optional<TlsContext> tls, Login login) {
      * @param resolved one of {@link HostPort#allResolved}; the certificate must name the host of {@code address}
      * @param leavesFor if present, the node is asked who leads before it gets a password, which saves a slow check at a
      *     follower. The connection may still be to a follower, as with any other login, or if it knows no leader
-     * @param cluster the id that a learned address must show. The caller still checks it after the login, since nodes
-     *     up to 1.2.0 tell none before
+     * @param cluster the id that a learned address must show. The caller still checks it after the login, since not
+     *     every kind of login asks for it
      * @throws OtherClusterException if the node tells another id before it gets a password, or after it refuses the key
      * @throws NotLeaderException if the node names a leader that {@code leavesFor} accepts
      */

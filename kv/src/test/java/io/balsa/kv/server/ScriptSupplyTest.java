@@ -26,9 +26,8 @@ final class ScriptSupplyTest extends AtLevel2 {
         return HexFormat.of().formatHex(MessageDigest.getInstance("SHA-1").digest(script.getBytes(US_ASCII)));
     }
 
-    /** Leaves a script at the follower alone, which has learnt by then that the leader takes BALSA.TRY. */
+    /** Leaves a script at the follower alone. */
     private String loadAtFollower(String script) throws IOException {
-        assertEquals("1", say(follower, "EVALSHA " + say(follower, "SCRIPT LOAD return(1)") + " 0"));
         final String sha = follower.ask("SCRIPT", "LOAD", script).toString();
         assertEquals("+OK", say(leader, "SCRIPT FLUSH"));
         return sha;
@@ -132,6 +131,12 @@ final class ScriptSupplyTest extends AtLevel2 {
         final RespSocket client = atLeader ? leader : follower;
         assertBegins("-NOSCRIPT", say(client, "MULTI; EVALSHA unknown 0; EVAL " + ADD + " 0; EXEC"));
         assertEquals("[1]", say(client, "MULTI; EVALSHA " + sha(ADD) + " 0; EXEC"));
+    }
+
+    /** A follower of 1.7.0 sends the text with every command unless it gets this answer. */
+    @Test
+    void aTryWithoutACommandIsConfirmed() throws IOException {
+        assertEquals("+OK", say(leader, "BALSA.TRY"));
     }
 
     @Test

@@ -6,7 +6,6 @@ import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.locks.LockSupport;
 import java.util.concurrent.locks.ReentrantLock;
 
-import io.balsa.kv.data.ErrorWords;
 import io.balsa.kv.data.KvReply;
 import io.balsa.kv.resp.Call;
 import io.balsa.kv.server.pipeline.Pipeline;
@@ -59,12 +58,8 @@ public final class ReplicatedUsers {
 
     /** Waits until this node has every change of users that was acknowledged before; false when time is up. */
     public boolean catchUp(long deadlineNs) {
-        final boolean caughtUp = switch (ask(Slot.of(new Call.UsersVersion()), Caller.ANONYMOUS, deadlineNs)) {
-            case KvReply.Int version -> await(version.value(), deadlineNs);
-            // a program that knows no users leads at level 1 only, where there are none
-            case KvReply.Failure failure -> failure.message().startsWith(ErrorWords.UNKNOWN_COMMAND);
-            default -> false;
-        };
+        final KvReply reply = ask(Slot.of(new Call.UsersVersion()), Caller.ANONYMOUS, deadlineNs);
+        final boolean caughtUp = reply instanceof KvReply.Int version && await(version.value(), deadlineNs);
         if (caughtUp) {
             router.setUsersConfirmed(true);
         }

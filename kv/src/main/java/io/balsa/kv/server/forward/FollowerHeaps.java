@@ -4,7 +4,6 @@ import java.io.IOException;
 import java.time.Duration;
 import java.util.HashMap;
 import java.util.Map;
-import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.ConcurrentHashMap;
 
@@ -74,9 +73,9 @@ public final class FollowerHeaps {
     }
 
     /**
-     * Asks {@code peer}, over a new connection, for the bytes that its state may take. Returns {@code Long.MAX_VALUE}
-     * if its status names no limit, and empty if no readable status came. An I/O failure is recorded in
-     * {@code failures} and {@code unreachable}, and any answer from that peer clears the record.
+     * Asks {@code peer}, over a new connection, for the bytes that its state may take. Returns empty if no readable
+     * status came. An I/O failure is recorded in {@code failures} and {@code unreachable}, and any answer from that
+     * peer clears the record.
      */
     private Optional<Long> limitOf(int peer, HostPort address) {
         final long nowNs = System.nanoTime();
@@ -84,8 +83,7 @@ public final class FollowerHeaps {
             final Optional<NodeStatus> status = ports.statusOf(peer, address, nowNs + TIMEOUT_NS, nowNs + LOGIN_NS);
             unreachable.reached(peer, address);
             failures.remove(peer);
-            // An older version names no limit.
-            return status.map(told -> Objects.requireNonNullElse(told.stateLimit(), Long.MAX_VALUE));
+            return status.map(NodeStatus::stateLimit);
         } catch (IOException e) {
             failures.put(peer, unreachable.failed(peer, address, e, false, System.nanoTime()));
             return Optional.empty(); // it is asked again

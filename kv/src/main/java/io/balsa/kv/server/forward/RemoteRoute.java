@@ -52,8 +52,6 @@ public final class RemoteRoute implements Route {
     /** The requests buffered or sent in this round, including the notices about sharing and the caller. */
     private long sent;
     private long received;
-    /** The number of the request that asks whether the leader knows {@code BALSA.TRY}, or 0 if this round has none. */
-    private long questionPosition;
     private boolean broken;
     /** Whether to ask for a receipt (see {@link Upstream}), since this round may be slow, or costly to repeat. */
     private boolean needsReceipt;
@@ -125,19 +123,6 @@ public final class RemoteRoute implements Route {
     @Override
     public Attempt submit(long client, long sequence, long acknowledged, Command command) {
         return sendInSession(DO, client, sequence, acknowledged, command);
-    }
-
-    /**
-     * Tells whether the leader is known to take {@link #submitIfCached}. The first call for a connection buffers that
-     * question, whose answer serves the later rounds.
-     */
-    public boolean checksScripts() {
-        if (!upstream.isAskedForTry) {
-            upstream.isAskedForTry = true;
-            connection.send(List.of(TRY));
-            questionPosition = ++sent;
-        }
-        return upstream.knowsTry;
     }
 
     /** Buffers a command as {@code submit} does. The leader refuses it if it lacks a script that the command names. */
@@ -258,9 +243,6 @@ public final class RemoteRoute implements Route {
                 final long pollByNs = System.nanoTime() + Upstreams.POLL_NS;
                 final KvReply reply = connection.receive(Math.min(pollByNs, deadlineNs + waitedNs));
                 received++;
-                if (received == questionPosition) {
-                    upstream.knowsTry = reply.equals(KvReply.Ok.OK);
-                }
                 return reply;
             } catch (SocketTimeoutException e) {
                 if (System.nanoTime() >= deadlineNs + waitedNs) {

@@ -25,10 +25,6 @@ public final class Upstream {
     private static final ThreadFactory SENDERS = Thread.ofVirtual().factory();
 
     public final RespConnection connection;
-    /** Whether the peer was asked if it knows {@code BALSA.TRY}, which versions up to 1.2.0 lack. */
-    boolean isAskedForTry;
-    /** Whether the peer has confirmed that it does. */
-    boolean knowsTry;
     private final CallClock clock;
     private long begunNs;
     /** The bytes received before this round, or 0 if the handshake stands for its receipt. */

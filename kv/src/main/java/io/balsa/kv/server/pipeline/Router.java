@@ -168,7 +168,7 @@ public final class Router {
 
     /**
      * Tells whether this member leads, or may serve {@code reading} as a follower. At level 1 a follower serves only
-     * stale reads, since an older leader gives it no read index.
+     * stale reads, since it gets no read index.
      */
     private static boolean serves(Leadership known, Reading reading) {
         return known.leads() || reading.equals(Reading.STALE)

@@ -17,8 +17,7 @@ import io.balsa.kv.wire.OpCode;
  *
  * <p>NOSCRIPT is never retried: that reply has used its sequence number, so later writes may have been executed, and a
  * script may return the same words after its own writes. Instead, the leader refuses the command before the log, with
- * {@link #TEXT_NEEDED}. The pipeline submits it again under the same number, with EVAL in place of EVALSHA. A leader
- * of version 1.2.0 or older lacks that refusal, and gets the texts with every command.
+ * {@link #TEXT_NEEDED}. The pipeline submits it again under the same number, with EVAL in place of EVALSHA.
  */
 public final class ScriptSupply {
     /** The refusal of a {@code BALSA.TRY}. Members recognise it by its words, so they must stay as they are. */
@@ -53,7 +52,7 @@ public final class ScriptSupply {
             roundFlushes |= uses.flushes();
             if (route instanceof RemoteRoute remote && uses.namesCached()) {
                 // If an earlier attempt has used the number, a refusal would let the later writes displace its reply.
-                return remote.checksScripts() && !sendsTexts && !slot.unknown
+                return !sendsTexts && !slot.unknown
                     ? remote.submitIfCached(slot.client, slot.sequence, acknowledged, command)
                     : remote.submit(slot.client, slot.sequence, acknowledged, supply(remote, command, uses));
             }
