@@ -140,7 +140,7 @@ final class StatusCommand implements Callable<Integer> {
 
     private int printWorkers(Optional<List<WorkerStatus>> listed) {
         final List<WorkerStatus> all = listed.orElseThrow(() -> new CoordinatorUnavailable(
-            "only a leader of this version lists the workers; see 'mr status --members'"));
+            "only a leader lists the workers; see 'mr status --members'"));
         (report.isJson() ? List.of(Json.write(all)) : StatusText.workers(all)).forEach(System.out::println);
         return ExitStatus.OK;
     }

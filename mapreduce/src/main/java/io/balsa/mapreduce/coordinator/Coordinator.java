@@ -209,7 +209,6 @@ public final class Coordinator implements Coordination, AutoCloseable {
             case Request.Internal internal -> then.accept(new Answer.Refused("only a leading coordinator says that"));
             case Request.Submit submit -> submit(submit, then);
             case Request.Claim claim -> {
-                status.heard(claim, clock.nanoTime());
                 workers.heard(claim, clock.nanoTime());
                 claim(new ParkedClaim(claim, then, clock.nanoTime() + PARK_NS));
             }

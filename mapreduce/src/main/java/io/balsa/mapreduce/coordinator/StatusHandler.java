@@ -6,7 +6,6 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.OptionalLong;
 import java.util.Set;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
@@ -25,23 +24,15 @@ import io.balsa.mapreduce.wire.Request;
 import io.balsa.mapreduce.wire.Request.Claimant;
 import io.balsa.mapreduce.wire.StatusReports;
 import io.balsa.mapreduce.wire.TaskKind;
-import io.balsa.raft.spi.Levels;
 
 /** Tells how jobs are: what the state says, and the times, which are this process's own. Any thread. */
 final class StatusHandler {
-    private static final String OLDER_WORKERS = "waits for a worker that knows level " + Levels.HADOOP_RULES
-        + ", and the idle ones are older; restart them with this version";
     private static final String UNSHOWN = "the job's counters are left out, since they do not fit a message; use "
         + "fewer or shorter names, or emit such figures as pairs";
-    /** An idle worker asks several times in this span. */
-    private static final long RECENT_NS = TimeUnit.SECONDS.toNanos(2);
 
     private final Leases leases;
     private final Waits waits;
     private final Map<Long, Span> spans = new HashMap<>();
-    /** When a worker below level 7 last asked for a task, and when another one did. */
-    private volatile OptionalLong olderWorkerNs = OptionalLong.empty();
-    private volatile OptionalLong currentWorkerNs = OptionalLong.empty();
 
     /** When a job was first seen, and when it was first seen to have ended; 0 before. */
     private record Span(long beganNs, long endedNs) {
@@ -87,26 +78,7 @@ final class StatusHandler {
         final JobStatus status = new JobStatus(job.id(), job.submit().spec().decode().name(), job.ended(), "",
             phase(job, TaskKind.MAP, nowNs), phase(job, TaskKind.REDUCE, nowNs), job.losses(),
             workers(job), ageMs, etaMs(job, ageMs), skipped(job), counters, warnings, "", job.input());
-        return StatusReports.with(status,
-            lacksWorkers(job, nowNs) ? OLDER_WORKERS : waits.reason(job, nowNs).orElse(job.message()));
-    }
-
-    /** Notes that a worker asks for a task. */
-    void heard(Request.Claim claim, long nowNs) {
-        if (claim.knowsHadoopRules()) {
-            currentWorkerNs = OptionalLong.of(nowNs);
-        } else {
-            olderWorkerNs = OptionalLong.of(nowNs);
-        }
-    }
-
-    private boolean lacksWorkers(JobState job, long nowNs) {
-        return job.isRunning() && !job.isPublishing() && job.submit().spec().followsHadoop() && workers(job) == 0
-            && isRecent(olderWorkerNs, nowNs) && !isRecent(currentWorkerNs, nowNs);
-    }
-
-    private static boolean isRecent(OptionalLong thenNs, long nowNs) {
-        return thenNs.isPresent() && nowNs - thenNs.getAsLong() < RECENT_NS;
+        return StatusReports.with(status, waits.reason(job, nowNs).orElse(job.message()));
     }
 
     /** As if all tasks took the same time: better than nothing, and worse than it looks. */

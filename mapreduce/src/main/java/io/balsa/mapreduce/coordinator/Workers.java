@@ -136,7 +136,7 @@ final class Workers {
         return known.values().stream().allMatch(worker -> worker.running > 0);
     }
 
-    /** Returns the name that a worker has told; older versions tell none. */
+    /** Returns the name that a worker has told; one in this process tells none. */
     synchronized Optional<String> toldName(long id) {
         return Optional.ofNullable(known.get(id)).map(worker -> worker.name).filter(name -> !name.isEmpty());
     }

@@ -51,7 +51,7 @@ public sealed interface Answer {
     /**
      * To {@link Request.Look}: oldest first.
      *
-     * @param workers only from a leader that was asked for all jobs; absent from older versions
+     * @param workers only from a leader that was asked for all jobs
      */
     record Seen(List<JobStatus> jobs, Optional<List<WorkerStatus>> workers) implements Answer {
         public Seen(List<JobStatus> jobs) {

@@ -14,7 +14,7 @@ import io.balsa.aeron.shared.RequestHandler;
  * takes the address next, so only the receiver can check each request.
  *
  * <p>An envelope is a mark, a cluster id and the request. A coordinator answers {@link #QUESTION}, and an envelope for
- * another cluster, with an empty envelope that has its own id. Coordinators up to 1.2.0 ignore envelopes.
+ * another cluster, with an empty envelope that has its own id.
  */
 public final class ClusterEnvelope {
     static final byte[] QUESTION = GroupMessages.encode(List.of(GroupMessages.GROUP, "CLUSTER"));

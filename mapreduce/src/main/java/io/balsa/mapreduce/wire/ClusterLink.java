@@ -38,10 +38,8 @@ final class ClusterLink {
         if (named.stream().allMatch(isGiven) || (cluster.isPresent() && !isGiven.test(source))) {
             use.run();
         } else {
-            ids.of(source, timeout).thenAccept(told -> {
-                if (told.id().isPresent()) {
-                    cluster = told.id();
-                }
+            ids.of(source, timeout).thenAccept(id -> {
+                cluster = OptionalLong.of(id);
                 use.run();
             });
         }
@@ -57,13 +55,12 @@ final class ClusterLink {
 
     private CompletableFuture<byte[]> askWithin(long expected, Endpoint address, byte[] request, Duration timeout) {
         final CompletableFuture<byte[]> answer = new CompletableFuture<>();
-        after(ids.of(address, timeout), answer, told -> {
-            if (told.id().orElse(expected) != expected) {
-                answer.completeExceptionally(new OtherCluster(address, told.id().getAsLong(), expected));
+        after(ids.of(address, timeout), answer, id -> {
+            if (id != expected) {
+                answer.completeExceptionally(new OtherCluster(address, id, expected));
                 return;
             }
-            final boolean wraps =
-                told.opensEnvelopes() && request.length <= RequestLink.MAX_MESSAGE - ClusterEnvelope.OVERHEAD;
+            final boolean wraps = request.length <= RequestLink.MAX_MESSAGE - ClusterEnvelope.OVERHEAD;
             after(link.ask(address, wraps ? ClusterEnvelope.wrap(expected, request) : request, timeout), answer,
                 bytes -> ClusterEnvelope.clusterOf(bytes).ifPresentOrElse(
                     found -> answer.completeExceptionally(new OtherCluster(address, found, expected)),

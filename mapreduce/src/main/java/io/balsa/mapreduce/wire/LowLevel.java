@@ -26,15 +26,6 @@ public enum LowLevel {
     }
 
     boolean isSaidBy(Answer answer) {
-        return answer instanceof Answer.Refused(String why) && (why.equals(message) || switch (this) {
-            case RISING -> false;
-            case STAYING -> namesUnknown(EncodedSpec.PLANNED, why);
-            case FORMER_RULES -> namesUnknown(EncodedSpec.HADOOP_RULES, why);
-        });
-    }
-
-    /** Coordinators that do not know the level at all refuse the version of the job. */
-    private static boolean namesUnknown(int version, String why) {
-        return why.startsWith("a job is written in version " + version + ",");
+        return refusal().equals(answer);
     }
 }

@@ -22,7 +22,7 @@ record RemoteGroup(RemoteCoordination coordination, Duration timeout) implements
     /** A group that has no leader for so long will hardly have one soon. */
     private static final Duration LEADERLESS = Duration.ofSeconds(15);
     /** A leader may have taken a request and died before it answered. */
-    private static final String MAY_HAVE_BEGUN = ". The change may have begun: repeat it, or see 'mr member list'";
+    private static final String MAY_HAVE_BEGUN = " The change may have begun: repeat it, or see 'mr member list'";
 
     @Override
     public GroupMembers list() {
@@ -50,8 +50,7 @@ record RemoteGroup(RemoteCoordination coordination, Duration timeout) implements
         try {
             verdict = askOnce(words, timeout);
         } catch (CoordinatorUnavailable e) {
-            throw new CoordinatorUnavailable(
-                e.getMessage() + " A leader of an older version ignores this request" + ifUnanswered);
+            throw new CoordinatorUnavailable(e.getMessage() + ifUnanswered);
         }
         try {
             while (verdict instanceof Verdict.Pending && deadlineNs - System.nanoTime() > 0) {

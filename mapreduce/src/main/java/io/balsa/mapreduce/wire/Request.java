@@ -45,12 +45,12 @@ public sealed interface Request {
      *
      * @param number from 1, counted by the slot whenever it was given something; asked again under the same number it
      *               gets the same task, and {@link Answer.Heard#STALE} once that has ended
-     * @param level  the newest that the worker knows; {@link #UNSAID} from a worker or in a log below level 7
+     * @param level  the newest that the worker knows; {@link #UNSAID} in a log below level 7
      */
     record Claim(Claimant claimant, long number, int level) implements Command {
         public static final int UNSAID = 0;
 
-        /** Makes a claim as workers below level 7 do. */
+        /** Makes a claim as a log below level 7 holds it. */
         public Claim(Claimant claimant, long number) {
             this(claimant, number, UNSAID);
         }
@@ -146,7 +146,7 @@ public sealed interface Request {
     /**
      * A worker lives, and runs these.
      *
-     * @param name {@code pid@host}; empty from an older version, and within one process
+     * @param name {@code pid@host}; empty within one process
      */
     record Renew(long worker, List<AttemptId> running, String name) implements Request {
         public Renew(long worker, List<AttemptId> running) {

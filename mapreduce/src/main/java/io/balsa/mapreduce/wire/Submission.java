@@ -25,8 +25,8 @@ import io.balsa.raft.spi.RaftLog;
 /** Hands one job to the coordinators: with a stored plan, or with a list of splits where that cannot be. */
 final class Submission {
     /**
-     * Timeout of a job that can do without level 3. Coordinators of all versions answer {@link LowLevel#RISING} for as
-     * long as a founder is absent.
+     * Timeout of a job that can do without level 3. Coordinators answer {@link LowLevel#RISING} for as long as a
+     * founder is absent.
      */
     private static final Duration SHORT_TIMEOUT = Duration.ofSeconds(5);
     private static final long PAUSE_NS = TimeUnit.MILLISECONDS.toNanos(100);
@@ -91,16 +91,8 @@ final class Submission {
             }
             return;
         }
-        final Answer.Refused low = (LowLevel.RISING.isSaidBy(answer) ? LowLevel.RISING : LowLevel.STAYING).refusal();
-        final boolean older = !low.equals(answer); // such a coordinator would never remove the copies
-        sendListed(older ? spec : frozen, need, low.message());
-        if (older) {
-            try {
-                folder.removeAllButPipes();
-            } catch (final IOException e) {
-                Warnings.log(List.of("files are left in " + folder.path() + ": " + Reason.of(e) + "; remove them"));
-            }
-        }
+        final LowLevel low = LowLevel.RISING.isSaidBy(answer) ? LowLevel.RISING : LowLevel.STAYING;
+        sendListed(frozen, need, low.refusal().message());
     }
 
     private Request planned(JobSpec job, StoredPlan stored) {

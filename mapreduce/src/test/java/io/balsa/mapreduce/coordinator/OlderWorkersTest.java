@@ -4,7 +4,6 @@ import static io.balsa.mapreduce.coordinator.Play.JOB;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertInstanceOf;
-import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import java.io.ByteArrayInputStream;
 import java.io.ByteArrayOutputStream;
@@ -14,13 +13,11 @@ import java.nio.file.Path;
 import java.util.Arrays;
 import java.util.HexFormat;
 import java.util.Map;
-import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
 
 import io.balsa.mapreduce.internal.JobSpec;
 import io.balsa.mapreduce.wire.Answer;
-import io.balsa.mapreduce.wire.JobClient;
 import io.balsa.mapreduce.wire.JobFlags;
 import io.balsa.mapreduce.wire.Request;
 import io.balsa.mapreduce.wire.RequestCodec;
@@ -45,10 +42,6 @@ final class OlderWorkersTest {
 
     private static Request.Claim current(int worker, long number) {
         return new Request.Claim(Play.worker(worker), number, Levels.HADOOP_RULES);
-    }
-
-    private String message() {
-        return new JobClient(coordinator).look(JOB).message();
     }
 
     @Test
@@ -93,20 +86,6 @@ final class OlderWorkersTest {
         play.finishesWell(Play.attemptOf(play.hears(current(1, 3))));
         assertInstanceOf(Answer.Nothing.class, play.hears(older));
         assertEquals(Play.reduce(0, 1), Play.attemptOf(play.hears(current(1, 4))));
-    }
-
-    @Test
-    void theStatusSaysWhyAJobWaitsWhileOnlyOlderWorkersAsk() throws IOException {
-        coordinator.ask(Play.planned(JOB, 2, NEW_JOB)).join();
-        assertEquals("", message());
-        final CompletableFuture<Answer> parked = coordinator.ask(RequestCodec.decode(recordedClaim()));
-        assertFalse(parked.isDone());
-        assertTrue(message().startsWith("waits for a worker that knows level 7"), message());
-        nowNs.addAndGet(TimeUnit.SECONDS.toNanos(1));
-        coordinator.tick();
-        assertInstanceOf(Answer.Nothing.class, parked.getNow(Answer.Heard.STALE));
-        coordinator.ask(Play.doneBy(Play.attemptOf(coordinator.ask(current(1, 1)).join()), 1)).join();
-        assertEquals("", message());
     }
 
     @Test

@@ -193,17 +193,6 @@ final class SubmissionTest {
     }
 
     @Test
-    void aCoordinatorThatKnowsNoPlansGetsTheOldFormat() {
-        final Function<Request, Answer> old =
-            request -> !(request instanceof Request.Submit submit) || submit.spec().bytes()[0] == 1 ? ask(request)
-                : new Answer.Refused("a job is written in version 100, this program reads version 1; use the same "
-                    + "program everywhere");
-        client(old, Poll.PATIENCE).submit(JOB, job(1).spec());
-        assertTrue(Files.notExists(dir.resolve("out")), "it would remove no plan");
-        assertEquals(FILES, group.jobs().find(JOB).orElseThrow().submit().splits().size());
-    }
-
-    @Test
     void whatASubmitterMakesForAServiceTakesTheRightsOfItsParent() throws IOException {
         Files.setAttribute(dir, "unix:mode", Integer.parseInt("1770", 8));
         final JobSpec spec = job(1).file(dir + "/in/a").spec();
@@ -328,14 +317,6 @@ final class SubmissionTest {
         group.level = Levels.HADOOP_RULES;
         assertEquals(List.of(), submitCommand(3, "has key fields", this::ask));
         assertTrue(followsHadoop(3));
-    }
-
-    @Test
-    void soDoesACoordinatorThatKnowsNoLevelSeven() throws IOException {
-        assertFormerRules(request -> request instanceof Request.Submit submit && submit.spec().followsHadoop()
-            ? new Answer.Refused("a job is written in version 3, this program reads up to 2; use the same program "
-                + "everywhere")
-            : ask(request));
     }
 
     @Test

@@ -1,6 +1,5 @@
 package io.balsa.mapreduce.wire;
 
-import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertThrows;
@@ -9,7 +8,6 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import java.net.InetAddress;
 import java.nio.file.Path;
 import java.time.Duration;
-import java.util.Arrays;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
@@ -27,8 +25,6 @@ import io.balsa.harness.Poll;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
-import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.ValueSource;
 
 /** Who asks coordinators bears what they are like: slow, silent, gone, without a leader. */
 @Tag("system")
@@ -124,7 +120,7 @@ final class RemoteCoordinationTest {
              RequestLink follower = answering(new Answer.NotLeader(inner.address().toString()));
              RemoteCoordination remote = connect(Poll.NEVER, follower, published)) {
             final CompletableFuture<Answer> answer = remote.ask(QUESTION);
-            Poll.await("the hint is followed", () -> timer.waiting() == 4 && !held.isEmpty());
+            Poll.await("the hint is followed", () -> timer.waiting() == 2 && !held.isEmpty());
             timer.pass(ATTEMPT);
             assertAnswered(answer);
         }
@@ -136,7 +132,7 @@ final class RemoteCoordinationTest {
              RequestLink follower = answering(new Answer.NotLeader(silent.address().toString()));
              RemoteCoordination remote = connect(ATTEMPT, follower)) {
             final CompletableFuture<Answer> answer = remote.ask(QUESTION);
-            Poll.await("the hint is followed", () -> timer.waiting() == 4 && !held.isEmpty());
+            Poll.await("the hint is followed", () -> timer.waiting() == 2 && !held.isEmpty());
             timer.pass(ATTEMPT);
             final String message = failure(answer);
             assertTrue(message.contains("a leader at " + silent.address() + ", which has not answered"), message);
@@ -215,14 +211,13 @@ final class RemoteCoordinationTest {
         }
     }
 
-    @ParameterizedTest
-    @ValueSource(booleans = {true, false})
-    void aHintAtAnotherClusterIsRefusedUntilTheAddressIsRight(boolean opensEnvelopes) {
-        try (RequestLink leader = leader(opensEnvelopes);
+    @Test
+    void aHintAtAnotherClusterIsRefusedUntilTheAddressIsRight() {
+        try (RequestLink leader = leader();
              RequestLink follower = answering(new Answer.NotLeader(leader.address().toString()));
              RemoteCoordination remote = connect(ATTEMPT, follower)) {
             final CompletableFuture<Answer> answer = remote.ask(QUESTION);
-            Poll.await("a pause follows two attempts and two inquiries", () -> timer.waiting() == 5);
+            Poll.await("a pause follows two attempts", () -> timer.waiting() == 3);
             timer.pass(ATTEMPT);
             assertNamesBoth(failure(answer), leader);
             assertEquals(0, served.get());
@@ -235,7 +230,7 @@ final class RemoteCoordinationTest {
     @Test
     void aClusterThatTakesOverACheckedAddressTakesNoRequest() {
         cluster = OURS;
-        try (RequestLink leader = leader(true); RequestLink given = holding();
+        try (RequestLink leader = leader(); RequestLink given = holding();
              RequestLink own = link(RequestHandler.NONE)) {
             final ClusterLink link = new ClusterLink(own, timer, given.address()::equals);
             link.onNamed(given.address(), List.of(leader.address()), Poll.NEVER, () -> {});
@@ -250,9 +245,9 @@ final class RemoteCoordinationTest {
 
     @Test
     void aGivenAddressLeadsToAClusterThatWasFoundedAnew() {
-        try (RequestLink leader = leader(true);
+        try (RequestLink leader = leader();
              RequestLink follower = link((request, reply) -> ClusterEnvelope.opening(cluster,
-                 oldest(copy -> copy.accept(new Answer.NotLeader(leader.address().toString()))))
+                 jobsOnly(copy -> copy.accept(new Answer.NotLeader(leader.address().toString()))))
                  .onRequest(request, reply));
              RemoteCoordination remote = connect(Poll.NEVER, follower)) {
             assertAnswered(remote.ask(QUESTION));
@@ -264,14 +259,16 @@ final class RemoteCoordinationTest {
     }
 
     @Test
-    void aVersionThatTellsNoIdPasses() {
-        try (RequestLink leader = link(oldest(copy -> copy.accept(ANSWER)));
-             RequestLink follower = answering(new Answer.NotLeader(leader.address().toString()));
-             RequestLink old = link(oldest(copy -> copy.accept(new Answer.NotLeader(follower.address().toString()))));
-             RemoteCoordination remote = connect(Poll.NEVER, old)) {
+    void aLearnedAddressThatTellsNoIdGetsNoRequest() {
+        try (RequestLink stranger = link((request, reply) -> {
+            served.incrementAndGet();
+            reply.send(new byte[1]);
+        }); RequestLink follower = answering(new Answer.NotLeader(stranger.address().toString()));
+             RemoteCoordination remote = connect(Poll.NEVER, follower)) {
             final CompletableFuture<Answer> answer = remote.ask(QUESTION);
-            passUntil(answer::isDone);
-            assertAnswered(answer);
+            Poll.await("the search ends", answer::isDone);
+            assertTrue(failure(answer).startsWith(stranger.address() + " tells no cluster id"), failure(answer));
+            assertEquals(1, served.get());
         }
     }
 
@@ -318,35 +315,25 @@ final class RemoteCoordinationTest {
     }
 
     private RequestLink coordinator(Consumer<Consumer<Answer>> onCopy) {
-        return link(ClusterEnvelope.opening(OURS, oldest(onCopy)));
+        return link(ClusterEnvelope.opening(OURS, jobsOnly(onCopy)));
     }
 
-    /** Ignores all questions about the group, and so tells neither its members nor its id. */
-    private static RequestHandler oldest(Consumer<Consumer<Answer>> onCopy) {
+    /** Ignores all questions about the group, and so tells no members. */
+    private static RequestHandler jobsOnly(Consumer<Consumer<Answer>> onCopy) {
         return (request, reply) -> {
-            if (!GroupMessages.isQuestion(request) && ClusterEnvelope.clusterOf(request).isEmpty()) {
+            if (!GroupMessages.isQuestion(request)) {
                 onCopy.accept(answer -> reply.send(AnswerCodec.encode(answer)));
             }
         };
     }
 
     /** Answers as a leader of {@link #cluster}, and counts its requests. */
-    private RequestLink leader(boolean opensEnvelopes) {
-        final RequestHandler jobs = oldest(copy -> {
+    private RequestLink leader() {
+        final RequestHandler jobs = jobsOnly(copy -> {
             served.incrementAndGet();
             copy.accept(ANSWER);
         });
-        final RequestHandler older = (request, reply) -> {
-            if (Arrays.equals(request, StatusPoll.STATUS)) {
-                reply.send(("{\"clusterId\":\"" + Long.toHexString(cluster) + "\"}").getBytes(UTF_8));
-            } else if (Arrays.equals(request, ClusterEnvelope.QUESTION)) {
-                reply.send(GroupMessages.encode(List.of("REFUSED", "unknown")));
-            } else {
-                jobs.onRequest(request, reply);
-            }
-        };
-        return link((request, reply) -> (opensEnvelopes ? ClusterEnvelope.opening(cluster, older) : older)
-            .onRequest(request, reply));
+        return link((request, reply) -> ClusterEnvelope.opening(cluster, jobs).onRequest(request, reply));
     }
 
     private void passUntil(BooleanSupplier condition) {
