@@ -92,7 +92,7 @@ record ClusterHealth(Optional<Integer> leader, List<GroupMembers.Member> members
             .max(Comparator.comparingLong(NodeStatus::term));
     }
 
-    /** A node of an older program names only its peers, which all vote. */
+    /** A newcomer without a membership names only its peers, which count as voters. */
     private static List<GroupMembers.Member> membersOf(NodeStatus node) {
         return !node.members().isEmpty() ? node.members()
             : Stream.concat(Stream.of(node.id()), node.peers().stream().map(NodeStatus.Peer::id))
@@ -124,7 +124,7 @@ record ClusterHealth(Optional<Integer> leader, List<GroupMembers.Member> members
         if (!lacksVote) {
             return Optional.empty();
         }
-        // The trouble is reported only after two election timeouts, and never by an older member.
+        // The trouble is reported only after two election timeouts.
         final Optional<String> byStanding = own.map(NodeStatus::standing)
             .filter(Json.name(Storage.Standing.FOLLOWER)::equals).map(any -> DirectoryNotices.neverVotes(name));
         return Optional.of(own.map(NodeStatus::quorumTrouble).or(() -> byLeader).or(() -> byStanding)

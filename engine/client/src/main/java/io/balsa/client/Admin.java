@@ -100,8 +100,7 @@ public final class Admin {
 
     /**
      * Returns the group's version, and what each member knows and has stored. The answer is that of a leader that a
-     * majority has confirmed since this call began, unless the members' states differ. A leader of Balsa 1.3.0 or older
-     * lists only itself.
+     * majority has confirmed since this call began, unless the members' states differ.
      */
     public RaftMetrics.Versions versions(Duration timeout) {
         return calls.versions(timeout);

@@ -3,7 +3,6 @@ package io.balsa.client.internal.admin;
 import java.time.Duration;
 import java.util.Collections;
 import java.util.List;
-import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalInt;
 import java.util.concurrent.CompletableFuture;
@@ -16,13 +15,13 @@ import io.balsa.client.ClientException;
 import io.balsa.client.ClientException.Kind;
 import io.balsa.client.internal.admin.JobAnswer.Verdict;
 import io.balsa.client.internal.caller.Response;
+import io.balsa.client.internal.message.MalformedException;
 import io.balsa.client.internal.message.PortOperation;
 import io.balsa.raft.ChangeOutcome;
 import io.balsa.raft.OpenSnapshot;
 import io.balsa.raft.Outcome;
 import io.balsa.raft.RaftMetrics.Versions;
 import io.balsa.raft.RaftStatus;
-import io.balsa.raft.shared.ChangeRefusals;
 import io.balsa.raft.shared.call.ChangeFence;
 
 /** Carries out the calls of {@link io.balsa.client.Admin}, each as a sequence of requests. */
@@ -69,11 +68,10 @@ public final class AdminCalls {
         return leader(new TimedCall(line, timeout), timeout).status();
     }
 
-    /** Returns the versions as the leader knows them. A leader that sends none knows version 0 only. */
+    /** Returns the versions as the leader knows them. */
     public Versions versions(Duration timeout) {
-        final Leader leader = leader(new TimedCall(line, timeout), timeout);
-        return leader.versions().orElseGet(() -> new Versions(0, 0,
-            Map.of(leader.status().nodeId(), new Versions.Member(0, 0, 0)), OptionalInt.of(0)));
+        return leader(new TimedCall(line, timeout), timeout).versions()
+            .orElseThrow(() -> new MalformedException("versions"));
     }
 
     private static Leader leader(TimedCall call, Duration timeout) {
@@ -95,11 +93,6 @@ public final class AdminCalls {
         boolean mayHaveBegun = false;
         try {
             while (true) {
-                if (change instanceof WantedChange.OfVersion(int version) && leader.versions().isEmpty()) {
-                    return mayHaveBegun ? new ChangeOutcome.Unknown(Outcome.Cause.LEADERSHIP_LOST)
-                        : new ChangeOutcome.Refused(
-                            ChangeRefusals.ofUndeclaredLeader(leader.status().nodeId(), version));
-                }
                 final JobAnswer answer = job(call, leader, AdminOperations.CHANGE, fence, 0, wanted);
                 if (answer.verdict() == Verdict.DONE) {
                     return answer.change();

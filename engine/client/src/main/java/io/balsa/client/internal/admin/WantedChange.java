@@ -45,7 +45,7 @@ public sealed interface WantedChange {
         }
     }
 
-    /** Wants a later version of the state machine's rules. Ports up to 1.3.0 cannot read it. */
+    /** Wants a later version of the state machine's rules. */
     record OfVersion(int version) implements WantedChange {
         public OfVersion {
             if (version < 1 || version > Character.MAX_VALUE) {

@@ -135,8 +135,8 @@ enum CallPolicy {
     }
 
     /**
-     * Returns the age of a call at which one more member is asked, whatever the ports say. A leader's port, and any of
-     * version 1.2.0, vouches for a request even while its state machine hangs.
+     * Returns the age of a call at which one more member is asked, whatever the ports say. A leader's port vouches
+     * for a request even while its state machine hangs.
      *
      * @param queuedNs how much of {@code timeoutNs} the call has spent waiting for its window
      */

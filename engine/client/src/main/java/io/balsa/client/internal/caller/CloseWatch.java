@@ -27,7 +27,6 @@ final class CloseWatch {
     private final BiFunction<Endpoint, Consumer<Result>, Runnable> sender;
     private final Consumer<Endpoint> onClosing;
     private final Map<Endpoint, Question> questions = new LinkedHashMap<>();
-    private boolean isOffered;
 
     private record Question(long sentNs, Timers.Timer expiry, Runnable giveUp) {
     }
@@ -41,10 +40,8 @@ final class CloseWatch {
 
     /** A port has answered a request. */
     void onAnswer(Endpoint port, PortAnswer answer, long nowNs) {
-        isOffered |= answer.ports().isPresent(); // older ports have neither lists nor this operation
         final Question last = questions.get(port);
-        if (!isOffered || answer.result().status() != Result.Status.DONE
-            || (last != null && nowNs - last.sentNs < RENEW_NS)) {
+        if (answer.result().status() != Result.Status.DONE || (last != null && nowNs - last.sentNs < RENEW_NS)) {
             return;
         }
         forget(port);

@@ -41,12 +41,12 @@ public record PortAnswer(Result result, long clusterId, int electionTimeoutMs, R
         return new PortAnswer(result, 0, 0, Role.LEADERLESS, "");
     }
 
-    /** Returns a refusal which says that the group with this id was deleted. Older clients take it as anonymous. */
+    /** Returns a refusal which says that the group with this id was deleted. */
     public static PortAnswer tombstone(Result refusal, long clusterId) {
         return new PortAnswer(refusal, clusterId, 0, Role.LEADERLESS, "");
     }
 
-    /** Returns whether this is a {@link #tombstone} of that id. Older ports send none. */
+    /** Returns whether this is a {@link #tombstone} of that id. */
     public boolean isTombstoneOf(long id) {
         return !namesGroup() && result.status() == Result.Status.NOT_HERE && clusterId == id && id != 0;
     }

@@ -15,7 +15,7 @@ import io.balsa.raft.spi.Membership;
 
 /**
  * Lists the ports that a group's members advertise. A request ends with the digest of the last list that its client
- * got, and the answer ends with the member's list if that has another digest. Older peers pass over both.
+ * got, and the answer ends with the member's list if that has another digest.
  *
  * @param digest differs between a leader and the others, since only a leader's list takes ports away
  */

@@ -14,15 +14,15 @@ public record PortOperation(int number, Right right) {
     public static final PortOperation FEED = new PortOperation(4, Right.FEED);
     /** Its body is that of the result of {@link #OPEN_STREAM}. */
     public static final PortOperation CLOSE_STREAM = new PortOperation(5, Right.SUBMIT);
-    /** Its body and its result are those of {@link #OPEN_STREAM}. Ports that lack {@link #SUBMIT_ONCE} refuse it. */
+    /** Its body and its result are those of {@link #OPEN_STREAM}. */
     public static final PortOperation OPEN_SESSION = new PortOperation(6, Right.SUBMIT);
     /** As {@link #SUBMIT}, for one command that is applied whatever became of the sequences before it. */
     public static final PortOperation SUBMIT_ONCE = new PortOperation(7, Right.SUBMIT);
     /** Its body is the session, as {@code Codec.LONG} writes it. */
     public static final PortOperation CLOSE_SESSION = new PortOperation(8, Right.SUBMIT);
-    /** As {@link #QUERY}, for one of the {@link PollRounds} of a waiting query. Ports up to 1.2.0 refuse it. */
+    /** As {@link #QUERY}, for one of the {@link PollRounds} of a waiting query. */
     public static final PortOperation POLL = new PortOperation(9, Right.QUERY);
-    /** Takes an index and gives its version, both as {@code Codec.LONG} writes them. Ports up to 1.3.0 refuse it. */
+    /** Takes an index and gives its version, both as {@code Codec.LONG} writes them. */
     public static final PortOperation VERSION_AT = new PortOperation(10, Right.FEED);
     /** Asks a port to answer when it closes. This needs no right, since the answer tells nothing of a group. */
     public static final int CLOSE_WATCH = 14;

@@ -130,7 +130,7 @@ public final class QueryHandler {
         if (query.operation.number() != request.operation()) {
             return CompletableFuture.completedFuture(Result.notHere("query " + asked.name() + " of group "
                 + group.name() + (isPoll ? " never waits; ask it with BalsaClient's query"
-                    : " waits for its answer; ask it with BalsaClient's poll, of version 1.3.0 or later")));
+                    : " waits for its answer; ask it with BalsaClient's poll")));
         }
         if (member.knowsNoGroup() && !asked.reading().equals(Reading.STALE)) {
             return CompletableFuture.completedFuture(Result.elsewhere("it cannot read now: it knows no leader"));

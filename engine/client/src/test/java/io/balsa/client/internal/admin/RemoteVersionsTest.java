@@ -1,30 +1,19 @@
 package io.balsa.client.internal.admin;
 
-import static io.balsa.client.internal.admin.SentAdminMessages.SURVEY;
 import static io.balsa.harness.Poll.PATIENCE;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertInstanceOf;
 
 import java.nio.file.Path;
 import java.time.Duration;
-import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalInt;
-import java.util.Queue;
-import java.util.SplittableRandom;
-import java.util.concurrent.CompletableFuture;
-import java.util.function.Function;
-import java.util.stream.Stream;
 
-import io.balsa.aeron.Endpoint;
 import io.balsa.client.BalsaClient;
 import io.balsa.client.ClientPort;
-import io.balsa.client.internal.caller.Requester;
-import io.balsa.client.internal.caller.Response;
-import io.balsa.client.internal.message.Result;
 import io.balsa.node.BalsaNode;
 import io.balsa.raft.ChangeOutcome;
 import io.balsa.raft.ExactlyOnce;
@@ -64,38 +53,6 @@ class RemoteVersionsTest {
         public void onVersion(int from, int to) {
             version = to;
         }
-    }
-
-    /** Returns calls whose requests get these replies in turn. One request more fails the test. */
-    private static AdminCalls answeredBy(byte[]... replies) {
-        final Queue<byte[]> left = new ArrayDeque<>(Stream.of(replies).toList());
-        return new AdminCalls(new AdminLine() {
-            @Override
-            public Response await(Function<Requester, CompletableFuture<Response>> request) {
-                return new Response(new Endpoint("h", 1), Result.done(0, left.remove()));
-            }
-
-            @Override
-            public long nowNs() {
-                return 0;
-            }
-        }, new SplittableRandom(1));
-    }
-
-    @Test
-    void anOldLeaderIsNamedAndNotAsked() {
-        assertEquals(new ChangeOutcome.Refused("the group stays at version 0: node 1 knows version 0 only; start a"
-            + " release that knows version 1 on all members, then ask again"),
-            answeredBy(SURVEY.encode()).change(RAISE, PATIENCE));
-        assertEquals(Map.of(1, new Versions.Member(0, 0, 0)), answeredBy(SURVEY.encode()).versions(PATIENCE).members());
-    }
-
-    @Test
-    void aRaiseThatItsPredecessorMayHaveBegunStaysUnknown() {
-        assertInstanceOf(ChangeOutcome.Unknown.class,
-            answeredBy(new Survey(SURVEY.fence(), SURVEY.status(), Optional.of(Versions.NONE)).encode(),
-                JobAnswer.because(JobAnswer.Verdict.UNDECIDED, "it has lost the lead").encode(), SURVEY.encode())
-                .change(RAISE, PATIENCE));
     }
 
     @Test
