@@ -27,7 +27,7 @@
       <type name="from" primitiveType="uint16"/>
       <type name="to" primitiveType="uint16"/>
       <type name="reserved" primitiveType="uint32"
-            description="in a Hello, bit 0: the sender has sessions; bit 1: it buffers 16 MiB of a snapshot, not 2; for the others see Credentials, StorageFence and FoundingFence. In a Forward and a ForwardRun, bit 0: the sender takes a ForwardRefusal. In an AppendEntries, bit 0: the members' states differ. In an AppendResult: see there"/>
+            description="in a Hello, bit 0: the sender has sessions; bit 1: it buffers 16 MiB of a snapshot, not 2; for the others see Credentials, StorageFence and FoundingFence. In a Forward and a ForwardRun, bit 0, always set: the sender takes a ForwardRefusal. In an AppendEntries, bit 0: the members' states differ. In an AppendResult: see there"/>
     </composite>
     <enum name="BooleanType" encodingType="uint8">
       <validValue name="NO">0</validValue>

@@ -64,6 +64,8 @@ import org.agrona.DirectBuffer;
  */
 public final class Inbox implements Transport.FrameHandler {
     private static final int ENVELOPE_END = MessageHeaderDecoder.ENCODED_LENGTH + EnvelopeDecoder.ENCODED_LENGTH;
+    /** The schema's version in 1.7.0. Under an earlier one, the decoders would give null values for some fields. */
+    private static final int MIN_SCHEMA_VERSION = 3;
 
     private final RaftCore core;
     private final RaftLog log;
@@ -183,13 +185,14 @@ public final class Inbox implements Transport.FrameHandler {
         header.wrap(buffer, offset);
         envelope.wrap(buffer, offset + MessageHeaderDecoder.ENCODED_LENGTH);
         final boolean toUs = header.schemaId() == MessageHeaderDecoder.SCHEMA_ID
+            && header.version() >= MIN_SCHEMA_VERSION
             && envelope.clusterId() == clusterId && envelope.to() == selfId && envelope.from() != selfId;
         row = links.rowOf(envelope.from());
         if (row < 0 && toUs && header.templateId() == HelloDecoder.TEMPLATE_ID
             && handshakes.addStranger(header, envelope, buffer, offset, length)) {
             row = links.rowOf(envelope.from());
         }
-        if (!toUs || row < 0 || header.blockLength() < minBlockLength(header.templateId(), header.version())
+        if (!toUs || row < 0 || header.blockLength() < minBlockLength(header.templateId())
             || length < MessageHeaderDecoder.ENCODED_LENGTH + header.blockLength()) {
             dropped++;
             if (toUs && row < 0 && !handshakes.acceptsStrangers()) {
@@ -276,11 +279,10 @@ public final class Inbox implements Transport.FrameHandler {
      * Returns the minimum SBE block length that holds the fields which are read. Returns {@code Integer.MAX_VALUE} for
      * an unknown message, so that it is dropped.
      */
-    private static int minBlockLength(int templateId, int version) {
+    private static int minBlockLength(int templateId) {
         return switch (templateId) {
-            case HelloDecoder.TEMPLATE_ID -> HandshakeReceiver.leastBlockLength(version);
-            case RequestVoteDecoder.TEMPLATE_ID -> version < RequestVoteDecoder.admitsSinceVersion()
-                ? RequestVoteDecoder.handOverEncodingOffset() : RequestVoteDecoder.BLOCK_LENGTH;
+            case HelloDecoder.TEMPLATE_ID -> HelloDecoder.BLOCK_LENGTH;
+            case RequestVoteDecoder.TEMPLATE_ID -> RequestVoteDecoder.BLOCK_LENGTH;
             case VoteDecoder.TEMPLATE_ID -> VoteDecoder.BLOCK_LENGTH;
             case TimeoutNowDecoder.TEMPLATE_ID -> TimeoutNowDecoder.BLOCK_LENGTH;
             case AppendEntriesDecoder.TEMPLATE_ID -> AppendEntriesDecoder.BLOCK_LENGTH;
@@ -340,7 +342,7 @@ public final class Inbox implements Transport.FrameHandler {
                 }
                 core.onRequestVote(envelope.from(), requestVote.term(), requestVote.lastLogIndex(),
                     requestVote.lastLogTerm(), requestVote.preVote() == BooleanType.YES, admitsUs(),
-                    isHandOver(), nowNs);
+                    requestVote.handOver() == BooleanType.YES, nowNs);
                 handshakes.onCandidate(envelope.from());
             }
             case VoteDecoder.TEMPLATE_ID -> {
@@ -417,15 +419,9 @@ public final class Inbox implements Transport.FrameHandler {
         return forwarded != null && credentials.knowsVersion(row);
     }
 
-    private boolean isHandOver() {
-        return header.version() >= RequestVoteDecoder.handOverSinceVersion()
-            && requestVote.handOver() == BooleanType.YES;
-    }
-
     /** Returns whether the current RequestVote names this directory's storage id as that of a voter. */
     private boolean admitsUs() {
-        return header.version() >= RequestVoteDecoder.admitsSinceVersion()
-            && requestVote.admits() == storage.identity().storeId();
+        return requestVote.admits() == storage.identity().storeId();
     }
 
     private void onInstallSnapshot(DirectBuffer buffer, int end) {

@@ -30,6 +30,7 @@ import io.balsa.raft.spi.Transport;
 import io.balsa.raft.spi.VoteStore;
 import io.balsa.raft.wire.EnvelopeEncoder;
 import io.balsa.raft.wire.MessageHeaderDecoder;
+import io.balsa.raft.wire.MessageHeaderEncoder;
 import org.agrona.MutableDirectBuffer;
 import org.agrona.concurrent.UnsafeBuffer;
 import org.junit.jupiter.api.Test;
@@ -90,6 +91,14 @@ final class MessageRulesTest {
             (byte) -1);
         assertEquals(rule.sender != Sender.HOST && rule.ranges == Ranges.LEFT_TO_PART, passes(Peer.VOTER, frame),
             "Inbox.wrapAndCheck must pass " + rule.message + " to FieldRanges exactly if its ranges are CHECKED");
+    }
+
+    @ParameterizedTest
+    @EnumSource(mode = EnumSource.Mode.EXCLUDE, names = "HELLO")
+    void aMessageOfAnEarlierSchemaIsDropped(MessageRule rule) throws ReflectiveOperationException {
+        final MutableDirectBuffer frame = rule.newFrame();
+        new MessageHeaderEncoder().wrap(frame, 0).version(2);
+        assertFalse(passes(Peer.VOTER, frame));
     }
 
     /** Returns whether the frame reaches the dispatch. Its part may still drop it, so a count of drops cannot tell. */

@@ -29,7 +29,6 @@ import io.balsa.raft.spi.Levels;
 import io.balsa.raft.spi.RaftLog;
 import io.balsa.raft.spi.StateMachine;
 import io.balsa.raft.spi.Transport;
-import io.balsa.raft.wire.EnvelopeEncoder;
 import io.balsa.raft.wire.ForwardEncoder;
 import io.balsa.raft.wire.ForwardRefusalEncoder;
 import io.balsa.raft.wire.ForwardRunEncoder;
@@ -641,7 +640,7 @@ class SubmitTest {
     }
 
     @Test
-    void aRefusalGoesOnlyToAPeerThatAsksForItAndEndsOnlyItsOwnEntry() {
+    void aRefusalEndsOnlyItsOwnEntry() {
         startAtLevel2();
         submit(2, LONG).orElseThrow();
         group.logs.forEach(log -> log.stalled = true);
@@ -651,9 +650,6 @@ class SubmitTest {
         final byte[] frame = frameOf(SessionEntry.command(1, 3, new CommandId(1, 1), new byte[100]));
         final Loopback.Port leader = group.network.port(1);
         leader.holdsTemplate = ForwardRefusalEncoder.TEMPLATE_ID;
-        deliver(frame);
-        assertEquals(0, leader.held.size());
-        frame[MessageHeaderEncoder.ENCODED_LENGTH + EnvelopeEncoder.reservedEncodingOffset()] = 1;
         deliver(frame);
         assertEquals(1, leader.held.size());
         leader.holdsTemplate = 0;

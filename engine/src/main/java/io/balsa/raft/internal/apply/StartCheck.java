@@ -17,7 +17,7 @@ import io.balsa.raft.internal.status.StateChecks;
  * survives elections, and an election alone causes none.
  */
 public final class StartCheck {
-    /** Bounds the unready time, in election timeouts. An older leader ignores the request. */
+    /** Bounds the unready time, in election timeouts. */
     private static final int MAX_TIMEOUTS = 5;
 
     private enum Step { FIND_LEADER, CATCH_UP, PROBE, COMPARE, DONE }

@@ -93,8 +93,8 @@ public final class Reads {
 
     /**
      * Starts the read in {@code slot}, in the way that {@code maxAgeNs} selects: it is the {@link ReadAges#of age} of
-     * the requested kind of read. At {@linkplain Levels level} 1 followers serve only stale reads, since the leader may
-     * be an older version that answers no ReadIndex requests.
+     * the requested kind of read. At {@linkplain Levels level} 1 followers serve only stale reads, since ReadIndex
+     * requests are not part of that level.
      */
     void ask(int slot, long maxAgeNs) {
         count++;

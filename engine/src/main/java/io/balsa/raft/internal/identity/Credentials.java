@@ -19,7 +19,7 @@ import io.balsa.raft.wire.Wish;
  * acknowledge entries that it cannot read.
  */
 public final class Credentials implements Rows.Table {
-    /** Handshake flag, in the envelope's reserved field, which older programs ignore: the sender has sessions. */
+    /** Handshake flag, in the envelope's reserved field: the sender has sessions. */
     public static final long HAS_SESSIONS = 1;
     /** Handshake flag: the sender buffers {@link #MAX_BUFFERED} bytes of a snapshot. */
     public static final long HAS_SNAPSHOT_ROOM = 2;
@@ -30,11 +30,11 @@ public final class Credentials implements Rows.Table {
     public static final long IS_FOUNDER = 4;
     /** Handshake flag: the sender takes a DigestQuestion and a DigestAnswer. */
     public static final long COMPARES_STATES = 1 << 20;
-    /** The second byte of the flags is the level that the sender knows to be committed; 0 in older programs. */
+    /** The second byte of the flags is the level that the sender knows to be committed. */
     static final int LEVEL_SHIFT = 8;
     /** The most snapshot bytes that a receiver buffers. They pile up only if its disk stalls on a long, fast path. */
     public static final int MAX_BUFFERED = 16 << 20;
-    /** Receivers of all versions buffer this much. */
+    /** A receiver without {@link #HAS_SNAPSHOT_ROOM} buffers this much. */
     static final int MIN_BUFFERED = 2 << 20;
 
     private final Links links;
@@ -216,7 +216,7 @@ public final class Credentials implements Rows.Table {
         hasChanged = !all;
     }
 
-    /** Returns the newest level that this peer's program knows. */
+    /** Returns the newest level that this peer's program and storage know. An own {@code Storage} may name any. */
     public int speaks(int row) {
         return speaks[row];
     }

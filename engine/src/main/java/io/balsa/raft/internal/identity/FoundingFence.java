@@ -32,8 +32,9 @@ import org.jspecify.annotations.Nullable;
  * <li>A peer that was blank at its last handshake must send another before it counts as leader or candidate.
  * </ul>
  *
- * <p>An older program shows its founders only until its log holds a membership. A directory that gets its first
- * membership from a leader that states no founders has none from then on, and has only the {@link StorageFence}.
+ * <p>A member whose transport is not shared shows its founders only until its log holds a membership, and a directory
+ * may have stored none. A directory that gets its first membership from a leader that states no founders has none from
+ * then on, and has only the {@link StorageFence}.
  */
 public final class FoundingFence implements Rows.Table {
     /** Handshake flag: the last field is followed by the number of founders and their ids, 2 bytes each. */
@@ -93,9 +94,6 @@ public final class FoundingFence implements Rows.Table {
      * @return null if the list of founders is cut short or too long
      */
     static @Nullable Claim claimOf(HelloDecoder hello, int end) {
-        if (hello.actingVersion() < HelloDecoder.leaderAtSinceVersion()) {
-            return new Claim(Set.of(), false);
-        }
         final int textsAt = hello.limit();
         hello.skipAdvertised();
         hello.skipAt();

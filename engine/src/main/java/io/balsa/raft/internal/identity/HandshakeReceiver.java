@@ -74,7 +74,7 @@ public final class HandshakeReceiver {
      */
     public boolean addStranger(MessageHeaderDecoder header, EnvelopeDecoder envelope, DirectBuffer buffer, int offset,
                                int length) {
-        if (!isWellFormed(header, buffer, offset, length) || header.version() < HelloDecoder.speaksSinceVersion()) {
+        if (!isWellFormed(header, buffer, offset, length)) {
             return false;
         }
         final boolean belongs =
@@ -106,7 +106,7 @@ public final class HandshakeReceiver {
 
     /** Wraps {@code hello} around the frame, and returns false if a field is truncated or out of range. */
     private boolean isWellFormed(MessageHeaderDecoder header, DirectBuffer buffer, int offset, int length) {
-        if (header.blockLength() < leastBlockLength(header.version())
+        if (header.blockLength() < HelloDecoder.BLOCK_LENGTH
             || length < MessageHeaderDecoder.ENCODED_LENGTH + header.blockLength()) {
             return false;
         }
@@ -115,21 +115,8 @@ public final class HandshakeReceiver {
         }
         final int end = offset + length;
         final int advertisedEnd = endOfText(buffer, hello.limit(), end);
-        if (header.version() < HelloDecoder.speaksSinceVersion()) {
-            return advertisedEnd <= end;
-        }
         final int votersEnd = endOfBytes(buffer, endOfAddress(buffer, advertisedEnd, end), end);
-        return votersEnd <= end
-            && (header.version() < HelloDecoder.leaderAtSinceVersion() || endOfAddress(buffer, votersEnd, end) <= end);
-    }
-
-    /** Returns the least length of a handshake's fixed part in this version. */
-    public static int leastBlockLength(int version) {
-        if (version < HelloDecoder.speaksSinceVersion()) {
-            return HelloDecoder.speaksEncodingOffset();
-        }
-        return version < HelloDecoder.leaderIdSinceVersion() ? HelloDecoder.leaderIdEncodingOffset()
-            : HelloDecoder.BLOCK_LENGTH;
+        return votersEnd <= end && endOfAddress(buffer, votersEnd, end) <= end;
     }
 
     /** Returns where the text ends; beyond {@code end} if it is cut short. */
@@ -173,9 +160,8 @@ public final class HandshakeReceiver {
             trouble.onOtherDurability(row, hello.lastLogIndex() == 0, core.lastIndex() == 0);
             return false;
         }
-        final StorageFence.Claim claim = header.version() < HelloDecoder.speaksSinceVersion() ? null
-            : StorageFence.Claim.of(hello, envelope.reserved());
-        if (claim != null && fences(envelope, row, claim, nowNs)) {
+        final StorageFence.Claim claim = StorageFence.Claim.of(hello, envelope.reserved());
+        if (fences(envelope, row, claim, nowNs)) {
             return false;
         }
         if (hello.storeId() != links.storeId(row)) {
@@ -183,8 +169,7 @@ public final class HandshakeReceiver {
         }
         if (!links.onHello(row, envelope.fromBoot(), envelope.toBoot(), hello.storeId(), hello.keptTerm(),
             hello.keptIndex(), hello.advertised())) {
-            if (header.version() >= HelloDecoder.speaksSinceVersion()
-                && !links.isFormerRun(row, envelope.fromBoot(), hello.storeId())) {
+            if (!links.isFormerRun(row, envelope.fromBoot(), hello.storeId())) {
                 addresses.onHello(envelope.from(), hello.at()); // or the answer would go to where it was before
             }
             answerAnyIncarnation(row, nowNs);
@@ -201,7 +186,7 @@ public final class HandshakeReceiver {
             outbox.hello(row, true);
         } else {
             links.recordPromise(row, hello.term(), 0);
-            onMember(header.version(), envelope, row, isNewBoot, nowNs);
+            onMember(envelope, row, isNewBoot, nowNs);
             if (!isAnswer) {
                 outbox.hello(row, true);
             }
@@ -276,26 +261,22 @@ public final class HandshakeReceiver {
         }
     }
 
-    private void onMember(int version, EnvelopeDecoder envelope, int row, boolean isNewBoot, long nowNs) {
-        final boolean isOfLevel1 = version < HelloDecoder.speaksSinceVersion();
-        final String address = isOfLevel1 ? "" : hello.at();
-        final int votersLength = isOfLevel1 ? 0 : hello.getVoters(voters, 0, voters.capacity());
+    private void onMember(EnvelopeDecoder envelope, int row, boolean isNewBoot, long nowNs) {
+        final String address = hello.at();
+        final int votersLength = hello.getVoters(voters, 0, voters.capacity());
         credentials.onFlags(row, envelope.reserved());
-        credentials.onHello(row, isOfLevel1 ? 1 : hello.speaks(), hello.recovers() == BooleanType.YES,
-            isOfLevel1 ? Wish.NOTHING : hello.wish(), address);
+        credentials.onHello(row, hello.speaks(), hello.recovers() == BooleanType.YES, hello.wish(), address);
         core.belonging().onNewcomer(envelope.from(), credentials.wish(row) == Wish.TO_JOIN ? links.storeId(row) : 0);
         addresses.onHello(envelope.from(), address);
-        if (version >= HelloDecoder.leaderAtSinceVersion()) {
-            final String leaderAt = hello.leaderAt();
-            locateLeader(hello.leaderId(), leaderAt);
-            final int leaderRow = links.rowOf(hello.leaderId());
-            if (leaderRow >= 0 && !leaderAt.isEmpty() && leaderAt.equals(credentials.address(leaderRow))
-                && hello.configurationIndex() > configurations.newestIndex()
-                && fence.isListed(envelope.from(), hello.storeId())) {
-                fence.trustAsLeader(leaderRow);
-            }
+        final String leaderAt = hello.leaderAt();
+        locateLeader(hello.leaderId(), leaderAt);
+        final int leaderRow = links.rowOf(hello.leaderId());
+        if (leaderRow >= 0 && !leaderAt.isEmpty() && leaderAt.equals(credentials.address(leaderRow))
+            && hello.configurationIndex() > configurations.newestIndex()
+            && fence.isListed(envelope.from(), hello.storeId())) {
+            fence.trustAsLeader(leaderRow);
         }
-        if (!isOfLevel1 && hello.standingHere() == StandingHere.REMOVED) {
+        if (hello.standingHere() == StandingHere.REMOVED) {
             onRemovalNotice(envelope);
         }
         final boolean votes = hello.votes() == BooleanType.YES;

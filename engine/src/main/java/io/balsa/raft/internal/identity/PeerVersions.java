@@ -11,7 +11,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Keeps what each peer's present incarnation says of its {@linkplain io.balsa.raft.spi.Versioned versions}. A program
- * that knows more than version 0 appends that to its handshakes, where older programs ignore it.
+ * that knows more than version 0 appends that to its handshakes.
  */
 public final class PeerVersions implements Rows.Table {
     /** Handshake flag: the components of a {@link Claim} follow the founders, or the last field; 2 bytes each. */
@@ -56,7 +56,7 @@ public final class PeerVersions implements Rows.Table {
      */
     static @Nullable Claim claimOf(HelloDecoder hello, int end) {
         final long flags = hello.envelope().reserved();
-        if ((flags & STATES_VERSIONS) == 0 || hello.actingVersion() < HelloDecoder.leaderAtSinceVersion()) {
+        if ((flags & STATES_VERSIONS) == 0) {
             return Claim.NONE;
         }
         final int textsAt = hello.limit();

@@ -36,7 +36,7 @@ import io.balsa.raft.spi.Storage.Standing;
  * only keep a replaced directory from taking its id back, and spare learners and newcomers the wait for all voters.
  */
 public final class Reinstatement {
-    /** Handshake flag: the sender's standing is {@link Standing#FOLLOWER}. Older programs never set it. */
+    /** Handshake flag: the sender's standing is {@link Standing#FOLLOWER}. */
     static final long ONLY_FOLLOWS = 1 << 17;
     /** Handshake flag: the sender was started with a rebuild, so it cures itself if it can. */
     static final long REBUILDS = 1 << 18;

@@ -69,8 +69,7 @@ public final class StorageFence implements Rows.Table {
      *
      * @param index the index of its newest membership
      * @param hasVoted whether it claims to have been a voter
-     * @param isNamingOpen whether the entry that lists its storage id may have been truncated; assumed for older
-     *     programs
+     * @param isNamingOpen whether the entry that lists its storage id may have been truncated
      * @param joins whether it was made for a newcomer, and has never had a vote
      * @param votes whether it votes now, so that it is not being rebuilt
      * @param founded whether it was made to found a group, and has replaced no other directory
@@ -128,11 +127,11 @@ public final class StorageFence implements Rows.Table {
             | (isFounder && !belonging.isNamingToBeKept() ? Credentials.IS_FOUNDER : 0);
     }
 
-    /** Remembers the claim of the directory that has this row now; null for a program of level 1. */
+    /** Remembers the claim of the directory that has this row now. */
     void onHello(int row, Claim claim) {
-        if (claim == null || claims[row] == null || claim.store() != claims[row].store()) {
+        if (claims[row] == null || claim.store() != claims[row].store()) {
             askedInTerm[row] = 0;
-            hasReturned[row] = claim != null && indexOfFormer(row, claim.store()) >= 0;
+            hasReturned[row] = indexOfFormer(row, claim.store()) >= 0;
             if (claims[row] != null) {
                 rememberFormer(row, claims[row].store());
             }
@@ -140,7 +139,7 @@ public final class StorageFence implements Rows.Table {
         claims[row] = claim;
     }
 
-    /** Returns this peer's last accepted claim; null before its handshake, and for a program of level 1. */
+    /** Returns this peer's last accepted claim; null before its handshake. */
     Claim claimOf(int row) {
         return claims[row];
     }

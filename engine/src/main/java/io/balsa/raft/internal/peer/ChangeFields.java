@@ -21,7 +21,7 @@ import io.balsa.raft.wire.ChangeRequestEncoder;
 /**
  * Holds a {@link Change}, a lease, priorities or a raise as the message does. Fields that its kind lacks are 0 or
  * empty. A lease has its milliseconds in {@code member}; priorities are lines such as {@code 0=2} in {@code address}. A
- * raise is an {@code UPGRADE} with its version in {@code member}, which older leaders would mistake.
+ * raise is an {@code UPGRADE} with its version in {@code member}.
  *
  * <p>Otherwise {@code member} is the id of the node that the change concerns, and {@code leaving} that of the node
  * which it replaces.

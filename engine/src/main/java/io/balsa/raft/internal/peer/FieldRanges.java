@@ -39,14 +39,12 @@ public final class FieldRanges {
             && hello.countsWhenRaw() <= CountsWhen.APPENDED.value()
             && areNumbers(hello.term() | hello.lastLogIndex() | hello.lastLogTerm())
             && hello.keptTerm() >= 0 && hello.keptIndex() >= 0
-            && (hello.actingVersion() < HelloDecoder.wishSinceVersion() || hello.wishRaw() <= Wish.TO_BE_NAMED.value()
-                && hello.standingHereRaw() <= StandingHere.REMOVED.value());
+            && hello.wishRaw() <= Wish.TO_BE_NAMED.value() && hello.standingHereRaw() <= StandingHere.REMOVED.value();
     }
 
     public static boolean hold(RequestVoteDecoder request) {
         return areNumbers(request.term() | request.lastLogIndex() | request.lastLogTerm())
-            && areFlags(request.preVoteRaw())
-            && (request.actingVersion() < RequestVoteDecoder.handOverSinceVersion() || areFlags(request.handOverRaw()));
+            && areFlags(request.preVoteRaw() | request.handOverRaw());
     }
 
     public static boolean hold(VoteDecoder vote) {

@@ -7,7 +7,6 @@ import io.balsa.raft.core.Rows;
 import io.balsa.raft.core.TermRuns;
 import io.balsa.raft.internal.status.StateChecks;
 import io.balsa.raft.shared.FileFailures;
-import io.balsa.raft.shared.Shrinkable;
 import io.balsa.raft.spi.Durability;
 import io.balsa.raft.spi.RaftLog;
 import io.balsa.raft.spi.SnapshotStore.Snapshot;
@@ -62,8 +61,8 @@ public final class Outbox implements Rows.Table {
         }
     }
 
-    /** This flag in the reserved field of a Forward says that the sender understands a ForwardRefusal. */
-    public static final long TAKES_REFUSAL = 1;
+    /** This flag is set in the reserved field of each Forward. A leader of 1.7.0 sends a ForwardRefusal only then. */
+    private static final long TAKES_REFUSAL = 1;
 
     /** This flag in the reserved field of an AppendEntries tells the follower {@link StateChecks#statesDiffer}. */
     public static final long STATES_DIFFER = 1;

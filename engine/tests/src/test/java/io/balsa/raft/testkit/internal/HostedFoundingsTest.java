@@ -59,8 +59,8 @@ class HostedFoundingsTest {
     private final Map<Integer, RaftAgent<Long>> members = new TreeMap<>();
     /** The founders of each host. A newcomer gets those of the first member that it helps. */
     private final Map<Integer, Set<Integer>> foundings = new HashMap<>();
-    /** These hosts send and read handshakes as an older program does. */
-    private final Set<Integer> older = new HashSet<>();
+    /** These hosts have no shared transport, and so neither state nor store founders. */
+    private final Set<Integer> unshared = new HashSet<>();
     private SplittableRandom random = new SplittableRandom(1);
     private int bytesCutFromHandshakes;
 
@@ -82,8 +82,8 @@ class HostedFoundingsTest {
     }
 
     @Test
-    void anOlderProgramIsJudgedByItsVoters() {
-        older.addAll(Set.of(1, 2));
+    void aMemberThatStatesNoFoundersIsJudgedByItsVoters() {
+        unshared.addAll(Set.of(1, 2));
         found(Set.of(0, 1), 0, 1);
         found(Set.of(0, 2), 2);
         pass(10);
@@ -170,11 +170,11 @@ class HostedFoundingsTest {
     }
 
     @Test
-    void aGroupOfAnOlderProgramGoesOnWhateverHostsItIsGiven() {
-        older.addAll(ALL);
+    void aGroupWithoutStoredFoundersGoesOnWhateverHostsItIsGiven() {
+        unshared.addAll(ALL);
         found(Set.of(0, 1), 0, 1);
         assertServes(0);
-        older.clear();
+        unshared.clear();
         for (final int id : List.of(0, 1)) {
             crash(id);
             start(id, Set.of(0, 1, 2 + id));
@@ -199,7 +199,7 @@ class HostedFoundingsTest {
 
     @Test
     void mistakenFoundersDoNotSplitAGroupThatNeverKnewItsOwn() {
-        older.add(0);
+        unshared.add(0);
         found(Set.of(0), 0);
         assertServes(0);
         for (final int id : List.of(1, 2)) {
@@ -312,7 +312,7 @@ class HostedFoundingsTest {
             .heartbeatInterval(TIMEOUT.dividedBy(5)).maxCommandBytes(960).windowBytes(64 << 10).proposalBytes(8 << 10)
             .maxPending(8).keepLogBytes(0).build();
         members.put(id, new RaftAgent<>(config, disks.get(id).open(),
-            older.contains(id) ? transport : new WatchedTransport.Shared(transport),
+            unshared.contains(id) ? transport : new WatchedTransport.Shared(transport),
             ExactlyOnce.of(new Registers(), Codec.LONG), Runnable::run, random, schedule.now()));
     }
 
