@@ -25,7 +25,7 @@
     <field name="seenIndex" id="2" type="int64" description="The highest index in an answer to this client"/>
     <field name="operation" id="3" type="uint16"/>
     <field name="pinned" id="4" type="uint8"/>
-    <!-- The ticket. Older clients end the fixed fields before it, and older ports pass over it. -->
+    <!-- The ticket. A request for one member alone ends the fixed fields before it. -->
     <field name="client" id="7" type="int64" description="Drawn by the client, and never 0"/>
     <field name="number" id="8" type="int64" description="The same in all copies of a request"/>
     <field name="leftNs" id="9" type="int64" description="How long the caller still waits"/>

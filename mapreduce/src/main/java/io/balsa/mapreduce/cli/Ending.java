@@ -49,7 +49,7 @@ final class Ending {
         return count(last.recordsOut(), mapOnly ? "line" : "key") + ", " + count(last.bytes(), "byte") + " written";
     }
 
-    /** Says what a job has read, with a comma behind it; nothing where an older coordinator keeps that to itself. */
+    /** Says what a job has read, with a comma behind it; nothing if no file is known. */
     static String read(int files, long bytes) {
         return files == 0 ? "" : count(files, "file") + " and " + count(bytes, "byte") + " read, ";
     }

@@ -3,10 +3,10 @@ package io.balsa.mapreduce.task;
 /**
  * Says how much input a job has.
  *
- * @param files 0 where the coordinator is too old to tell
+ * @param files 0 if the size is unknown
  * @param bytes their lengths at submission, as they are stored
  */
 public record InputSize(int files, long bytes) {
-    /** The size that an older coordinator reports. */
+    /** The size in a status that names none. */
     public static final InputSize UNKNOWN = new InputSize(0, 0);
 }

@@ -16,7 +16,7 @@ import org.agrona.concurrent.UnsafeBuffer;
 
 /** Answers as the messages of mapreduce.xml. */
 public final class AnswerCodec {
-    /** The size of the input follows the two phases as a third one, which older clients pass over. */
+    /** The size of the input follows the two phases as a third one. */
     private static final int INPUT = 2;
 
     private AnswerCodec() {

@@ -13,8 +13,7 @@ import io.balsa.node.GroupMembers;
 
 /**
  * Writes and reads the messages about the coordinators' group. They are never logged, so they are text beside the
- * messages of mapreduce.xml: words with a line feed between them. Older coordinators take the first word for an unknown
- * kind of message, and answer nothing.
+ * messages of mapreduce.xml: words with a line feed between them.
  *
  * <pre>
  *  MR.GROUP STATUS              any coordinator: its status as JSON

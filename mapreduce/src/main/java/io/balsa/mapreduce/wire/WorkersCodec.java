@@ -11,9 +11,9 @@ import org.agrona.DirectBuffer;
 import org.agrona.ExpandableArrayBuffer;
 
 /**
- * Writes a worker's name behind a Renew, and the list of workers behind a Seen. Older versions pass over what follows a
- * message. A name is a byte for its length, and printable ASCII. The list is an int32 for its length, and for each
- * worker the int32s {@code running} and {@code failed}, the int64 {@code silentMs}, and the name.
+ * Writes a worker's name behind a Renew, and the list of workers behind a Seen. A name is a byte for its length, and
+ * printable ASCII. The list is an int32 for its length, and for each worker the int32s {@code running} and
+ * {@code failed}, the int64 {@code silentMs}, and the name.
  */
 final class WorkersCodec {
     private static final Pattern UNPRINTABLE = Pattern.compile("\\P{Graph}");

@@ -15,14 +15,9 @@ import org.agrona.ExpandableArrayBuffer;
 /**
  * Holds what a leader knows after a majority has confirmed it. The status is no older than the fence.
  *
- * @param versions follows the last field of the schema, where older clients pass over it
+ * @param versions follows the last field of the schema; every leader sends it
  */
 record Survey(ChangeFence fence, RaftStatus status, Optional<RaftMetrics.Versions> versions) {
-    /** Describes a leader of release 1.3.0 or older, which sends no versions. */
-    Survey(ChangeFence fence, RaftStatus status) {
-        this(fence, status, Optional.empty());
-    }
-
     byte[] encode() {
         final byte[] bytes = StatusMessage.encode(status);
         final LeaderSurveyEncoder out = new LeaderSurveyEncoder()

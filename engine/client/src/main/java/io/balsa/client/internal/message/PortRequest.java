@@ -18,8 +18,8 @@ import org.agrona.concurrent.UnsafeBuffer;
  * @param operation a {@link PortOperation#number}
  * @param clusterId the id that the client has pinned; empty before that
  * @param seenIndex the highest index in an answer to this client
- * @param ticket    lacks in the requests of older clients, and in those for one member alone
- * @param lastList  the digest of the last list of ports that the client got; lacks in the requests of older clients
+ * @param ticket    lacks in the requests for one member alone
+ * @param lastList  the digest of the last list of ports that the client got; lacks if it asks for none
  */
 public record PortRequest(int operation, String group, OptionalLong clusterId, long seenIndex, byte[] body,
                           Ticket ticket, PortList lastList) {

@@ -180,7 +180,7 @@ public final class Dispatcher implements ClientHandler, PortHealth.Owner {
         } else if (group == null || offer == null) {
             reply.send(PortAnswer.anonymous(absence(request.group())).encode());
         } else if (displaced.isPresent()) {
-            // The answer names no cluster id, since older clients pin any that they hear.
+            // The answer names no cluster id, so that no client pins it.
             reply.send(PortAnswer.anonymous(counts.counted(displaced.get())).encode());
         } else {
             serve(group, offer, grant, request, bytes.length,

@@ -8,7 +8,7 @@ import io.balsa.raft.CommandId;
 
 /**
  * Tells a port how many commands of a session it takes, so that the replies that the client lacks stay within a bound.
- * It allows twice what a {@link io.balsa.raft.shared.member.StreamAgent} sends, so it mostly slows down older clients. Any thread.
+ * It allows twice what a {@link io.balsa.raft.shared.member.StreamAgent} sends. Any thread.
  */
 final class ReplySizes {
     private static final int MAX_BYTES = 8 << 20;

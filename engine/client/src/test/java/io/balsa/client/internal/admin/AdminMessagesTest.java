@@ -47,7 +47,7 @@ class AdminMessagesTest {
     }
 
     @Test
-    void theVersionsFollowTheSurveyOfOlderPorts() {
+    void theVersionsFollowTheFieldsOfTheSurvey() {
         assertEquals(HexFormat.of().formatHex(SURVEY.encode()) + "12000000" + "0200ffff010000000100"
             + "07000300feff0400", HexFormat.of().formatHex(WITH_VERSIONS.encode()));
         assertEquals(WITH_VERSIONS, Survey.decode(WITH_VERSIONS.encode()));
@@ -68,7 +68,8 @@ class AdminMessagesTest {
                 old.leaderId(), old.lastIndex(), old.durableIndex(), old.commitIndex(), old.appliedIndex(), old.voter(),
                 old.clusterId(), old.durability(), old.quorumTrouble(), old.elections(), old.peers(),
                 old.framesDropped(), old.sendsRefused(), old.snapshots(), old.stateCheck(), old.slowApplies(),
-                old.stages(), old.failure(), new Membership.Entry(old.members().index(), members), old.removed()));
+                old.stages(), old.failure(), new Membership.Entry(old.members().index(), members), old.removed()),
+                Optional.empty());
             assertArrayEquals(recorded, Arrays.copyOf(StatusMessage.encode(survey.status()), recorded.length));
             assertEquals(survey, Survey.decode(survey.encode()));
             damage(survey.encode(), Survey::decode);

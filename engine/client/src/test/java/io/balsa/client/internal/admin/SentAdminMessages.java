@@ -30,7 +30,7 @@ public final class SentAdminMessages {
         List.of(new RaftStatus.Peer(10, 11, 12, true, false, "é:1"), new RaftStatus.Peer(13, 14, 15, false, true, "")),
         16, 17, new RaftStatus.Snapshots(18, 19, 20, 21, true, 22, 23, Optional.of("full")),
         new RaftStatus.StateCheck(24, 25, 26, 27, Optional.of("differs")), new RaftStatus.SlowApplies(28, 29),
-        List.of(new RaftStatus.Stage("queue", 30, 31, 32, 33)), Optional.empty(), MEMBERS, false));
+        List.of(new RaftStatus.Stage("queue", 30, 31, 32, 33)), Optional.empty(), MEMBERS, false), Optional.empty());
     static final BackupOffer OFFER = new BackupOffer(1, new Snapshot(2, 3, 4, 5, 6), MEMBERS);
     static final List<WantedChange> CHANGES = Stream.<WantedChange>concat(
         Stream.of(Change.add(1, "a:1"), Change.addLearner(2, "b:2"), Change.replace(3, 4, "c:3"), Change.remove(5),

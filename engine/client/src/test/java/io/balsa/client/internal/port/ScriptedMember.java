@@ -116,7 +116,7 @@ public final class ScriptedMember implements LocalMember<String> {
         return dispatcher.metrics(GROUP, 0, 0);
     }
 
-    /** Has answers list these ports. Without this it answers as the ports of older versions do. */
+    /** Has answers list these ports. Without this they list none. */
     public void advertise(String... ports) {
         group.listPorts(() -> List.of(ports));
     }
