@@ -10,6 +10,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Arrays;
 import java.util.List;
+import java.util.Optional;
 import java.util.SplittableRandom;
 import java.util.regex.Pattern;
 
@@ -22,6 +23,7 @@ import io.balsa.raft.internal.Wiring;
 import io.balsa.raft.internal.identity.Credentials;
 import io.balsa.raft.internal.peer.Links;
 import io.balsa.raft.internal.peer.Outbox;
+import io.balsa.raft.shared.SharedTransport;
 import io.balsa.raft.spi.Levels;
 import io.balsa.raft.spi.Membership;
 import io.balsa.raft.spi.Membership.Member;
@@ -145,7 +147,8 @@ final class MessageRulesTest {
 
     /** Only a member with a shared transport has the founding fence. */
     private static Transport shared(Transport port) {
-        return (Transport) Proxy.newProxyInstance(Transport.class.getClassLoader(), new Class<?>[] {Transport.class},
-            (proxy, method, arguments) -> method.getName().equals("isShared") ? true : method.invoke(port, arguments));
+        return (Transport) Proxy.newProxyInstance(Transport.class.getClassLoader(),
+            new Class<?>[] {SharedTransport.class}, (proxy, method, arguments) -> method.getName().equals("hostMemory")
+                ? Optional.empty() : method.invoke(port, arguments));
     }
 }

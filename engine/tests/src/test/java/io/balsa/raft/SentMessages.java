@@ -159,11 +159,11 @@ final class SentMessages {
     /** Lets an {@link Outbox} write the results, since it gives some of their fields a second meaning. */
     private void answer() {
         result("plain", peer -> {});
-        result("backlog", peer -> peer.outbox.setAppliedIndex(600));
-        result("ready-to-lead", peer -> peer.outbox.setReadyToLead(true));
-        result("declines-offers", peer -> peer.outbox.setDeclinesOffers(true));
-        result("disk-lag", peer -> peer.outbox.setDiskLag(1_000_001));
-        result("disk-full", peer -> peer.outbox.setDiskFull(true));
+        result("backlog", peer -> peer.outbox.report().setAppliedIndex(600));
+        result("ready-to-lead", peer -> peer.outbox.report().setReadyToLead(true));
+        result("declines-offers", peer -> peer.outbox.report().setDeclinesOffers(true));
+        result("disk-lag", peer -> peer.outbox.report().setDiskLag(1_000_001));
+        result("disk-full", peer -> peer.outbox.report().setDiskFull(true));
         result("no-voter", peer -> peer.outbox.setVoting(false));
         result("hash", peer -> peer.checks.computed(707, 708));
         result("check-request", peer -> peer.checks.ask(1024));
@@ -172,7 +172,7 @@ final class SentMessages {
     /** Adds a success and a rejection, each of a follower that has applied all its entries before {@code change}. */
     private void result(String name, Consumer<ScriptedPeer> change) {
         final ScriptedPeer peer = new ScriptedPeer(4);
-        peer.outbox.setAppliedIndex(706);
+        peer.outbox.report().setAppliedIndex(706);
         change.accept(peer);
         add("success-" + name, peer.says(out -> out.appendSuccess(0, 701, 702, 703, 704)).getFirst());
         add("rejection-" + name,

@@ -62,7 +62,7 @@ public final class Outbox implements Rows.Table {
     }
 
     /** This flag is set in the reserved field of each Forward. A leader of 1.7.0 sends a ForwardRefusal only then. */
-    private static final long TAKES_REFUSAL = 1;
+    public static final long TAKES_REFUSAL = 1;
 
     /** This flag in the reserved field of an AppendEntries tells the follower {@link StateChecks#statesDiffer}. */
     public static final long STATES_DIFFER = 1;

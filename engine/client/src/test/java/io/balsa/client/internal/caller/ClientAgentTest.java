@@ -82,7 +82,8 @@ class ClientAgentTest {
             ScriptedMember.GROUP, new Wire() {
                 @Override
                 public Attempt send(Endpoint port, byte[] request, Consumer<byte[]> onAnswer) {
-                    if (PortRequest.decode(request).operation() != KeepAlive.OPERATION) {
+                    final int operation = PortRequest.decode(request).operation();
+                    if (operation != KeepAlive.OPERATION && operation != PortOperation.CLOSE_WATCH) {
                         asked.add(port.host());
                     }
                     if (queuedNs > 0 && isTransferring(port)) {

@@ -173,7 +173,7 @@ class FindingPortsTest {
         start("d");
         names.put("all", at("a", "d"));
         assertServed(ask(), 1);
-        assertEquals(0, watches, "older ports lack the operation");
+        assertEquals(2, watches, "each port that has served is watched");
     }
 
     @Test

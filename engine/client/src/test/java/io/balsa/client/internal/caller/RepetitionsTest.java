@@ -65,7 +65,7 @@ class RepetitionsTest {
     private final ClientAgent agent = new ClientAgent(
         IntStream.range(0, 3).mapToObj(id -> new Endpoint("n", 1 + id)).toList(), ScriptedMember.GROUP, new Network(),
         schedule::now, new SplittableRandom(1));
-    /** Makes both sides see the other as one of commit fcb8a450. */
+    /** Takes the tickets off all requests, so that no port watches them. */
     private boolean dropsTickets;
     private int requestsToLose;
     private int answersToLose;
@@ -115,6 +115,9 @@ class RepetitionsTest {
 
         private Attempt carry(int id, byte[] bytes, Consumer<byte[]> onAnswer) {
             final PortRequest request = PortRequest.decode(bytes);
+            if (request.operation() == PortOperation.CLOSE_WATCH) { // no port closes here
+                return () -> {};
+            }
             final boolean isKeepAlive = request.operation() == KeepAlive.OPERATION;
             (isKeepAlive ? keepAlives : requests).add(new Sent(id, schedule.now(), bytes.length));
             if (request.ticket().number() == unreadNumber) {
@@ -499,7 +502,7 @@ class RepetitionsTest {
     }
 
     @Test
-    void repetitionsToAnOlderPortBackOffWhileItLives() {
+    void unwatchedRepetitionsBackOffWhileThePortLives() {
         dropsTickets = true;
         leader.readsHang = true;
         query(Reading.LEADER, 60 * SECOND);
