@@ -193,7 +193,7 @@ class RepetitionsTest {
     void aSlowQueryRunsOnceInTheGroup() {
         queriesTake(5 * SECOND);
         query(Reading.ANYWHERE, 10 * SECOND);
-        run(20 * SECOND);
+        run(40 * SECOND); // the watch for the port's close ends 30 s after the answer
         assertEquals(1, answered);
         assertEquals(List.of(0), asked());
         assertEquals(Long.MAX_VALUE, agent.dueNs());
