@@ -16,6 +16,7 @@ import java.util.stream.Stream;
 import java.util.zip.GZIPInputStream;
 
 import io.balsa.harness.Jvm;
+import io.balsa.harness.Launch;
 import io.balsa.harness.PathOptions;
 import io.balsa.node.shared.ExitStatus;
 import org.junit.jupiter.api.BeforeEach;
@@ -49,6 +50,22 @@ final class PathOptionsTest {
         final List<PathOptions.Found> paths = paths().toList();
         assertTrue(paths.size() > 100, paths::toString);
         paths.forEach(path -> assertEnds(ExitStatus.USAGE, "the path is empty", String.join(" ", path.given(""))));
+    }
+
+    @Test
+    void everyPathWithUndecodableBytesIsRefused() {
+        paths().forEach(
+            path -> assertEnds(ExitStatus.USAGE, "not UTF-8", String.join(" ", path.given(dir + "/caf\uFFFD/0"))));
+    }
+
+    @Test
+    @Tag("system")
+    void aFolderThatUndecodableBytesHaveNamedStaysInUse() throws Exception {
+        final String script = "made=$(printf 'caf\\357\\277\\275')/0 && mkdir -p $made && : >$made/vote && "
+            + "LC_ALL=C.UTF-8 \"$@\" $(printf 'caf\\351')/0; rm -r caf*";
+        final String said = Launch.of(List.of("sh", "-c", script, "sh"))
+            .with(Jvm.withFlags(Main.class, Jvm.QUICK_START).with("init").words()).in(dir).run().output();
+        assertTrue(said.contains("holds data already"), said);
     }
 
     @Test

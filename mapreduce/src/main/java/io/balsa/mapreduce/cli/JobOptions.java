@@ -276,7 +276,7 @@ final class JobOptions {
 
     private static String requirePath(String sideFile) {
         try {
-            PathReader.requireNotEmpty(withoutName(sideFile));
+            PathReader.requireUsable(withoutName(sideFile));
             return sideFile;
         } catch (final IllegalArgumentException e) {
             throw new InvalidJobException("side file " + sideFile + ": " + e.getMessage(), e);
