@@ -14,8 +14,8 @@ public final class LiveMaps {
     /** Throws {@code IllegalArgumentException} if {@code value} is a {@link StateMap}, or a view of one. */
     public static void refuse(String place, @Nullable Object value) {
         final EncodedEntries entries = value instanceof EncodedMap<?, ?> map ? map.entries
-            : value instanceof EncodedMap.SetView<?> set ? set.entries
-                : value instanceof EncodedMap.ValuesView<?> values ? values.entries : null;
+            : value instanceof EncodedSet<?> set ? set.entries
+                : value instanceof EncodedValues<?> values ? values.entries : null;
         if (entries != null && !entries.isFrozen()) {
             throw refusal(place + " is");
         }

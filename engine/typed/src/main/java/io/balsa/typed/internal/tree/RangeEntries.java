@@ -7,11 +7,11 @@ import java.util.SequencedSet;
 import java.util.Spliterator;
 import java.util.Spliterators;
 
-import io.balsa.typed.internal.codec.EncodedMap;
+import io.balsa.typed.internal.codec.EncodedSet;
 import org.jspecify.annotations.Nullable;
 
 /** Shows the entries of a {@link RangeMap}. */
-final class RangeEntries<K, V> extends EncodedMap.SetView<Map.Entry<K, V>>
+final class RangeEntries<K, V> extends EncodedSet<Map.Entry<K, V>>
     implements SequencedSet<Map.Entry<K, V>> {
     private final RangeMap<K, V> map;
 

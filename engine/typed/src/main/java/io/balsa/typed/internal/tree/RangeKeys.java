@@ -5,11 +5,11 @@ import java.util.Iterator;
 import java.util.Map;
 import java.util.NavigableSet;
 
-import io.balsa.typed.internal.codec.EncodedMap;
+import io.balsa.typed.internal.codec.EncodedSet;
 import org.jspecify.annotations.Nullable;
 
 /** Shows the keys of a {@link RangeMap}. Its iterator decodes no value. */
-final class RangeKeys<K> extends EncodedMap.SetView<K> implements NavigableSet<K> {
+final class RangeKeys<K> extends EncodedSet<K> implements NavigableSet<K> {
     private final RangeMap<K, ?> map;
 
     RangeKeys(RangeMap<K, ?> map) {

@@ -5,11 +5,11 @@ import java.util.SequencedCollection;
 import java.util.Spliterator;
 import java.util.Spliterators;
 
-import io.balsa.typed.internal.codec.EncodedMap;
+import io.balsa.typed.internal.codec.EncodedValues;
 import org.jspecify.annotations.Nullable;
 
 /** Shows the values of a {@link RangeMap}, and decodes no key. */
-final class RangeValues<V> extends EncodedMap.ValuesView<V> implements SequencedCollection<V> {
+final class RangeValues<V> extends EncodedValues<V> implements SequencedCollection<V> {
     private final RangeMap<?, V> map;
 
     RangeValues(RangeMap<?, V> map) {

@@ -1,0 +1,16 @@
+package io.balsa.typed.internal.codec;
+
+import java.util.AbstractSet;
+
+/**
+ * Shows the keys or the entries of an {@link EncodedMap}.
+ *
+ * @param <E> the elements
+ */
+public abstract class EncodedSet<E> extends AbstractSet<E> {
+    final EncodedEntries entries;
+
+    protected EncodedSet(EncodedMap<?, ?> map) {
+        entries = map.entries;
+    }
+}

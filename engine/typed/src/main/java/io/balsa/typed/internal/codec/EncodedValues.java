@@ -1,0 +1,16 @@
+package io.balsa.typed.internal.codec;
+
+import java.util.AbstractCollection;
+
+/**
+ * Shows the values of an {@link EncodedMap}.
+ *
+ * @param <E> the elements
+ */
+public abstract class EncodedValues<E> extends AbstractCollection<E> {
+    final EncodedEntries entries;
+
+    protected EncodedValues(EncodedMap<?, ?> map) {
+        entries = map.entries;
+    }
+}
