@@ -198,7 +198,7 @@ class MetricsTest {
         new RaftSeries(new RaftMetrics(rest.status(), 0, 0, rest.leaderCommitIndex(), rest.elections(), rest.calls(),
             rest.stages(), rest.disk(), rest.followers(), rest.clockOffsets(), rest.leases(), rest.replies(),
             rest.pendingForce(), 0, versions, Optional.empty()), text).write(Health.notReady("unused"), false,
-            Optional.empty());
+                Optional.empty());
         final Map<String, Double> found = series(text.toString());
         found.keySet().removeIf(name -> !name.contains("version"));
         return found;

@@ -223,7 +223,8 @@ final class SentMessages {
     private void forward() {
         final ForwardEncoder forward = new ForwardEncoder().wrapAndApplyHeader(frame, 0, header);
         address(forward.envelope()).reserved(Outbox.TAKES_REFUSAL);
-        add("forward", forward.ticket(701).entryLength(702).partOffset(703).putPart(COMMAND, 0, COMMAND.length).limit());
+        add("forward",
+            forward.ticket(701).entryLength(702).partOffset(703).putPart(COMMAND, 0, COMMAND.length).limit());
         final ForwardRunEncoder run = new ForwardRunEncoder().wrapAndApplyHeader(frame, 0, header);
         address(run.envelope()).reserved(Outbox.TAKES_REFUSAL);
         add("forward-run", run.putEntries(COMMAND, 0, COMMAND.length).limit());

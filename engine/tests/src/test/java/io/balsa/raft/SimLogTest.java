@@ -20,11 +20,11 @@ class SimLogTest extends RaftLogCompactionContract {
     private final SplittableRandom random = new SplittableRandom(1);
     private final Faults.Disk faults = new Faults.Disk(20_000, 200_000, 0.1, 5_000_000, 0.5, 0, 0, 0, 0);
     private final SimDisk disk = new SimDisk(0, 1, 4 << 10, 64 << 10, schedule, random, faults, new SimDisk.Observer() {
-            @Override
-            public void onForced(int node, LogEntry last) {
-                forces++;
-            }
-        });
+        @Override
+        public void onForced(int node, LogEntry last) {
+            forces++;
+        }
+    });
     private int forces;
 
     @Override
@@ -78,7 +78,7 @@ class SimLogTest extends RaftLogCompactionContract {
 
     @Override
     protected void snapshot(long index, long term) {
-        disk.snapshots().save(index, term, StateMachine.NO_HASH, new TreeSet<>(List.of(0)), out -> { });
+        disk.snapshots().save(index, term, StateMachine.NO_HASH, new TreeSet<>(List.of(0)), out -> {});
     }
 
     @Override

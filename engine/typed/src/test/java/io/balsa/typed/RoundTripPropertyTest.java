@@ -26,12 +26,12 @@ import java.util.Set;
 import java.util.SplittableRandom;
 import java.util.random.RandomGenerator;
 import java.util.stream.IntStream;
-import io.balsa.typed.internal.codec.Jackson;
-import io.balsa.typed.internal.codec.StorableTypes;
 import javax.tools.ToolProvider;
 
 import com.fasterxml.jackson.annotation.JsonProperty;
 import com.fasterxml.jackson.databind.ObjectMapper;
+import io.balsa.typed.internal.codec.Jackson;
+import io.balsa.typed.internal.codec.StorableTypes;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;

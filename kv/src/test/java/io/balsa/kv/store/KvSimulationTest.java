@@ -50,8 +50,10 @@ class KvSimulationTest {
     @Test
     @Tag("slow")
     void alsoInAGroupWithALeaseAndPriorities() throws InterruptedException {
-        Seeds.playOrReplay(simulation.with(Simulation.Feature.LEASES).withReplay(seed -> "mvn -q -pl kv -am -Pslow verify"
-            + " -Dtest=KvSimulationTest#alsoInAGroupWithALeaseAndPriorities -Dseed=" + seed), 20);
+        Seeds.playOrReplay(
+            simulation.with(Simulation.Feature.LEASES).withReplay(seed -> "mvn -q -pl kv -am -Pslow verify"
+                + " -Dtest=KvSimulationTest#alsoInAGroupWithALeaseAndPriorities -Dseed=" + seed),
+            20);
     }
 
     /** More of the same: {@code mvn -pl kv -am -Psoak verify -Dtest=KvSimulationTest -Dseeds=100000}. */

@@ -75,10 +75,10 @@ class SimLabTest {
         play(3, 1, lab -> {
             final Scripts.Gate gate = lab.scripts().gate();
             final List<String> seen = new ArrayList<>();
-            final Fork patient = lab.fork("patient", () ->
-                seen.add("patient " + gate.await(1_000_000_000) + " " + Math.round(lab.nowMs())));
-            final Fork hasty = lab.fork("hasty", () ->
-                seen.add("hasty " + gate.await(50_000_000) + " " + Math.round(lab.nowMs())));
+            final Fork patient = lab.fork("patient",
+                () -> seen.add("patient " + gate.await(1_000_000_000) + " " + Math.round(lab.nowMs())));
+            final Fork hasty =
+                lab.fork("hasty", () -> seen.add("hasty " + gate.await(50_000_000) + " " + Math.round(lab.nowMs())));
             lab.sleep(100);
             gate.open();
             patient.join();

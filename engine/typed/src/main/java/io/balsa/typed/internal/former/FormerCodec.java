@@ -145,8 +145,7 @@ public final class FormerCodec {
     }
 
     /** Decodes a range of {@code bytes}, or throws {@code IllegalArgumentException}. A stored null gives null. */
-    public @Nullable
-    Object decode(byte[] bytes, int offset, int length) {
+    public @Nullable Object decode(byte[] bytes, int offset, int length) {
         try {
             return reader.readValue(bytes, offset, length);
         } catch (IOException e) {
@@ -164,8 +163,7 @@ public final class FormerCodec {
     /**
      * Reads one value and leaves {@code in} open. Bytes that Jackson refuses throw {@code IllegalArgumentException}.
      */
-    public @Nullable
-    Object read(InputStream in) throws IOException {
+    public @Nullable Object read(InputStream in) throws IOException {
         try {
             return reader.readValue(in);
         } catch (JsonProcessingException e) {
