@@ -97,8 +97,8 @@ public interface SnapshotStore {
     Receiving receive(Snapshot snapshot);
 
     /**
-     * Deletes the snapshots up to {@code index}, since a durable {@link OnDisk} state covers them. The thread that saves
-     * calls it. A store that keeps them only takes more room. By default it deletes nothing.
+     * Deletes the snapshots up to {@code index}, since a durable {@link OnDisk} state covers them. The thread that
+     * saves calls it. A store that keeps them only takes more room. By default it deletes nothing.
      */
     default void discardUpTo(long index) {
     }

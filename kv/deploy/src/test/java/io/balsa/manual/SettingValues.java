@@ -167,7 +167,8 @@ final class SettingValues {
         final String warmUp = (String) field(type("raft.shared.member.WarmUp"), "PROPERTY");
         final Optional<String> given = Optional.ofNullable(System.clearProperty(warmUp));
         try {
-            values.put(new Setting(PROPERTIES, warmUp), !(Boolean) call(type("raft.shared.member.WarmUp"), "isTurnedOff"));
+            values.put(new Setting(PROPERTIES, warmUp),
+                !(Boolean) call(type("raft.shared.member.WarmUp"), "isTurnedOff"));
         } finally {
             given.ifPresent(value -> System.setProperty(warmUp, value));
         }

@@ -14,8 +14,8 @@ import io.balsa.raft.spi.StorageException;
  * Decides when an {@code OnDisk} state machine commits its open transaction, and runs its forces outside the loop
  * thread. The object belongs to the loop thread.
  *
- * <p>A <i>checkpoint</i> is such a commit, and its {@linkplain io.balsa.raft.shared.StateMark mark} names the last entry
- * that it covers. A <i>force</i> makes it durable.
+ * <p>A <i>checkpoint</i> is such a commit, and its {@linkplain io.balsa.raft.shared.StateMark mark} names the last
+ * entry that it covers. A <i>force</i> makes it durable.
  */
 public final class Checkpoints {
     /** Bounds the open transaction, and what a restart replays. */

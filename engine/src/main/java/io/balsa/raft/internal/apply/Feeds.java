@@ -27,8 +27,8 @@ public final class Feeds {
     private static final int NS_PER_BYTE = 2;
     private static final int MAX_BYTES_PER_CYCLE = 16 << 20;
     /**
-     * The interval at which a request that waits for the id of the {@linkplain io.balsa.raft.shared.Foundings founding},
-     * or for a file descriptor, is checked.
+     * The interval at which a request that waits for the id of the
+     * {@linkplain io.balsa.raft.shared.Foundings founding}, or for a file descriptor, is checked.
      */
     private static final long RECHECK_NS = 20_000_000;
     private static final String STOPPED = "this member has stopped; ask another member";
