@@ -56,8 +56,10 @@ final class ApiSourcesTest {
     }
 
     @Test
-    void noTypeIsHidden() {
-        assertEquals(List.of(), filesWith(HIDDEN_TYPE.asPredicate()), "move the type to a package shared or internal");
+    void noTypeButOpenNodeIsHidden() {
+        // The manual shows the full name of OpenNode, as that of a logger.
+        assertEquals(List.of("engine/node/src/main/java/io/balsa/node/OpenNode.java"),
+            filesWith(HIDDEN_TYPE.asPredicate()), "move the type to a package shared or internal");
     }
 
     @Test

@@ -93,6 +93,7 @@ final class ModulesTest {
     @Test
     void noModuleImportsTheInternalsOfAnother() {
         assertNone(use -> use.leavesItsModule() && use.to().matches(".*\\.internal\\b.*")
+            && (use.isMain() || !ownerOf(use.to()).equals("engine/testkit")) // the simulator serves all tests
             && !(use.module().equals("engine/tests") && ownerOf(use.to()).equals("engine"))); // the engine's own tests
     }
 
