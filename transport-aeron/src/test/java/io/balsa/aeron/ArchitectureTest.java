@@ -23,6 +23,7 @@ import io.balsa.aeron.shared.ClientGrant;
 import io.balsa.aeron.shared.ClientHandler;
 import io.balsa.aeron.shared.RequestHandler;
 import io.balsa.raft.shared.GuardedLogger;
+import io.balsa.raft.shared.SmallFiles;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
@@ -86,7 +87,7 @@ class ArchitectureTest {
     void whatLiesBelowTheSealNeedsNoLibrary() {
         classes().that().resideInAPackage(INTERNAL).should()
             .onlyDependOnClassesThat(resideInAnyPackage(INTERNAL, "java..", "javax.crypto..")
-                .or(belongToAnyOf(Endpoint.class, GuardedLogger.class)))
+                .or(belongToAnyOf(Endpoint.class, GuardedLogger.class, SmallFiles.class)))
             .check(MODULE);
     }
 

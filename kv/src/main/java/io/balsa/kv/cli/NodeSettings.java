@@ -11,9 +11,9 @@ import java.util.TreeMap;
 import java.util.stream.Collectors;
 
 import io.balsa.aeron.ClusterKey;
-import io.balsa.cli.NearestName;
 import io.balsa.cli.PathReader;
 import io.balsa.kv.cli.SettingsFile.Setting;
+import io.balsa.node.shared.NearestName;
 import picocli.CommandLine.IParameterPreprocessor;
 import picocli.CommandLine.Model.ArgSpec;
 import picocli.CommandLine.Model.CommandSpec;

@@ -9,7 +9,7 @@ import java.util.Set;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
-import io.balsa.cli.NearestName;
+import io.balsa.node.shared.NearestName;
 import io.balsa.raft.shared.SmallFiles;
 
 /**

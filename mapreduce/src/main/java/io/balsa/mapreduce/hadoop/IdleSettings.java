@@ -5,7 +5,7 @@ import java.util.Map;
 import java.util.function.Function;
 import java.util.stream.Stream;
 
-import io.balsa.cli.NearestName;
+import io.balsa.node.shared.NearestName;
 
 /** Finds the settings that cannot take effect. Hadoop accepts them, so they cause only warnings. */
 public final class IdleSettings {

@@ -1,10 +1,10 @@
-package io.balsa.cli;
+package io.balsa.node.shared;
 
 import java.util.Collection;
 import java.util.Comparator;
 import java.util.Optional;
 
-/** Finds the name that somebody may have meant who typed another. */
+/** Finds the name that a user may have meant by a mistyped one. */
 public final class NearestName {
     private NearestName() {
     }
