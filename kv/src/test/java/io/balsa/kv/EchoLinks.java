@@ -17,7 +17,7 @@ import io.balsa.aeron.shared.RequestLink;
 
 /**
  * Opens a client port and a cluster's link that both echo, and prints their addresses. It then reads those of another
- * such process, and prints whether both have echoed. It uses only what fcb8a450 has, and so runs with that version too.
+ * such process, and prints whether both have echoed. The other one is the last release's, so keep these lines.
  */
 final class EchoLinks {
     private static final String HOST = "127.0.0.1";

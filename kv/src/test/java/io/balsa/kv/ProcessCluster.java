@@ -125,10 +125,6 @@ final class ProcessCluster implements AutoCloseable {
         otherJars.remove(node);
     }
 
-    boolean isTodays(int node) {
-        return !otherJars.containsKey(node);
-    }
-
     /** Has the nodes find each other as {@code node-0} and so on, whose addresses are in a hosts file. */
     void named(Path hostsFile) {
         hosts = Optional.of(hostsFile);

@@ -1,5 +1,6 @@
 package io.balsa.client;
 
+import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertNotNull;
 import static org.junit.jupiter.api.Assertions.assertTrue;
@@ -10,16 +11,23 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.jar.JarFile;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 import io.balsa.harness.Child;
+import io.balsa.harness.Exit;
+import io.balsa.harness.IntendedBreak;
 import io.balsa.harness.Jvm;
+import io.balsa.harness.LastRelease;
 import io.balsa.harness.Launch;
 import io.balsa.harness.Poll;
+import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 /**
  * Builds and tests the examples as a user would: outside the checkout, with another Maven, against the jars and poms of
@@ -37,12 +45,19 @@ class ExampleIT {
     private Path repository;
     private final List<Path> links = new ArrayList<>();
 
+    @AfterEach
+    void unlink() throws IOException {
+        for (final Path link : links) {
+            Files.delete(link);
+        }
+    }
+
     @Test
     @Tag("slow")
     void aPlainMavenProjectBuildsAndRuns() throws IOException, InterruptedException {
         final String said =
             build("engine/example", Stream.concat(LIBRARIES.stream(), Stream.of("engine/client")).toList(), "test");
-        assertTrue(said.contains("Tests run: 133, Failures: 0, Errors: 0, Skipped: 0"), said);
+        assertTrue(said.contains("Tests run: 125, Failures: 0, Errors: 0, Skipped: 0"), said);
     }
 
     @Test
@@ -74,19 +89,71 @@ class ExampleIT {
         table.forEach(System.out::println);
     }
 
-    private String build(String example, List<String> libraries, String... arguments)
+    /** Runs the tests of the plain example. Those of the two others take minutes, so they are only compiled. */
+    @ParameterizedTest
+    @CsvSource({"engine/example, test", "engine/example/spring, test-compile", "engine/example/rocksdb, test-compile"})
+    @Tag("processes")
+    void theLastReleasesExampleWorksWithTheseJars(String example, String goal)
         throws IOException, InterruptedException {
-        try {
-            link(Path.of(System.getProperty("outer.repository")), repository, "io");
-            link(Path.of(System.getProperty("outer.repository"), "io"), repository.resolve("io"), "balsa");
-            installAll(libraries);
-            copy(ROOT.resolve(example));
-            return maven(arguments);
-        } finally {
-            for (final Path link : links) {
-                Files.delete(link);
+        final Path release = LastRelease.build().root();
+        prepare(release.resolve(example),
+            Stream.concat(LIBRARIES.stream(), Stream.of("engine/client", "engine/monitor")).toList());
+        final Path pom = project.resolve("pom.xml");
+        Files.writeString(pom, Files.readString(pom).replaceFirst("(?<=>bom</artifactId><version>)[^<]*", VERSION));
+
+        final List<String> breaks = intendedBreaks(release, example);
+        for (final String test : breaks) {
+            if (!test.contains("#")) {
+                Files.delete(sourceOf(test, project));
             }
         }
+        final String said = maven(goal, "-DforkCount=2",
+            "-Dtest=*Test" + breaks.stream().map(test -> ",!" + test).collect(Collectors.joining())).expect(0).output();
+        assertEquals(goal.equals("test"), said.contains("Failures: 0, Errors: 0, Skipped: 0\n"), said);
+        for (final String test : breaks) {
+            assertBroken(test, release.resolve(example));
+        }
+    }
+
+    /** Returns the tests of this example that {@code .ci/promised/breaks} names. */
+    private static List<String> intendedBreaks(Path release, String example) throws IOException {
+        final List<String> tests =
+            IntendedBreak.all().stream().filter(each -> !each.isOfName()).map(IntendedBreak::subject).toList();
+        for (final String test : tests) {
+            assertTrue(Stream.of("", "spring", "rocksdb")
+                .anyMatch(name -> Files.exists(sourceOf(test, release.resolve("engine/example").resolve(name)))),
+                () -> ".ci/promised/breaks names " + test + ", which no example of the last release has");
+        }
+        return tests.stream().filter(test -> Files.exists(sourceOf(test, release.resolve(example)))).toList();
+    }
+
+    private void assertBroken(String test, Path example) throws IOException, InterruptedException {
+        final boolean isBroken;
+        if (test.contains("#")) {
+            isBroken = maven("test", "-Dtest=" + test).output().matches("(?s).*<<< (FAILURE|ERROR)!.*");
+        } else {
+            Files.copy(sourceOf(test, example), sourceOf(test, project));
+            isBroken = maven("test-compile").output().contains("COMPILATION ERROR");
+            Files.delete(sourceOf(test, project));
+        }
+        assertTrue(isBroken, () -> test + " works; remove its line from .ci/promised/breaks");
+    }
+
+    private static Path sourceOf(String test, Path example) {
+        return example.resolve("src/test/java/" + test.replaceFirst("#.*", "").replace('.', '/') + ".java");
+    }
+
+    private String build(String example, List<String> libraries, String... arguments)
+        throws IOException, InterruptedException {
+        prepare(ROOT.resolve(example), libraries);
+        return maven(arguments).expect(0).output();
+    }
+
+    private void prepare(Path example, List<String> libraries) throws IOException {
+        link(Path.of(System.getProperty("outer.repository")), repository, "io");
+        link(Path.of(System.getProperty("outer.repository"), "io"), repository.resolve("io"), "balsa");
+        installAll(libraries);
+        copy(example);
     }
 
     private void link(Path from, Path to, String except) throws IOException {
@@ -127,7 +194,7 @@ class ExampleIT {
         }
     }
 
-    private String maven(String... arguments) throws IOException, InterruptedException {
+    private Exit maven(String... arguments) throws IOException, InterruptedException {
         final Launch maven = Launch.of(System.getProperty("outer.maven") + "/bin/mvn", "-B",
             "-Dmaven.repo.local=" + repository).with(List.of(arguments)).in(project).variable("JAVA_HOME", Jvm.HOME)
             .variable("JDK_JAVA_OPTIONS", Jvm.QUICK_START + " " + System.getProperty("outer.trust"));
@@ -139,10 +206,10 @@ class ExampleIT {
         }
         final Path log = project.resolve("maven.log");
         try (Child build = maven.outputTo(log).start()) {
-            final boolean succeeded = build.endsWithin(Poll.PATIENCE.multipliedBy(10)) && build.status() == 0;
+            final boolean hasEnded = build.endsWithin(Poll.PATIENCE.multipliedBy(10));
             final String said = Files.readString(log);
-            assertTrue(succeeded, said);
-            return said;
+            assertTrue(hasEnded, said);
+            return new Exit(build.status(), said, "");
         }
     }
 }

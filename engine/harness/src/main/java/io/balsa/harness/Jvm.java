@@ -21,7 +21,8 @@ public final class Jvm {
 
     /** Describes a short-lived JVM with the flags that Balsa needs. The options override {@link #QUICK_START}. */
     public static Launch withFlags(Class<?> main, String... options) {
-        return withoutFlags(main, Stream.concat(Stream.of(flags()), Stream.of(options)).toArray(String[]::new));
+        final String flags = "@" + inCheckout(FLAGS);
+        return withoutFlags(main, Stream.concat(Stream.of(flags), Stream.of(options)).toArray(String[]::new));
     }
 
     /** Describes a short-lived JVM without the flags that Balsa needs. */
@@ -39,11 +40,11 @@ public final class Jvm {
         return Path.of(HOME, "bin", name).toString();
     }
 
-    /** Returns the argument that names Balsa's flags, in the checkout that holds the working directory. */
-    private static String flags() {
+    /** Returns a file of the checkout that holds the working directory. */
+    static Path inCheckout(String file) {
         final Path start = Path.of("").toAbsolutePath();
-        return "@" + Stream.iterate(start, Objects::nonNull, Path::getParent).map(dir -> dir.resolve(FLAGS))
+        return Stream.iterate(start, Objects::nonNull, Path::getParent).map(dir -> dir.resolve(file))
             .filter(Files::exists).findFirst()
-            .orElseThrow(() -> new IllegalStateException("no " + FLAGS + " above " + start + "; run in a checkout"));
+            .orElseThrow(() -> new IllegalStateException("no " + file + " above " + start + "; run in a checkout"));
     }
 }

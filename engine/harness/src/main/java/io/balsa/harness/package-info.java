@@ -6,6 +6,7 @@
  * {@link io.balsa.harness.Child}. {@link io.balsa.harness.Children} holds the processes of a group and their logs,
  * and a {@link io.balsa.harness.Poll} waits for what they, or the threads of the test's own JVM, do.
  * {@link io.balsa.harness.EmulatedDisks} slow, stall or hang the forces of single members.
+ * {@link io.balsa.harness.LastRelease} builds the release that this version must work with.
  *
  * <p>Ports come from the test kit's {@code FreePorts}, which users' tests need as well.
  */

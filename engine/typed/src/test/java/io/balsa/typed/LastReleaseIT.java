@@ -2,34 +2,31 @@ package io.balsa.typed;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
-import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
-import java.io.File;
 import java.io.IOException;
 import java.net.URI;
-import java.nio.file.Files;
 import java.nio.file.Path;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.stream.Stream;
 
 import io.balsa.harness.Child;
-import io.balsa.harness.Exit;
 import io.balsa.harness.Jvm;
+import io.balsa.harness.LastRelease;
 import io.balsa.harness.Launch;
 import io.balsa.raft.testkit.FreePorts;
 import io.balsa.raft.testkit.NodeBuffers;
+import io.balsa.typed.TallyProcess.Kind;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Changes a group of the last release, with a persistent map, to this version with a {@link StateMap}, and back. */
+/** Mixes typed members of the last release with those of this version. */
 @Tag("processes")
 class LastReleaseIT {
-    private static final int NO_HISTORY = 69;
     private static final int PORTS = 6;
 
     private final int firstPort = FreePorts.neighbours(PORTS);
@@ -37,9 +34,13 @@ class LastReleaseIT {
     private final SortedMap<String, TallyProcess.Sum> model = new TreeMap<>();
     @TempDir
     private Path dir;
-    private Path release;
-    private String releaseClassPath;
+    private LastRelease release;
     private int commands;
+
+    @BeforeEach
+    void buildTheLastRelease() throws IOException, InterruptedException {
+        release = LastRelease.build();
+    }
 
     @AfterEach
     void killAll() {
@@ -47,17 +48,15 @@ class LastReleaseIT {
         NodeBuffers.remove(firstPort, PORTS);
     }
 
+    /** The members compare their hashes throughout, and one whose hash differed would stop. */
     @Test
     void aGroupChangesOverAndBackAndSendsSnapshotsBothWays() throws Exception {
-        buildTheLastRelease();
         for (int id = 0; id < members.length; id++) {
-            start(id, false, true);
+            start(id, false, Kind.HASHED, true);
         }
-        for (final boolean isPaged : List.of(true, false)) {
+        for (final boolean isTodays : List.of(true, false)) {
             for (int id = 0; id < members.length; id++) {
-                changeOver(id, isPaged, id == 0); // so both possible senders are of the other kind
-            }
-            for (int id = 0; id < members.length; id++) {
+                changeOver(id, isTodays, id == 0); // so both possible senders are of the other version
                 final long last = number(id, "last");
                 while (number(id, "agreed") <= last) {
                     addSome(id);
@@ -66,42 +65,29 @@ class LastReleaseIT {
         }
     }
 
-    private void buildTheLastRelease() throws IOException, InterruptedException {
-        final String commit = Files.readString(Path.of("../../.ci/last-release")).strip();
-        final Path built = Path.of(System.getProperty("balsa.versions", "target"), commit).toAbsolutePath();
-        final Exit build = Launch.of("../../.ci/formats/build-version", commit, built).variable("JAVA_HOME", Jvm.HOME)
-            .variable("JDK_JAVA_OPTIONS", System.getProperty("outer.trust", "")).run();
-        assumeTrue(build.status() != NO_HISTORY,
-            "this checkout lacks commit " + commit + "; 'git fetch --unshallow' gets it");
-        build.expect(0);
-        release = built.resolve("source");
-        // That script builds only the store and MapReduce, which do not use this module.
-        Launch.of("mvn", "-q", "-B", "-f", release.resolve("pom.xml"), "-pl", "engine/typed", "-am", "package",
-            "-Dmaven.test.skip", "-Dsignatures.skip", "-Dstyle.skip").variable("JAVA_HOME", Jvm.HOME)
-            .variable("JDK_JAVA_OPTIONS", System.getProperty("outer.trust", "")).run().expect(0);
-        final List<String> entries = new ArrayList<>(List.of("target/test-classes",
-            jar("engine/typed", "typed-[^-]*(-SNAPSHOT)?\\.jar"), jar("kv", ".*-all\\.jar")));
-        Stream.of(Jvm.CLASS_PATH.split(File.pathSeparator)).filter(entry -> entry.contains("jackson"))
-            .forEach(entries::add);
-        releaseClassPath = String.join(File.pathSeparator, entries);
-    }
-
-    private String jar(String module, String pattern) throws IOException {
-        try (Stream<Path> files = Files.list(release.resolve(module).resolve("target"))) {
-            return files.filter(file -> file.getFileName().toString().matches(pattern)).findFirst().orElseThrow()
-                .toString();
+    /** The faulty third member shows that the first two were compared. */
+    @Test
+    void withoutAHashBothVersionsDigestAStateAlike() throws Exception {
+        start(0, false, Kind.UNHASHED, true);
+        start(1, true, Kind.UNHASHED, true);
+        start(2, true, Kind.FAULTY, true);
+        String difference = "";
+        while (!difference.contains("[2]")) {
+            addSome(0);
+            difference = ask(0, "difference");
         }
+        assertTrue(difference.contains("nodes [0, 1] against [2]"), difference);
     }
 
-    private void start(int id, boolean isPaged, boolean founds) throws IOException {
-        final List<String> words = Jvm.withFlags(TallyProcess.class, "-Dpaged=" + isPaged, "-Dbalsa.warmUp=false")
-            .with(id, dir.resolve("member" + id), firstPort, founds).words().stream()
-            .map(word -> word.equals(Jvm.CLASS_PATH) && !isPaged ? releaseClassPath : word).toList();
-        members[id] = Launch.of(words).start();
+    private void start(int id, boolean isTodays, Kind kind, boolean founds) throws IOException {
+        final Launch launch = Jvm.withFlags(TallyProcess.class, "-Dbalsa.warmUp=false")
+            .with(id, dir.resolve("member" + id), firstPort, founds, kind);
+        members[id] = (isTodays ? launch : release.running(launch)).start();
+        assertEquals(!isTodays, Path.of(URI.create(ask(id, "origin"))).startsWith(release.root().toRealPath()));
     }
 
-    /** Restarts a member as the other kind, which first opens the snapshot of its predecessor. */
-    private void changeOver(int id, boolean isPaged, boolean fallsBehind) throws IOException, InterruptedException {
+    /** Restarts a member with the other version, which first opens the snapshot of its predecessor. */
+    private void changeOver(int id, boolean isTodays, boolean fallsBehind) throws IOException, InterruptedException {
         addSome(id);
         ask(id, "snapshot");
         addSome(id);
@@ -112,8 +98,7 @@ class LastReleaseIT {
             compactAll((id + 1) % members.length);
             compactAll((id + 2) % members.length);
         }
-        start(id, isPaged, false);
-        assertEquals(!isPaged, Path.of(URI.create(ask(id, "origin"))).startsWith(release.toRealPath()));
+        start(id, isTodays, Kind.HASHED, false);
         for (int each = 0; each < members.length; each++) {
             addSome(each);
             assertEquals(model.toString(), ask(each, "all"));

@@ -13,12 +13,10 @@ import java.util.TreeMap;
 
 import io.balsa.node.BalsaNode;
 import io.balsa.raft.RaftStatus;
-import io.balsa.raft.spi.StateHash;
-import org.pcollections.TreePMap;
 
 /**
  * Runs one member of {@link LastReleaseIT}, and answers each line of its input with one that begins with "=". It runs
- * on the last release too, so only {@link Paged} may use what that lacks.
+ * on the last release too, so it uses only what that has.
  */
 final class TallyProcess {
     private static final Duration TIMEOUT = Duration.ofMinutes(1);
@@ -31,38 +29,23 @@ final class TallyProcess {
         }
     }
 
-    static final class Persistent implements TypedMachine<Add, Sum, TreePMap<String, Sum>> {
-        private TreePMap<String, Sum> sums = TreePMap.empty();
-
-        @Override
-        public Sum apply(Add add) {
-            sums = sums.plus(add.name(), Sum.after(sums.get(add.name()), add));
-            return sums.get(add.name());
-        }
-
-        @Override
-        public TreePMap<String, Sum> snapshot() {
-            return sums;
-        }
-
-        @Override
-        public void restore(TreePMap<String, Sum> state) {
-            sums = state;
-        }
-
-        @Override
-        public long stateHash() {
-            return 1 + sums.entrySet().stream()
-                .mapToLong(entry -> StateHash.of(StateHash.of(entry.getKey()), entry.getValue().total())).sum();
-        }
+    /** Says whether a member has a state hash. A faulty one has none, and stores wrong sums. */
+    enum Kind {
+        HASHED, UNHASHED, FAULTY
     }
 
-    static final class Paged implements TypedMachine<Add, Sum, FrozenMap<String, Sum>> {
+    static final class Tally implements TypedMachine<Add, Sum, FrozenMap<String, Sum>> {
         private final StateMap<String, Sum> sums = StateMap.of(String.class, Sum.class);
+        private final Kind kind;
+
+        Tally(Kind kind) {
+            this.kind = kind;
+        }
 
         @Override
         public Sum apply(Add add) {
-            return sums.compute(add.name(), (name, before) -> Sum.after(before, add));
+            final Add counted = kind == Kind.FAULTY ? new Add(add.name(), add.amount() + 1) : add;
+            return sums.compute(add.name(), (name, before) -> Sum.after(before, counted));
         }
 
         @Override
@@ -77,19 +60,14 @@ final class TallyProcess {
 
         @Override
         public long stateHash() {
-            return sums.hash();
-        }
-
-        @Override
-        public int stateHashVersion() {
-            return 1;
+            return kind == Kind.HASHED ? sums.hash() : TypedMachine.super.stateHash();
         }
     }
 
     private TallyProcess() {
     }
 
-    /** Takes the id, the directory, the first of six ports, and whether the member founds the group. */
+    /** Takes the id, the directory, the first of six ports, whether the member founds the group, and its kind. */
     public static void main(String[] arguments) throws IOException {
         final Map<Integer, String> addresses = new TreeMap<>();
         for (int id = 0; id < 3; id++) {
@@ -98,8 +76,7 @@ final class TallyProcess {
         final BalsaNode member = BalsaNode.of(Integer.parseInt(arguments[0]), addresses, Path.of(arguments[1]))
             .cluster("tally").bootstrap(Boolean.parseBoolean(arguments[3]))
             .raft(raft -> raft.keepLogBytes(0).stateHashEvery(8));
-        final TypedMachine<Add, Sum, ? extends Map<String, Sum>> machine =
-            Boolean.getBoolean("paged") ? new Paged() : new Persistent();
+        final Tally machine = new Tally(Kind.valueOf(arguments[4]));
         final BufferedReader in = new BufferedReader(new InputStreamReader(System.in, UTF_8));
         try (TypedNode<Add, Sum> node = TypedNode.start(member, machine)) {
             for (String line = in.readLine(); line != null; line = in.readLine()) {
@@ -108,7 +85,7 @@ final class TallyProcess {
         }
     }
 
-    private static Object answer(String[] words, TypedNode<Add, Sum> node, TypedMachine<Add, Sum, ?> machine) {
+    private static Object answer(String[] words, TypedNode<Add, Sum> node, Tally machine) {
         final RaftStatus status = node.raft().status();
         return switch (words[0]) {
             case "add" -> node.submit(new Add(words[1], Long.parseLong(words[2])), TIMEOUT).orElseThrow();
@@ -118,6 +95,7 @@ final class TallyProcess {
             case "first" -> status.snapshots().firstIndex();
             case "last" -> status.lastIndex();
             case "agreed" -> status.stateCheck().agreedIndex();
+            case "difference" -> node.raft().metrics().stateDifference().orElse("");
             case "installed" -> status.snapshots().installed();
             default -> throw new IllegalArgumentException("no request is called " + words[0]);
         };

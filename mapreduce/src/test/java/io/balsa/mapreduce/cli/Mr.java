@@ -23,22 +23,29 @@ import io.balsa.harness.Poll;
 
 /** {@code mapreduce/bin/mr} as a user runs it: a process of its own, from the jar that was built. */
 final class Mr implements AutoCloseable {
+    static final Path TODAYS = Path.of("bin/mr");
+
     private final Path out;
     private final Path err;
     private final Child process;
     private final Poll poll = new Poll(Duration.ofMillis(20), this::err);
     private final Set<ProcessHandle> workers = new HashSet<>();
 
-    private Mr(Path dir, Map<String, String> variables, String... arguments) throws IOException {
+    private Mr(Path launcher, Path dir, Map<String, String> variables, String... arguments) throws IOException {
         out = Files.createTempFile(dir, "mr", ".out");
         err = Files.createTempFile(dir, "mr", ".err");
-        process = Launch.of("bin/mr").with(List.of(arguments)).variable("MR_JAVA", Jvm.JAVA).variables(variables)
+        process = Launch.of(launcher).with(List.of(arguments)).variable("MR_JAVA", Jvm.JAVA).variables(variables)
             .outputTo(out).errorsTo(err).start();
     }
 
     /** @param dir where its words are kept */
     static Mr start(Path dir, String... arguments) throws IOException {
-        return new Mr(dir, Map.of(), arguments);
+        return startWith(TODAYS, dir, arguments);
+    }
+
+    /** Starts it through this launcher, which may be that of another version. */
+    static Mr startWith(Path launcher, Path dir, String... arguments) throws IOException {
+        return new Mr(launcher, dir, Map.of(), arguments);
     }
 
     /** Starts it and waits for its end. */
@@ -47,7 +54,7 @@ final class Mr implements AutoCloseable {
     }
 
     static Mr run(Path dir, Map<String, String> variables, String... arguments) throws Exception {
-        final Mr mr = new Mr(dir, variables, arguments);
+        final Mr mr = new Mr(TODAYS, dir, variables, arguments);
         mr.awaitEnd();
         return mr;
     }

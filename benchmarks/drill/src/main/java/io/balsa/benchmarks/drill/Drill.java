@@ -69,8 +69,8 @@ public final class Drill {
         if (Clocks.library().isEmpty()) {
             leaveOut(faults, Set.of(Fault.CLOCK), "install libfaketime, or name it in BALSA_FAKETIME");
         }
-        if (faults.contains(Fault.UPGRADE) && !build(options.former)) {
-            leaveOut(faults, Set.of(Fault.UPGRADE), "this checkout lacks commit " + options.former);
+        if (faults.contains(Fault.UPGRADE) && !build(FormerVersion.LAST_RELEASE)) {
+            leaveOut(faults, Set.of(Fault.UPGRADE), "this checkout lacks commit " + FormerVersion.LAST_RELEASE);
         }
         if (faults.isEmpty() && !options.steady) {
             throw new IllegalArgumentException("none of the faults is possible here");
@@ -78,7 +78,7 @@ public final class Drill {
 
         rehearse(ROOT);
         if (faults.contains(Fault.UPGRADE)) {
-            rehearse(options.former.root());
+            rehearse(FormerVersion.LAST_RELEASE.root());
         }
         final Path dir = Files.createTempDirectory(Files.createDirectories(out), "seed-" + options.seed + "-");
         final Path buffers = Files.createTempDirectory(AeronConfig.defaultDirectoryBase(), "balsa-drill-");

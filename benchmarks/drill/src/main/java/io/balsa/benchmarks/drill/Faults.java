@@ -112,7 +112,7 @@ final class Faults {
     void upgrade(StoreProgram store) throws IOException, InterruptedException {
         for (Node node : group.members()) {
             final Journal.Incident incident =
-                journal.begin(group.name(), Fault.UPGRADE, node + " from " + store.former());
+                journal.begin(group.name(), Fault.UPGRADE, node + " from " + FormerVersion.LAST_RELEASE);
             node.stop();
             store.outdated().remove(node);
             group.heal();

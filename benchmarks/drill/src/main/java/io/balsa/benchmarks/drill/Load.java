@@ -9,7 +9,6 @@ import java.util.Optional;
 import java.util.Random;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.BooleanSupplier;
-import java.util.function.Predicate;
 import java.util.function.ToLongFunction;
 
 import io.balsa.kv.KvException;
@@ -53,7 +52,7 @@ final class Load {
      * Starts the clients, whose pauses are divided by {@code pace}. Each member of the store gets clients of its own,
      * so a node that hangs holds up only those.
      */
-    void start(Random seeds, Bug bug, int pace, BooleanSupplier isUpgraded, Predicate<Node> isOutdated) {
+    void start(Random seeds, Bug bug, int pace, BooleanSupplier isUpgraded) {
         int id = 0;
         for (int member = 0; member < Group.MEMBERS; member++) {
             for (boolean readsHere : List.of(false, true)) {
@@ -64,7 +63,7 @@ final class Load {
             final LockClient contender = new LockClient(++id, connect(member, false), tenures, isUpgraded,
                 journal::nowNs, new Random(seeds.nextLong()));
             loops.start("lock client " + id, STORE_PAUSE, contender::step);
-            startOrderClient(member, isOutdated);
+            startOrderClient(member);
         }
         final AtomicInteger streamIds = new AtomicInteger();
         shards.forEach(checks -> startShard(checks, streamIds, seeds, pace));
@@ -72,11 +71,9 @@ final class Load {
         loops.start("the check of the store", CHECK_PAUSE, () -> storeRounds.judgeOld(storeAccess));
     }
 
-    /** A node of the former version may let an unknown write land late. */
-    private void startOrderClient(int member, Predicate<Node> isOutdated) {
+    private void startOrderClient(int member) {
         final StoreConnection connection = connect(member, member % 2 == 1).outlivingErrors();
-        final OrderClient client = new OrderClient(member, connection::ask,
-            () -> connection.isOpen() && !isOutdated.test(store.members().get(member)), journal);
+        final OrderClient client = new OrderClient(member, connection::ask, connection::isOpen, journal);
         orderClients.add(client);
         loops.start("order client " + member, STORE_PAUSE, client::step);
     }

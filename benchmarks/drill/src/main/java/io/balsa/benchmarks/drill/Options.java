@@ -40,12 +40,6 @@ final class Options {
         description = "inject only these: ${COMPLETION-CANDIDATES}")
     Set<Fault> faults;
 
-    @Option(names = "--upgrade-from", paramLabel = "COMMIT", converter = CommitName.class,
-        description = "the version that founds the store: 98f7ee6 (preview 2), fcb8a450 (preview 3),"
-            + " 5df88623 (version 1.0.0), b8e52cdb (1.1.0), 25bf9b79 (1.2.0), e4ef2f68 (1.3.0), 7d278b01 (1.4.0),"
-            + " c795d7e9 (1.5.0) or d2ab1c2f (1.6.0); default: ${DEFAULT-VALUE}")
-    FormerVersion former = FormerVersion.ALL.getLast();
-
     @Option(names = "--plant", paramLabel = "BUG",
         description = "plant a bug that the drill must find: lost, doubled or stale")
     Bug bug = Bug.NONE;
@@ -64,21 +58,10 @@ final class Options {
     static final class FaultName implements CommandLine.ITypeConverter<Fault> {
         @Override
         public Fault convert(String name) {
-            return named(name, List.of(Fault.values()));
+            final List<Fault> all = List.of(Fault.values());
+            return all.stream().filter(one -> one.toString().equals(name)).findFirst()
+                .orElseThrow(() -> new CommandLine.TypeConversionException(name + " is none of " + all));
         }
-    }
-
-    /** Reads a former version by its commit. */
-    static final class CommitName implements CommandLine.ITypeConverter<FormerVersion> {
-        @Override
-        public FormerVersion convert(String name) {
-            return named(name, FormerVersion.ALL);
-        }
-    }
-
-    private static <T> T named(String name, List<T> all) {
-        return all.stream().filter(one -> one.toString().equals(name)).findFirst()
-            .orElseThrow(() -> new CommandLine.TypeConversionException(name + " is none of " + all));
     }
 
     /** Parses the arguments, or throws an {@link IllegalArgumentException} of one line. */

@@ -52,7 +52,7 @@ public final class Run {
         final List<String> jvmOptions = options.steady ? Resources.probeOptions(work, sampleEvery) : UNDER_FAULTS;
         final List<Site.Place> first = site.places().subList(0, Site.PLACES / 2);
         final List<Site.Place> second = site.places().subList(Site.PLACES / 2, Site.PLACES);
-        storeProgram = new StoreProgram(first, work.resolve("cluster.key"), jvmOptions, options.former);
+        storeProgram = new StoreProgram(first, work.resolve("cluster.key"), jvmOptions);
         serviceProgram = new ServiceProgram(second, work, jvmOptions, options.bug, options.shards);
         store = new Group("store", storeProgram, site, first, journal);
         service = new Group("service", serviceProgram, site, second, journal);
@@ -116,8 +116,7 @@ public final class Run {
         final Random seeds = new Random(options.seed);
         final Loops clients = new Loops(journal, broken::countDown);
         final Load load = new Load(store, service, serviceProgram.shards(), journal, clients);
-        load.start(seeds, options.bug, options.steady ? STEADY_PACE : 1, storeProgram::hasMonotonicTime,
-            storeProgram.outdated()::contains);
+        load.start(seeds, options.bug, options.steady ? STEADY_PACE : 1, storeProgram::hasMonotonicTime);
         journal.note("the load begins");
 
         final Loops lanes = new Loops(journal, broken::countDown);
@@ -168,7 +167,7 @@ public final class Run {
         service.start();
         store.heal();
         service.heal();
-        store.awaitLevel(faults.contains(Fault.UPGRADE) ? options.former.level() : Levels.newest());
+        store.awaitLevel(faults.contains(Fault.UPGRADE) ? FormerVersion.LAST_RELEASE.level() : Levels.newest());
         service.awaitLevel(Levels.newest());
     }
 
@@ -182,7 +181,7 @@ public final class Run {
             });
         }
         startFaultsOf(store, lanes, new Random(seeds.nextLong()));
-        startFaultsOfLink(lanes, new Random(seeds.nextLong())); // 98f7ee6 has no congestion control
+        startFaultsOfLink(lanes, new Random(seeds.nextLong()));
     }
 
     private void startFaultsOf(Group group, Loops lanes, Random random) {

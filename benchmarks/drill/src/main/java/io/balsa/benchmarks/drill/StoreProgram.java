@@ -29,20 +29,18 @@ final class StoreProgram implements Program {
     private final List<String> addresses;
     private final List<String> jvmOptions;
     private final Path keyFile;
-    private final FormerVersion former;
     private final KvGroup group;
     private final KvClient padding;
     private final Set<Node> outdated = ConcurrentHashMap.newKeySet();
     private volatile String clusterId = "";
     private volatile boolean hasMonotonicTime;
 
-    StoreProgram(List<Site.Place> places, Path keyFile, List<String> jvmOptions, FormerVersion former) {
+    StoreProgram(List<Site.Place> places, Path keyFile, List<String> jvmOptions) {
         final ClusterKey key = ClusterKey.generate(); // administration from another host needs it
         key.write(keyFile);
         this.keyFile = keyFile;
         this.addresses = places.stream().map(Site.Place::clientAddress).toList();
         this.jvmOptions = jvmOptions;
-        this.former = former;
         this.group = KvGroup.of(addresses, TIMEOUT, Credentials.NONE.withClusterKey(key));
         this.padding = KvClient.connect(addresses, TIMEOUT);
     }
@@ -52,10 +50,6 @@ final class StoreProgram implements Program {
         return outdated;
     }
 
-    FormerVersion former() {
-        return former;
-    }
-
     /** Returns whether some member has shown a level at which lifetimes count monotonic time. */
     boolean hasMonotonicTime() {
         return hasMonotonicTime;
@@ -63,7 +57,7 @@ final class StoreProgram implements Program {
 
     @Override
     public List<String> command(Node node, Start start, List<Node> members) {
-        final Path root = outdated.contains(node) ? former.root() : Drill.ROOT;
+        final Path root = outdated.contains(node) ? FormerVersion.LAST_RELEASE.root() : Drill.ROOT;
         final Site.Place place = node.place();
         final List<String> command = new ArrayList<>(List.of("env", "BALSA_JAVA=" + Jvm.JAVA,
             "BALSA_OPTS=-XX:+PerfDisableSharedMem " + String.join(" ", jvmOptions),

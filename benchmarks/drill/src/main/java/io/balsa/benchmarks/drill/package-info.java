@@ -13,7 +13,7 @@
  * <h2>Unknown outcomes</h2>
  * One connection to each node of the store swaps a key: plainly, in transactions and in scripts. The store's
  * {@code cut-pair} lasts 8 s, so a forwarded write ends as {@code -UNKNOWN} and arrives seconds after the partition has
- * healed. The summary counts such writes. Broken connections and nodes of the former version are exempt from the check.
+ * healed. The summary counts such writes. Broken connections are exempt from the check.
  *
  * <h2>Broken paths</h2>
  * {@code no-route} leaves no route at all ({@code throw}), or one of the type {@code unreachable}, {@code blackhole} or

@@ -4,12 +4,14 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertNotEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 
+import java.io.IOException;
 import java.util.List;
 import java.util.Random;
 import java.util.Set;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
 
+import io.balsa.harness.LastRelease;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -26,16 +28,13 @@ final class OptionsTest {
     }
 
     @Test
-    void theUpgradeBeginsAtTheLastFormerVersionUnlessAnotherIsNamed() {
-        assertEquals(new FormerVersion("d2ab1c2f", 9), parse("--seed 1").former);
-        assertEquals(new FormerVersion("c795d7e9", 9), parse("--upgrade-from c795d7e9").former);
-        assertEquals(new FormerVersion("fcb8a450", 5), parse("--upgrade-from fcb8a450").former);
-        assertEquals(new FormerVersion("98f7ee6", 2), parse("--upgrade-from 98f7ee6").former);
+    void theUpgradeBeginsAtTheLastRelease() throws IOException {
+        assertEquals(LastRelease.commit(), FormerVersion.LAST_RELEASE.commit());
     }
 
     @ParameterizedTest
     @ValueSource(strings = {"--minutes 0", "--minutes NaN", "--minutes 1e9", "--seed x", "--faults fire", "--plant x",
-        "--steady --faults kill", "--upgrade-from main", "--shards 0", "--shards 51", "--wrong", "--throttle 0",
+        "--steady --faults kill", "--shards 0", "--shards 51", "--wrong", "--throttle 0",
         "--throttle 100"})
     void aMistakeIsRefusedInOneLine(String arguments) {
         final String refusal = assertThrows(IllegalArgumentException.class, () -> parse(arguments)).getMessage();
