@@ -9,9 +9,12 @@ import org.jspecify.annotations.NullMarked;
 /** Parses {@code host:port}, or {@code [address]:port} for IPv6, without resolving the host. */
 @NullMarked
 public final class AddressText {
-    /** Takes any host without a colon, since a stored membership may hold a founder's mistyped name. */
+    /**
+     * Takes any host without a colon, since a stored membership may hold a founder's mistyped name. It also takes two
+     * pairs of brackets, which a node advertises if it was told to listen at a host such as {@code [::1]}.
+     */
     private static final Pattern ADDRESS =
-        Pattern.compile("(?:\\[(?<bracketed>[^\\]]*)]|(?<plain>[^:]+)):\\+?0*(?<port>\\d{1,5})");
+        Pattern.compile("(?:\\[(?<bracketed>[^\\]]*|\\[[^\\]]+])]|(?<plain>[^:]+)):\\+?0*(?<port>\\d{1,5})");
     /** Detects a list of addresses: a port, then a separator, then another colon. */
     private static final Pattern LIST = Pattern.compile(":\\d+[,;\\s].*:");
     private static final int LAST_PORT = 65_535;
@@ -20,7 +23,7 @@ public final class AddressText {
     }
 
     /**
-     * Returns what {@code address} makes of the host, without brackets, and of the port, from 0 to 65535.
+     * Returns what {@code address} makes of the host, without its outer brackets, and of the port, from 0 to 65535.
      *
      * @throws IllegalArgumentException when the text is not one address
      */

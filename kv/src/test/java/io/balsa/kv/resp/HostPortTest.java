@@ -33,6 +33,14 @@ class HostPortTest {
     }
 
     @Test
+    void theAddressOfAHostThatWasGivenInBracketsIsReadBack() {
+        final HostPort address = new HostPort("[::1]", 7400);
+        assertEquals(address, HostPort.parse(address.toString()));
+        final Endpoint endpoint = new Endpoint("[::1]", 7400);
+        assertEquals(endpoint, Endpoint.parse(endpoint.toString()));
+    }
+
+    @Test
     void aLoginIsRefusedByTheStoreAndStaysReadableInAStoredMembership() {
         assertFalse(assertThrows(IllegalArgumentException.class, () -> HostPort.parse("secret@h:7400")).getMessage()
             .contains("secret"));
