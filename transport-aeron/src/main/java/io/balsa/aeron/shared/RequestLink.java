@@ -55,8 +55,11 @@ public final class RequestLink implements AutoCloseable {
     public static final int MAX_MESSAGE = LinkLimits.MAX_MESSAGE;
     /** The port number that makes {@link #open} choose any free port. */
     public static final int ANY_PORT = 0;
-    /** The host for a link that only asks. Answers return to the sockets of its questions, from any host. */
-    public static final String LOOPBACK = "127.0.0.1";
+    /**
+     * The host for a link that only asks. Answers return to the sockets of its questions, from any host. The JDK
+     * chooses it, since a machine may have IPv6 alone.
+     */
+    public static final String LOOPBACK = InetAddress.getLoopbackAddress().getHostAddress();
     /** The bytes that the buffers of all clients may take at a port, unless it is given another bound. */
     public static final long DEFAULT_BUFFER_BYTES = LinkLimits.DEFAULT_BUFFER_BYTES;
 

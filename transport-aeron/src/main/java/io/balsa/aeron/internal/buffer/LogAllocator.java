@@ -33,7 +33,7 @@ public final class LogAllocator implements LogFactory {
     public LogAllocator(LogFiles files, BufferPlan plan, Executor offLoop) {
         this.files = files;
         this.offLoop = offLoop;
-        hasSparseImages = !plan.loopback(); // wherever a sender may lengthen its terms
+        hasSparseImages = !plan.loopback();
     }
 
     /** Becomes the factory of a driver. Aeron publishes the interface, but keeps the setter to its package. */
@@ -50,7 +50,8 @@ public final class LogAllocator implements LogFactory {
 
     @Override
     public RawLog newImage(long registrationId, int term, boolean isSparse) {
-        return map(name(BufferDirectory.IMAGES, registrationId), term, isSparse);
+        // A link that listens on loopback gets answers from other hosts too, and their senders lengthen the terms.
+        return map(name(BufferDirectory.IMAGES, registrationId), term, isSparse || term > MAX_ON_LOOP);
     }
 
     @Override
@@ -60,7 +61,7 @@ public final class LogAllocator implements LogFactory {
 
     /** Completes with whether the image has all its pages. */
     public CompletableFuture<Boolean> image(long registrationId, int term) {
-        return complete(name(BufferDirectory.IMAGES, registrationId), term, hasSparseImages);
+        return complete(name(BufferDirectory.IMAGES, registrationId), term, true);
     }
 
     /** Completes with whether the sparse publication has all its pages. */
