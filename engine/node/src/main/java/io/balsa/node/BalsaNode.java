@@ -233,7 +233,7 @@ public final class BalsaNode {
      * or without {@link #bootstrap}. That member votes once it has caught up and all other voters have answered it.
      * Learners, newcomers, and directories that were removed or replaced stay as they are.
      *
-     * <p>A state {@link OnDisk} is kept, and the member resumes from its {@linkplain StateMark checkpoint mark}. That
+     * <p>A state {@link OnDisk} is kept, and the member resumes from the mark of its last checkpoint. That
      * state is <b>deleted</b>, not moved aside, if it has no mark, or if the directory has lost its identity or is an
      * older copy. A damaged mark is refused.
      */

@@ -21,7 +21,7 @@ import org.jspecify.annotations.NullMarked;
 public interface TypedOnDisk<C, R> extends TypedMachine<C, R, byte[]>, OnDisk {
     /**
      * Returns a view of the committed state that later commands leave unchanged; see {@link StateMachine#freeze}. The
-     * view must leave out the {@linkplain io.balsa.raft.shared.StateMark mark}, which belongs to one member.
+     * view must leave out the {@linkplain OnDisk#checkpoint mark}, which belongs to one member.
      */
     StateMachine.View freeze();
 

@@ -8,7 +8,7 @@ import io.balsa.raft.spi.Transport.AddressMatch;
 import io.balsa.raft.wire.ChangeKind;
 
 /**
- * Checks the address that a change names, which {@code Change.isDone} cannot do without a transport. Only the leader
+ * Checks the address that a change names, which {@code ChangeRules} cannot do without a transport. Only the leader
  * checks, before it writes or answers, so stored entries replay whatever addresses they hold.
  *
  * <p>A check throws {@code IllegalArgumentException} to refuse the change, and returns false while the transport has

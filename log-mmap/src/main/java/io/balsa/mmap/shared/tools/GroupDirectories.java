@@ -36,7 +36,6 @@ import io.balsa.raft.spi.StorageException;
  * {@code .deleted/NAME+removed}. The group is whole until the first step is durable, and gone from then on: every call
  * that writes first finishes a removal that was cut short.
  */
-@SuppressWarnings("InvalidBlockTag") // Javadoc allows the tag on a type
 public final class GroupDirectories {
     private static final System.Logger LOGGER = GuardedLogger.of(GroupDirectories.class);
 

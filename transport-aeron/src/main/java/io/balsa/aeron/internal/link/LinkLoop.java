@@ -51,8 +51,8 @@ import org.jspecify.annotations.Nullable;
  */
 @NullMarked
 public final class LinkLoop {
-    /** Applications configure their logging by the name of the public class. */
-    private static final String LOGGER_NAME = "io.balsa.aeron.shared.RequestLink";
+    /** Applications may have configured their logging with this name. */
+    private static final String LOGGER_NAME = "io.balsa.aeron.RequestLink";
     /** The pause between attempts to send a message that a peer has not accepted. */
     private static final long RETRY_NS = TimeUnit.MILLISECONDS.toNanos(1);
     /** The longest time for which the link's thread sleeps without running the media driver. */
