@@ -36,7 +36,7 @@ final class RecordedSetAsideTest {
             DirectoryArchive.unpack(archive, temp);
         }
         final Path dir = temp.resolve(name);
-        final List<String> manual = Files.readAllLines(Path.of("../../docs/previews.md"));
+        final List<String> manual = Files.readAllLines(Path.of("../../docs/upgrading.md"));
         for (final String part : parts.split(" ", -1)) {
             final String commands = manual.stream().filter(row -> row.startsWith("| `" + part + "` |")).findFirst()
                 .orElseThrow().split("`", -1)[3];

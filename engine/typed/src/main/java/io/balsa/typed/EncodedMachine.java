@@ -129,7 +129,7 @@ class EncodedMachine<C, R, S> implements StateMachine<R>, StoredValues.Source, S
             LOGGER.log(Level.WARNING, machine.getClass().getName() + " has data of level " + level + ", whose form may"
                 + " lose values at " + String.join(", ", doubts) + ": stored values are read as before, so what a"
                 + " snapshot dropped is missing and members may differ (read it from an older member before it is"
-                + " restarted, and see \"Groups below level 4\" in docs/previews.md); commands and snapshots that"
+                + " restarted, and see \"Groups below level 4\" in docs/upgrading.md); commands and snapshots that"
                 + " would lose a value are refused until level " + Levels.EXACT_RECORDS + ", where annotations only"
                 + " rename and supply no defaults; run this version on all members, ask for Change.upgrade(),"
                 + " check the state, and then take a snapshot on each");

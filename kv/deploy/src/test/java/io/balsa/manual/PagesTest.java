@@ -61,9 +61,9 @@ final class PagesTest {
     @ParameterizedTest
     @MethodSource(PAGES)
     void oldCommitsAreNamedOnlyForUpgradersAndContributors(Page page) {
-        if (!Set.of("docs/previews.md", "CONTRIBUTING.md").contains(page.toString())) {
+        if (!Set.of("docs/upgrading.md", "docs/compatibility.md").contains(page.toString())) {
             assertEquals(List.of(), OLD_COMMIT.matcher(page.text()).results().map(MatchResult::group).toList(),
-                "move what concerns a preview to docs/previews.md");
+                "move what concerns an older version to docs/upgrading.md");
         }
     }
 
