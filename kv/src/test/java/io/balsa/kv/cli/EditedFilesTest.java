@@ -20,6 +20,7 @@ import io.balsa.aeron.ClusterKey;
 import io.balsa.harness.Child;
 import io.balsa.harness.Launch;
 import io.balsa.kv.Certificates;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.function.Executable;
 import org.junit.jupiter.api.io.TempDir;
@@ -96,6 +97,7 @@ class EditedFilesTest {
     }
 
     @Test
+    @Tag("system")
     void aPasswordMayComeFromAPipe() throws Exception {
         final Path pipe = dir.resolve("pipe");
         Launch.of("mkfifo", pipe).run().expect(0);
