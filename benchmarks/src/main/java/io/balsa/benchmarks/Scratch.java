@@ -4,8 +4,8 @@ import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import org.agrona.IoUtil;
 
+import org.agrona.IoUtil;
 
 /** A directory on the disk to be measured, gone afterwards: under {@code -Dbalsa.bench.dir}, else the working one. */
 public final class Scratch implements AutoCloseable {

@@ -29,7 +29,8 @@ public final class SegmentWriter {
     }
 
     public void append(FileChannel file, byte[] key, int keyOffset, int keyLength, byte[] value, int valueOffset,
-                int valueLength) throws IOException {
+                       int valueLength)
+        throws IOException {
         final long needed = (long) MAX_HEAD + keyLength + valueLength;
         if (used + needed > Segment.BLOCK && used > Segment.BLOCK_HEAD) {
             writeBlock(file);

@@ -1,7 +1,7 @@
 package io.balsa.benchmarks.rig.jobs;
 
-import java.util.List;
 import java.io.IOException;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalLong;

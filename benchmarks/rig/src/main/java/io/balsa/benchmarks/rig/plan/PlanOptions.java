@@ -64,7 +64,8 @@ public final class PlanOptions {
     @Option(names = "--map", paramLabel = "NAME", description = "how each system keeps those sums: state-map; "
         + "persistent; copied; small (persistent, with only 1,024 of the keys)" + DEFAULT)
     List<MapKind> maps = List.of(MapKind.PERSISTENT);
-    @Option(names = "--records", description = "keeps each of those sums in a record of four components; not with copied")
+    @Option(names = "--records",
+        description = "keeps each of those sums in a record of four components; not with copied")
     boolean records;
     @Option(names = "--rates", paramLabel = "N", description = "operations a second in an open loop of the first size")
     List<Integer> rates = List.of();

@@ -11,7 +11,6 @@ import java.util.concurrent.CompletionException;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
 import java.util.function.LongUnaryOperator;
-import java.util.stream.IntStream;
 
 import io.balsa.benchmarks.rig.scenarios.overload.Entrance.Ending;
 import io.balsa.client.ClientException;
