@@ -27,7 +27,7 @@ import io.balsa.kv.resp.CallClock;
 import io.balsa.kv.resp.HostPort;
 import io.balsa.kv.resp.TlsContext;
 import io.balsa.kv.server.access.HttpAccess;
-import io.balsa.kv.server.access.NodeAccess;
+import io.balsa.kv.server.access.Logins;
 import io.balsa.kv.server.access.ReplicatedUsers;
 import io.balsa.kv.server.admin.ClientSnapshots;
 import io.balsa.kv.server.admin.SentinelCommands;
@@ -177,7 +177,7 @@ public final class RespServer implements AutoCloseable {
             new ClientSnapshots(System::nanoTime),
             settings.requestDeadline.toNanos(), new AtomicLong(), new WebPages(System::nanoTime,
                 message -> GuardedLogger.of(RespServer.class).log(System.Logger.Level.WARNING, message)),
-            this::batchBytes, NodeAccess.of(protection, new ReplicatedUsers(machine, router), new SecureRandom()),
+            this::batchBytes, Logins.of(protection, new ReplicatedUsers(machine, router), new SecureRandom()),
             new SizeRefusals(), node, clock);
         machine.shareHeapWith(shared.budget()::used);
         router.answerScriptsBy(request -> NodeCommands.answerScript(shared, request));

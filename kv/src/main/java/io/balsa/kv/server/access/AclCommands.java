@@ -26,13 +26,13 @@ public final class AclCommands {
 
     private final LevelGate levels;
     private final KvStateMachine machine;
-    private final NodeAccess node;
+    private final Logins node;
     private final long requestTimeoutNs;
     private final Permissions permissions;
     /** The version of the users for which this connection's last unknown change was made, or {@code NONE}. */
     private long unknownVersion = NONE;
 
-    public AclCommands(LevelGate levels, KvStateMachine machine, NodeAccess node, long requestTimeoutNs,
+    public AclCommands(LevelGate levels, KvStateMachine machine, Logins node, long requestTimeoutNs,
                        Permissions permissions) {
         this.levels = levels;
         this.machine = machine;

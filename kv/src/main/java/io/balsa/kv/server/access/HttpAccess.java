@@ -15,7 +15,7 @@ import io.balsa.kv.store.KvStateMachine;
 import io.balsa.monitor.Access;
 
 /** Admits to the HTTP port the clients that may send {@code INFO} to the RESP port, with the same pace of logins. */
-public record HttpAccess(NodeAccess access, KvStateMachine machine, Router router, long requestTimeoutNs)
+public record HttpAccess(Logins access, KvStateMachine machine, Router router, long requestTimeoutNs)
     implements Access {
     @Override
     public Verdict check(Client client) throws InterruptedException {

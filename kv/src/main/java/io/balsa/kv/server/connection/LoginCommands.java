@@ -10,7 +10,7 @@ import io.balsa.kv.data.KvReply;
 import io.balsa.kv.resp.AccessRequest;
 import io.balsa.kv.resp.KeyProof;
 import io.balsa.kv.server.access.AclCommands;
-import io.balsa.kv.server.access.NodeAccess;
+import io.balsa.kv.server.access.Logins;
 import io.balsa.kv.server.access.Permissions;
 import io.balsa.kv.server.net.ClientSocket;
 import io.balsa.kv.server.net.Response;
@@ -29,7 +29,7 @@ final class LoginCommands {
         "invalid username-password pair or user is disabled.");
 
     private final Shared shared;
-    private final NodeAccess node;
+    private final Logins node;
     private final Permissions permissions;
     private final Conversation conversation;
     private final ClientSocket socket;

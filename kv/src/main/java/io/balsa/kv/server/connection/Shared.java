@@ -5,7 +5,7 @@ import java.util.function.IntSupplier;
 
 import io.balsa.kv.resp.CallClock;
 import io.balsa.kv.server.Replica;
-import io.balsa.kv.server.access.NodeAccess;
+import io.balsa.kv.server.access.Logins;
 import io.balsa.kv.server.admin.ClientSnapshots;
 import io.balsa.kv.server.net.ClientBudget;
 import io.balsa.kv.server.net.WebPages;
@@ -26,6 +26,6 @@ import io.balsa.kv.store.KvStateMachine;
  */
 public record Shared(Replica replica, KvStateMachine machine, Router router, SessionPool sessions, ScanCursors cursors,
                      ClientBudget budget, ClientBudget pipelines, ClientSnapshots snapshots, long requestTimeoutNs,
-                     AtomicLong connections, WebPages webPages, IntSupplier batchBytes, NodeAccess access,
+                     AtomicLong connections, WebPages webPages, IntSupplier batchBytes, Logins access,
                      SizeRefusals sizeRefusals, NodeServices node, CallClock clock) {
 }

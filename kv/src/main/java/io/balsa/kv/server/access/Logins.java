@@ -8,10 +8,10 @@ import io.balsa.kv.server.net.RareWarning;
 import io.balsa.kv.server.net.SlowWork;
 
 /** Holds what the connections of a node share to let clients in. */
-public record NodeAccess(Protection protection, ReplicatedUsers users, PasswordChecks passwords, SlowWork handshakes,
+public record Logins(Protection protection, ReplicatedUsers users, PasswordChecks passwords, SlowWork handshakes,
                          RareWarning failedHandshakes, RandomGenerator random) {
-    public static NodeAccess of(Protection protection, ReplicatedUsers users, SecureRandom random) {
-        return new NodeAccess(protection, users, new PasswordChecks(protection.costs(), random),
+    public static Logins of(Protection protection, ReplicatedUsers users, SecureRandom random) {
+        return new Logins(protection, users, new PasswordChecks(protection.costs(), random),
             new SlowWork("resp-handshakes"), new RareWarning(), random);
     }
 }
