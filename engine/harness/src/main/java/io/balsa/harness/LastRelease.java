@@ -25,7 +25,7 @@ public record LastRelease(Path root) {
 
     /** Builds the release, unless an earlier test has. Skips the test where the clone lacks the commit. */
     public static LastRelease build() throws IOException, InterruptedException {
-        final Path dir = Path.of(System.getProperty("balsa.versions", "target"), commit()).toAbsolutePath();
+        final Path dir = Path.of(System.getProperty("test.versions", "target"), commit()).toAbsolutePath();
         final Exit build = Launch.of(Jvm.inCheckout(".ci/formats/build-version"), commit(), dir)
             .variable("JAVA_HOME", Jvm.HOME).variable("JDK_JAVA_OPTIONS", System.getProperty("outer.trust", "")).run();
         assumeTrue(build.status() != NO_HISTORY,

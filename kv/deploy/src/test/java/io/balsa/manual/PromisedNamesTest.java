@@ -47,7 +47,7 @@ class PromisedNamesTest {
         int CONSTANT = 1;
     }
 
-    private record Hidden() {}
+    record Hidden() {}
 
     @Test
     void onlyTheIntendedNamesAreBroken() throws IOException {

@@ -37,7 +37,7 @@ public final class HadoopSettings {
         options = new TreeMap<>(spec.options());
     }
 
-    /** @throws InvalidJobException which names the setting */
+    /** Returns the job with its settings applied, or throws an {@link InvalidJobException} that names one. */
     public static JobSpec apply(JobSpec spec, Given given) {
         try {
             return new HadoopSettings(spec).apply(given);
