@@ -24,7 +24,7 @@ final class PagesTest {
     private static final List<JavaSource> CODE = JAVA.stream().map(JavaSource::of).toList();
     private static final Pattern OLD_COMMIT = Pattern.compile("f1143fa|98f7ee6|fcb8a45");
     private static final Set<String> PAGES_ABOUT_THE_CODE = Set.of("docs/design.md", "docs/performance.md",
-        "CONTRIBUTING.md", "docs/harnesses.md", "docs/compatibility.md");
+        "CONTRIBUTING.md", "docs/harnesses.md", "docs/release.md");
 
     @ParameterizedTest
     @MethodSource(PAGES)
