@@ -4,8 +4,10 @@ import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import java.io.File;
 import java.io.IOException;
+import java.nio.channels.FileChannel;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.StandardOpenOption;
 import java.util.List;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
@@ -24,13 +26,19 @@ public record LastRelease(Path root) {
     }
 
     /** Builds the release, unless an earlier test has. Skips the test where the clone lacks the commit. */
-    public static LastRelease build() throws IOException, InterruptedException {
+    public static synchronized LastRelease build() throws IOException, InterruptedException {
         final Path dir = Path.of(System.getProperty("test.versions", "target"), commit()).toAbsolutePath();
-        final Exit build = Launch.of(Jvm.inCheckout(".ci/formats/build-version"), commit(), dir)
-            .variable("JAVA_HOME", Jvm.HOME).variable("JDK_JAVA_OPTIONS", System.getProperty("outer.trust", "")).run();
-        assumeTrue(build.status() != NO_HISTORY,
-            "this checkout lacks commit " + commit() + "; 'git fetch --unshallow' gets it");
-        build.expect(0);
+        // Maven tests several modules at once, and a second build would delete the sources of the first.
+        try (FileChannel lock = FileChannel.open(Files.createDirectories(dir).resolve("build.lock"),
+            StandardOpenOption.CREATE, StandardOpenOption.WRITE)) {
+            lock.lock();
+            final Exit build =
+                Launch.of(Jvm.inCheckout(".ci/formats/build-version"), commit(), dir).variable("JAVA_HOME", Jvm.HOME)
+                    .variable("JDK_JAVA_OPTIONS", System.getProperty("outer.trust", "")).run();
+            assumeTrue(build.status() != NO_HISTORY,
+                "this checkout lacks commit " + commit() + "; 'git fetch --unshallow' gets it");
+            build.expect(0);
+        }
         return new LastRelease(dir.resolve("source"));
     }
 

@@ -114,13 +114,13 @@ public final class Drill {
         }
     }
 
-    /** Returns false if the checkout lacks the commit. A second drill waits for the build of the first. */
+    /** Returns false if the checkout lacks the commit. It waits for the build of another drill or a test. */
     private static boolean build(FormerVersion former) throws IOException, InterruptedException {
         final Path dir = Files.createDirectories(former.folder());
         if (Files.notExists(dir.resolve("built"))) {
             System.out.println("first use: building " + former + " in " + dir + ", for a minute or more");
         }
-        try (FileChannel lock = FileChannel.open(dir.resolve("drill.lock"),
+        try (FileChannel lock = FileChannel.open(dir.resolve("build.lock"),
             StandardOpenOption.CREATE, StandardOpenOption.WRITE)) {
             lock.lock();
             final int status = Launch.of(ROOT.resolve(".ci/formats/build-version"), former.commit(), dir)
