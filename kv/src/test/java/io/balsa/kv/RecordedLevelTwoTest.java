@@ -12,9 +12,11 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeSet;
+import java.util.function.Predicate;
 
 import io.balsa.harness.Poll;
 import io.balsa.kv.server.RespSocket;
+import io.balsa.raft.Change;
 import io.balsa.raft.spi.Levels;
 import io.balsa.raft.spi.Membership;
 import io.balsa.raft.testkit.internal.DirectoryArchive;
@@ -33,6 +35,8 @@ import org.junit.jupiter.params.provider.CsvSource;
 @Tag("system")
 class RecordedLevelTwoTest {
     private static final Path NAMES = Path.of("src/test/resources/89ba38e8/names.txt");
+    /** At the raise to level 4 each key keeps the time that it has left, so the date of its expiry can move. */
+    private static final Predicate<String> AFTER_UPGRADE = line -> !line.startsWith("PEXPIRETIME ");
 
     @Parameter(0)
     private String commit;
@@ -66,12 +70,35 @@ class RecordedLevelTwoTest {
     }
 
     @Test
+    void anUpgradedGroupGivesTheSameRepliesAfterARestart() throws IOException {
+        try (LevelTwoGroup group = new LevelTwoGroup(3)) {
+            group.start(dir, false);
+            Poll.await("all nodes answer, so the group is upgraded", () -> isUpgraded(group));
+            assertReplies(group, 1, AFTER_UPGRADE);
+
+            group.nodes.forEach(KvNode::close);
+            group.nodes.clear();
+            group.start(dir, false);
+            assertReplies(group, 2, AFTER_UPGRADE);
+            assertEquals(Levels.newest(), group.nodes.get(2).status().members().membership().level());
+        }
+    }
+
+    @Test
     void aRestoredBackupGivesTheSameReplies() throws IOException {
         try (LevelTwoGroup group = new LevelTwoGroup(1)) {
             Backup.restore(dir.resolve("backup"), Map.of(0, dir.resolve("restored/0")), group.members, "restored");
             group.start(dir.resolve("restored"), false);
             assertReplies(group, 0);
             assertWritesMore(group);
+        }
+    }
+
+    private static boolean isUpgraded(LevelTwoGroup group) {
+        try {
+            return group.admin().apply(Change.upgrade()).level() == Levels.newest();
+        } catch (KvException.Refused aNodeIsSilent) {
+            return false;
         }
     }
 
@@ -90,7 +117,12 @@ class RecordedLevelTwoTest {
     }
 
     private void assertReplies(LevelTwoGroup group, int node) throws IOException {
-        final List<String> lines = Files.readAllLines(recorded("level-" + level + "-replies.txt"));
+        assertReplies(group, node, line -> true);
+    }
+
+    private void assertReplies(LevelTwoGroup group, int node, Predicate<String> which) throws IOException {
+        final List<String> lines =
+            Files.readAllLines(recorded("level-" + level + "-replies.txt")).stream().filter(which).toList();
         assertFalse(lines.isEmpty());
         try (RespSocket client = group.client(node)) {
             assertEquals("+OK", client.ask("READONLY"));
