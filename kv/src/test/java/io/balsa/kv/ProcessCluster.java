@@ -268,11 +268,6 @@ final class ProcessCluster implements AutoCloseable {
         return processes.logs() + processes.threads();
     }
 
-    /** The last line that a node wrote. */
-    String lastMessage(int node) {
-        return processes.log(name(node)).lines().toList().getLast();
-    }
-
     @Override
     public void close() {
         processes.close();

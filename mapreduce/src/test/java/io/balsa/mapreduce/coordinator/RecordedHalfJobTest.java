@@ -34,7 +34,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** A job whose first map ran on an older commit ends with its splits and files. {@code .ci/formats} makes it. */
+/** A job whose first map ran on an older commit ends with its splits and files. */
 final class RecordedHalfJobTest {
     /** The recorded paths are relative. */
     private static final Path DIR = Path.of("target/recorded-half-job");

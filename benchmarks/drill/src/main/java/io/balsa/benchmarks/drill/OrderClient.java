@@ -27,7 +27,7 @@ final class OrderClient {
     private String value = "";
     private long commands;
 
-    /** @param keepsOrder tells after a command whether its connection is still open, at a node of today's version */
+    /** @param keepsOrder tells after a command whether its connection is still open */
     OrderClient(int id, Function<List<List<String>>, StoreConnection.Answer> store, BooleanSupplier keepsOrder,
                 Journal journal) {
         this.key = "order-" + id;

@@ -21,7 +21,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** Cuts runs of the datagrams that former versions have sent, and of made ones. */
+/** Cuts runs of the datagrams that the last release has sent, and of made ones. */
 class RunReaderTest {
     private static final int SEEDS = Integer.getInteger("seeds", 500);
     private static final InetSocketAddress SOURCE = new InetSocketAddress(InetAddress.getLoopbackAddress(), 1);
