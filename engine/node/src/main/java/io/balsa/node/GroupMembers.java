@@ -17,7 +17,7 @@ import org.jspecify.annotations.NullMarked;
  * @param level        the group's {@linkplain io.balsa.raft.spi.Levels level}
  * @param membersIndex the entry that set the members; 0 for the founders
  * @param changing     whether a change of members is under way
- * @param uncommitted  whether {@code membersIndex} is above the node's commit index; older versions omit it
+ * @param uncommitted  whether {@code membersIndex} is above the node's commit index
  */
 @NullMarked
 public record GroupMembers(int leader, long term, String clusterId, Durability durability, int level,

@@ -29,9 +29,9 @@ public record Result(Status status, long index, byte[] body) {
     public static final String IS_OVERLOADED = "it is overloaded";
 
     private static final int MAX_LINE = 1000;
-    /** Part of the messages: older clients know no further status, and show the line. */
+    /** Part of the messages: overload has no status of its own. */
     private static final String OVERLOADED = IS_OVERLOADED + ": ";
-    /** The lines without that prefix by which ports report overload; those of commit fcb8a450 have no others. */
+    /** The lines without that prefix by which ports report overload. */
     private static final Pattern OTHER_OVERLOAD = Pattern.compile("too many \\w+ are under way at its port"
         + "|\\d+ consumers wait at its port|it [a-z ]+: (OVERLOADED|Rejected\\[reason=OVERLOADED])|" + IS_OVERLOADED);
     /** Part of the messages: ports of all versions begin the refusal for a missing right so. */
