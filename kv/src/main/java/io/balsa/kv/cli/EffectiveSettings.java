@@ -8,13 +8,14 @@ import java.util.Optional;
 import java.util.stream.Collectors;
 
 import io.balsa.cli.ConstantName;
+import io.balsa.cli.UrlPasswords;
 import io.balsa.kv.KvNode.Options;
 import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Model.OptionSpec;
 
 /**
  * Prints the settings that a node starts with. Options name the files of secrets and never take a secret itself; the
- * cluster key appears as its fingerprint.
+ * cluster key appears as its fingerprint, and a mistaken URL without its password.
  */
 record EffectiveSettings(CommandSpec command, Options options) {
     /** Returns all settings with their origins, as the lines of a settings file. */
@@ -46,7 +47,7 @@ record EffectiveSettings(CommandSpec command, Options options) {
             return Optional.empty();
         }
         return Optional.of(option.getValue() instanceof Boolean flag ? flag.toString()
-            : String.join(",", option.originalStringValues()));
+            : UrlPasswords.hide(String.join(",", option.originalStringValues())));
     }
 
     private Optional<String> defaultOf(String name, OptionSpec option) {

@@ -118,6 +118,13 @@ final class NodeSettingsTest {
     }
 
     @ParameterizedTest
+    @CsvSource({"discover", "bind", "resp-bind", "advertise", "join"})
+    void theSettingsShowNoPasswordOfAUrl(String name) throws IOException {
+        final String said = print(2, REQUIRED + name + " = redis://ann:sesame@127.0.0.1:7400");
+        assertFalse(said.contains("sesame"), said);
+    }
+
+    @ParameterizedTest
     @CsvSource(delimiter = '|', quoteCharacter = '`', textBlock = """
         dir = '/secret'             | remove them
         dir = '/secret #1'          | remove them
