@@ -1,5 +1,8 @@
 package io.balsa.cli;
 
+import static java.nio.charset.StandardCharsets.ISO_8859_1;
+import static java.nio.charset.StandardCharsets.UTF_8;
+
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.LinkOption;
@@ -65,6 +68,7 @@ public abstract class DataDirectory implements ITypeConverter<Path> {
 
     @Override
     public final Path convert(String text) {
+        refuseDataUnderMisreadName(text);
         if (!text.isEmpty() && !("/" + text + "/").contains("/../")) {
             return PathReader.convert(text);
         }
@@ -74,6 +78,15 @@ public abstract class DataDirectory implements ITypeConverter<Path> {
         } catch (final IOException | RaftException e) {
             throw new TypeConversionException("former versions took '" + text + "' for " + former + ", and the search "
                 + "for data failed (" + Causes.of(e) + "); give the directory's full path, without '..'");
+        }
+    }
+
+    /** Version 1.7.0 read a path in Latin-1 as UTF-8. Once its file is saved as UTF-8, the path names no data. */
+    private void refuseDataUnderMisreadName(String text) {
+        final String misread = new String(text.getBytes(ISO_8859_1), UTF_8);
+        if (!misread.equals(text) && holdsData(Path.of(misread)) && !holdsData(Path.of(text))) {
+            throw new TypeConversionException(text + " holds no data, but " + misread + " does, which is that path "
+                + "in Latin-1; stop what runs on it, and rename it to " + text);
         }
     }
 

@@ -58,14 +58,15 @@ final class PathOptionsTest {
             path -> assertEnds(ExitStatus.USAGE, "not UTF-8", String.join(" ", path.given(dir + "/caf\uFFFD/0"))));
     }
 
-    @Test
+    @ParameterizedTest
     @Tag("system")
-    void aFolderThatUndecodableBytesHaveNamedStaysInUse() throws Exception {
+    @CsvSource({"caf\\351, holds data already", "caf\\303\\251, rename it to caf"})
+    void theDataOfAPathInLatin1IsNeverLeftBehind(String given, String expected) throws Exception {
         final String script = "made=$(printf 'caf\\357\\277\\275')/0 && mkdir -p $made && : >$made/vote && "
-            + "LC_ALL=C.UTF-8 \"$@\" $(printf 'caf\\351')/0; rm -r caf*";
-        final String said = Launch.of(List.of("sh", "-c", script, "sh"))
+            + "LC_ALL=C.UTF-8 \"$@\" $(printf \"$0\")/0; rm -r caf*";
+        final String said = Launch.of(List.of("sh", "-c", script, given))
             .with(Jvm.withFlags(Main.class, Jvm.QUICK_START).with("init").words()).in(dir).run().output();
-        assertTrue(said.contains("holds data already"), said);
+        assertTrue(said.contains(expected), said);
     }
 
     @Test
