@@ -80,8 +80,8 @@ final class JobOptions {
     private List<String> files = List.of();
 
     @Option(names = "--memory", paramLabel = "SIZE", converter = AmountConverters.Size.class,
-        description = "heap of each process; the buffers of its tasks share three eighths (default: 256m, or "
-            + "128m for each processor within a quarter of the memory; 256m with --processes)")
+        description = "heap of each process; the buffers of its tasks share three eighths (default: a quarter of "
+            + "the memory, and at least 256m; 256m with --processes)")
     private Long memory;
 
     @Option(names = "--split", paramLabel = "SIZE", converter = AmountConverters.Size.class,
