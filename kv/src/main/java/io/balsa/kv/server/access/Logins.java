@@ -9,7 +9,7 @@ import io.balsa.kv.server.net.SlowWork;
 
 /** Holds what the connections of a node share to let clients in. */
 public record Logins(Protection protection, ReplicatedUsers users, PasswordChecks passwords, SlowWork handshakes,
-                         RareWarning failedHandshakes, RandomGenerator random) {
+                     RareWarning failedHandshakes, RandomGenerator random) {
     public static Logins of(Protection protection, ReplicatedUsers users, SecureRandom random) {
         return new Logins(protection, users, new PasswordChecks(protection.costs(), random),
             new SlowWork("resp-handshakes"), new RareWarning(), random);
