@@ -42,15 +42,15 @@ public final class AddressText {
 
     /** Returns the exception that says why {@code text} is no address. It quotes no URL, which may hold a password. */
     public static IllegalArgumentException refusal(String text) {
-        final String reason;
+        final String reason; // precedes the text, since a message is shown only up to a line break
         if (text.contains("://") || text.contains("@")) {
             reason = "an address is host:port, such as 127.0.0.1:7400, and no URL";
         } else if (LIST.matcher(text).find()) {
             reason = "address: one host:port, not the list '" + text + "'; give each address as a string of its own";
         } else if (!text.startsWith("[") && text.indexOf(':') != text.lastIndexOf(':')) {
-            reason = "'" + text + "' is not host:port; write IPv6 as [address]:port";
+            reason = "write IPv6 as [address]:port; this is not host:port: '" + text + "'";
         } else {
-            reason = "'" + text + "' is not host:port with a port of 1 to " + LAST_PORT + ", such as 127.0.0.1:7400";
+            reason = "this is not host:port with a port of 1 to " + LAST_PORT + ": '" + text + "'";
         }
         return new IllegalArgumentException(reason);
     }
