@@ -35,8 +35,6 @@ import org.junit.jupiter.params.provider.CsvSource;
 @Tag("system")
 class RecordedLevelTwoTest {
     private static final Path NAMES = Path.of("src/test/resources/89ba38e8/names.txt");
-    /** At the raise to level 4 each key keeps the time that it has left, so the date of its expiry can move. */
-    private static final Predicate<String> AFTER_UPGRADE = line -> !line.startsWith("PEXPIRETIME ");
 
     @Parameter(0)
     private String commit;
@@ -74,12 +72,12 @@ class RecordedLevelTwoTest {
         try (LevelTwoGroup group = new LevelTwoGroup(3)) {
             group.start(dir, false);
             Poll.await("all nodes answer, so the group is upgraded", () -> isUpgraded(group));
-            assertReplies(group, 1, AFTER_UPGRADE);
+            assertReplies(group, 1, RecordedLevelTwoTest::survivesTheRaise);
 
             group.nodes.forEach(KvNode::close);
             group.nodes.clear();
             group.start(dir, false);
-            assertReplies(group, 2, AFTER_UPGRADE);
+            assertReplies(group, 2, RecordedLevelTwoTest::survivesTheRaise);
             assertEquals(Levels.newest(), group.nodes.get(2).status().members().membership().level());
         }
     }
@@ -118,6 +116,11 @@ class RecordedLevelTwoTest {
 
     private void assertReplies(LevelTwoGroup group, int node) throws IOException {
         assertReplies(group, node, line -> true);
+    }
+
+    /** At the raise to level 4 each key keeps the time that it has left, so the date of its expiry can move. */
+    private static boolean survivesTheRaise(String line) {
+        return !line.startsWith("PEXPIRETIME ");
     }
 
     private void assertReplies(LevelTwoGroup group, int node, Predicate<String> which) throws IOException {
