@@ -1,5 +1,5 @@
 <?xml version="1.0" encoding="UTF-8" standalone="yes"?>
-<sbe:messageSchema xmlns:sbe="http://fixprotocol.io/2016/sbe" package="io.balsa.raft.wire" id="701" version="3"
+<sbe:messageSchema xmlns:sbe="http://fixprotocol.io/2016/sbe" package="io.balsa.raft.wire" id="701" version="4"
                    semanticVersion="0.1" description="What Raft peers say to each other" byteOrder="littleEndian">
   <types>
     <composite name="messageHeader">
@@ -46,6 +46,14 @@
       <validValue name="UNKNOWN">0</validValue>
       <validValue name="REMOVED">1</validValue>
     </enum>
+    <enum name="FirstStateStage" encodingType="uint8" description="How far the sender is with its first state, see FirstState">
+      <validValue name="NONE">0</validValue>
+      <validValue name="UNMEASURED">1</validValue>
+      <validValue name="GIVEN">2</validValue>
+      <validValue name="STORED">3</validValue>
+      <validValue name="BUILT_ON">4</validValue>
+    </enum>
+    <type name="zeroIfAbsent" primitiveType="int64" presence="optional" nullValue="0"/>
     <enum name="NoticeKind" encodingType="uint8" description="What the sending host has of a group">
       <validValue name="UNKNOWN" description="no member of this cluster id; name and generation are 0">0</validValue>
       <validValue name="LEADERLESS" description="a member that knows no leader">1</validValue>
@@ -97,6 +105,11 @@
     <field name="wish" id="18" type="Wish" sinceVersion="2"/>
     <field name="standingHere" id="19" type="StandingHere" sinceVersion="2"/>
     <field name="leaderId" id="22" type="uint16" sinceVersion="3" description="whom the sender follows, or a candidate where it has long lacked a leader, see leaderAt"/>
+    <field name="founding" id="24" type="zeroIfAbsent" sinceVersion="4" description="0, or the id of the founding that the sender knows to be committed"/>
+    <field name="firstState" id="25" type="FirstStateStage" sinceVersion="4"/>
+    <field name="firstIndex" id="26" type="zeroIfAbsent" sinceVersion="4" description="0, or the entry of the snapshot that holds the first state"/>
+    <field name="firstHash" id="27" type="zeroIfAbsent" sinceVersion="4" description="0, or the hash of that state"/>
+    <field name="firstChecksum" id="28" type="zeroIfAbsent" sinceVersion="4" description="0, or the checksum of its view"/>
     <data name="advertised" id="4" type="varAsciiEncoding"/>
     <data name="at" id="20" type="varAsciiEncoding" sinceVersion="2" description="where the sender is to be found"/>
     <data name="voters" id="21" type="varDataEncoding" sinceVersion="2"

@@ -13,6 +13,7 @@ import java.util.concurrent.ThreadLocalRandom;
 import io.balsa.mmap.internal.directory.CommittedFile;
 import io.balsa.mmap.internal.directory.DirectoryLock;
 import io.balsa.mmap.internal.directory.FoundersFile;
+import io.balsa.mmap.internal.directory.FoundingFile;
 import io.balsa.mmap.internal.directory.GenerationFile;
 import io.balsa.mmap.internal.directory.MembersFile;
 import io.balsa.mmap.internal.directory.NodeFolder;
@@ -514,6 +515,16 @@ public final class MmapStorage implements Storage {
     @Override
     public void keepFounders(Set<Integer> ids) {
         Threads.uninterrupted(() -> FoundersFile.write(dir, identity.storeId(), ids, disk));
+    }
+
+    @Override
+    public Optional<Founding> founding() {
+        return Optional.of(FoundingFile.read(dir, identity.storeId(), disk));
+    }
+
+    @Override
+    public void keepFounding(Founding founding) {
+        Threads.uninterrupted(() -> FoundingFile.write(dir, identity.storeId(), founding, disk));
     }
 
     /**

@@ -8,6 +8,7 @@ import io.balsa.raft.core.Configurations;
 import io.balsa.raft.core.RaftCore;
 import io.balsa.raft.internal.identity.FirstVersion;
 import io.balsa.raft.internal.identity.FoundingFence;
+import io.balsa.raft.internal.identity.FoundingNote;
 import io.balsa.raft.internal.identity.HandshakeReceiver;
 import io.balsa.raft.internal.identity.HandshakeTimers;
 import io.balsa.raft.internal.identity.Introduction;
@@ -35,6 +36,7 @@ final class IdentityParts {
     final HandshakeTimers timers;
     final Reinstatement reinstatement;
     final MissingVotes missingVotes;
+    final FoundingNote note;
     /** Only a hosted founder has this part. */
     final Optional<MissingFounders> missingFounders;
 
@@ -64,6 +66,7 @@ final class IdentityParts {
                 2 * electionTimeoutNs))
             : Optional.empty();
         reinstatement = startup.reinstatement;
+        note = startup.note;
         missingVotes = new MissingVotes(core, configurations, peers.links, fence, reinstatement, startup.recovers(),
             electionTimeoutNs);
         receiver = new HandshakeReceiver(core, peers.links, peers.outbox, peers.trouble, storage, peers.credentials,

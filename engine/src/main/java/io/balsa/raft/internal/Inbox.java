@@ -281,7 +281,7 @@ public final class Inbox implements Transport.FrameHandler {
      */
     private static int minBlockLength(int templateId) {
         return switch (templateId) {
-            case HelloDecoder.TEMPLATE_ID -> HelloDecoder.BLOCK_LENGTH;
+            case HelloDecoder.TEMPLATE_ID -> FieldRanges.helloBlockLength(MIN_SCHEMA_VERSION);
             case RequestVoteDecoder.TEMPLATE_ID -> RequestVoteDecoder.BLOCK_LENGTH;
             case VoteDecoder.TEMPLATE_ID -> VoteDecoder.BLOCK_LENGTH;
             case TimeoutNowDecoder.TEMPLATE_ID -> TimeoutNowDecoder.BLOCK_LENGTH;

@@ -13,6 +13,7 @@ import io.balsa.raft.core.Rows;
 import io.balsa.raft.core.Settings;
 import io.balsa.raft.internal.apply.MarkedState;
 import io.balsa.raft.internal.identity.FirstVersion;
+import io.balsa.raft.internal.identity.FoundingNote;
 import io.balsa.raft.internal.identity.Reinstatement;
 import io.balsa.raft.internal.status.Members;
 import io.balsa.raft.internal.status.VersionHistory;
@@ -50,6 +51,7 @@ final class Startup {
     final VersionHistory history = new VersionHistory();
     final long commitIndex;
     final Reinstatement reinstatement;
+    final FoundingNote note;
     private final RaftConfig config;
     private final Storage storage;
     private final VoteStore votes;
@@ -66,6 +68,7 @@ final class Startup {
         this.config = config;
         this.storage = storage;
         this.votes = votes;
+        note = new FoundingNote(storage);
         final RaftLog log = storage.log();
         onDisk = stateMachine.onDisk().map(disk -> new MarkedState(stateMachine, disk, storage.identity(),
             storage.groupName() + "-" + config.nodeId()));

@@ -11,7 +11,7 @@ import org.agrona.MutableDirectBuffer;
  * Stores the snapshots of one node, which allow the log to be compacted (Raft paper, §7). The newest two are kept,
  * whole and durable; a snapshot that is being written or received is not one of them yet.
  *
- * <p>Every method but {@code newest} and {@code isNewestMissing} may wait for a disk. Of those that may wait, only
+ * <p>Every method but {@code newest}, {@code first} and {@code isNewestMissing} may wait for a disk. Of those, only
  * {@link #open} is called on the loop thread once the node runs: it is part of a call of the state machine, which the
  * loop does not wait for if it lasts. One thread calls {@link #save} while another reads, receives and restores.
  * {@link #newest} and {@link #open} may be called by any number of further threads, virtual ones among them, as those
@@ -32,6 +32,14 @@ public interface SnapshotStore {
 
     /** Returns the newest snapshot, if there is one. Any thread; does not wait. */
     Optional<Snapshot> newest();
+
+    /**
+     * Returns the snapshot of {@link Storage.Founding#firstIndex}, which a store may keep beside the newest two while
+     * the log begins at entry 1. A newcomer then gets the group's whole history. Any thread; does not wait.
+     */
+    default Optional<Snapshot> first() {
+        return Optional.empty();
+    }
 
     /** Returns whether the newest snapshot was removed from outside, so that the node saves another. Does not wait. */
     default boolean isNewestMissing() {

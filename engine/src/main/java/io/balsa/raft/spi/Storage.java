@@ -77,6 +77,20 @@ public interface Storage extends AutoCloseable {
     record Committed(long index, long term) {
     }
 
+    /**
+     * Holds what a member knows of its group's founding. Each component is 0 while it is unknown.
+     *
+     * @param id the committed {@link Membership#founding()}
+     * @param firstIndex the entry of the snapshot that holds the state before the first command. The log alone cannot
+     *     give that state
+     * @param firstHash the hash by which the founders compare that state
+     * @param firstChecksum the checksum by which they compare it, if it is on disk
+     */
+    record Founding(long id, long firstIndex, long firstHash, long firstChecksum) {
+        /** Stands for a member that knows nothing of the founding. */
+        public static final Founding UNKNOWN = new Founding(Membership.NO_FOUNDING, 0, 0, 0);
+    }
+
     /** Returns the cluster and the member to which this directory belongs. */
     Identity identity();
 
@@ -205,6 +219,23 @@ public interface Storage extends AutoCloseable {
      * @throws RaftException when that could not be forced
      */
     default void keepFounders(Set<Integer> ids) {
+    }
+
+    /**
+     * Returns what {@link #keepFounding} was given last under this store id, in any run, or {@link Founding#UNKNOWN}.
+     * The default is empty, for a storage that keeps no such note. After a crash its member takes any group of its name
+     * for its own until it hears its leader, and once it has a snapshot it sends that to each newcomer.
+     */
+    default Optional<Founding> founding() {
+        return Optional.empty();
+    }
+
+    /**
+     * Records durably what the member knows of its group's founding. It may wait for the disk.
+     *
+     * @throws StorageException when that could not be forced
+     */
+    default void keepFounding(Founding founding) {
     }
 
     /**

@@ -106,7 +106,7 @@ public final class HandshakeReceiver {
 
     /** Wraps {@code hello} around the frame, and returns false if a field is truncated or out of range. */
     private boolean isWellFormed(MessageHeaderDecoder header, DirectBuffer buffer, int offset, int length) {
-        if (header.blockLength() < HelloDecoder.BLOCK_LENGTH
+        if (header.blockLength() < FieldRanges.helloBlockLength(header.version())
             || length < MessageHeaderDecoder.ENCODED_LENGTH + header.blockLength()) {
             return false;
         }

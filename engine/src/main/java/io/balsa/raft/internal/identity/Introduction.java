@@ -13,6 +13,7 @@ import io.balsa.raft.spi.Membership;
 import io.balsa.raft.spi.Storage.Identity;
 import io.balsa.raft.wire.BooleanType;
 import io.balsa.raft.wire.CountsWhen;
+import io.balsa.raft.wire.FirstStateStage;
 import io.balsa.raft.wire.HelloEncoder;
 import io.balsa.raft.wire.StandingHere;
 import io.balsa.raft.wire.Wish;
@@ -72,6 +73,8 @@ public final class Introduction implements Outbox.HandshakeWriter {
             .speaks((short) credentials.ownLevel()).configurationIndex(configurations.newestIndex()).wish(wish())
             .standingHere(fence.isRemoved(row) ? StandingHere.REMOVED : StandingHere.UNKNOWN)
             .leaderId(Math.max(0, leader))
+            .founding(Membership.NO_FOUNDING)
+            .firstState(FirstStateStage.NONE).firstIndex(0).firstHash(0).firstChecksum(0)
             .advertised(advertised).at(address).putVoters(voters, 0, writeVoters())
             .leaderAt(leader < 0 ? "" : addresses.addressOf(leader));
         if (founding.isPresent()) {

@@ -5,6 +5,7 @@ import io.balsa.raft.wire.AppendEntriesDecoder;
 import io.balsa.raft.wire.AppendPartDecoder;
 import io.balsa.raft.wire.AppendResultDecoder;
 import io.balsa.raft.wire.CountsWhen;
+import io.balsa.raft.wire.FirstStateStage;
 import io.balsa.raft.wire.HelloDecoder;
 import io.balsa.raft.wire.InstallSnapshotDecoder;
 import io.balsa.raft.wire.ReadmissionDecoder;
@@ -38,8 +39,16 @@ public final class FieldRanges {
         return areFlags(hello.answerRaw() | hello.olderCopyRaw() | hello.votesRaw() | hello.recoversRaw())
             && hello.countsWhenRaw() <= CountsWhen.APPENDED.value()
             && areNumbers(hello.term() | hello.lastLogIndex() | hello.lastLogTerm())
-            && hello.keptTerm() >= 0 && hello.keptIndex() >= 0
+            && hello.keptTerm() >= 0 && hello.keptIndex() >= 0 && hello.firstIndex() >= 0
+            && (hello.actingVersion() < HelloDecoder.firstStateSinceVersion()
+                || hello.firstStateRaw() <= FirstStateStage.BUILT_ON.value())
             && hello.wishRaw() <= Wish.TO_BE_NAMED.value() && hello.standingHereRaw() <= StandingHere.REMOVED.value();
+    }
+
+    /** Returns the block length of a handshake in this version of the schema. */
+    public static int helloBlockLength(int version) {
+        return version < HelloDecoder.foundingSinceVersion() ? HelloDecoder.foundingEncodingOffset()
+            : HelloDecoder.BLOCK_LENGTH;
     }
 
     public static boolean hold(RequestVoteDecoder request) {

@@ -63,7 +63,9 @@ class RecordedVersionsTest {
         hello.speaks((short) 9).advertised("a").at("h:1").putVoters(new byte[] {4, 0, 5, 0}, 0, 4).leaderAt("h:3");
         List.of(2, 4, 5).forEach(value -> FoundingFence.appendShort(hello, value));
         claim.appendTo(hello);
-        assertEquals(HANDSHAKE + TAIL, HEX.formatHex(written, 0, hello.limit()));
+        final int recordedBlockEnd = MessageHeaderEncoder.ENCODED_LENGTH + HelloEncoder.foundingEncodingOffset();
+        assertEquals(HANDSHAKE.substring(2 * recordedBlockEnd) + TAIL,
+            HEX.formatHex(written, MessageHeaderEncoder.ENCODED_LENGTH + HelloEncoder.BLOCK_LENGTH, hello.limit()));
 
         final UnsafeBuffer frame = new UnsafeBuffer(HEX.parseHex(HANDSHAKE + TAIL));
         assertEquals(claim, PeerVersions.claimOf(

@@ -53,7 +53,7 @@ public final class FoundersFile {
         MembersFile.write(dir, NAME, text + " " + checksum(text) + "\n", disk);
     }
 
-    private static String checksum(String text) {
+    static String checksum(String text) {
         final CRC32C crc = new CRC32C();
         crc.update(text.getBytes(StandardCharsets.US_ASCII));
         return Long.toHexString(crc.getValue());

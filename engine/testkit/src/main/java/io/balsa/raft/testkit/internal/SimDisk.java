@@ -69,6 +69,8 @@ public final class SimDisk implements CommittedLog.Disk {
     private long namedStoreId;
     /** The founders that were stored last, keyed by the storage id of that time. */
     private Map<Long, Set<Integer>> founders = Map.of();
+    /** The note of the founding, keyed in the same way. */
+    private Map<Long, Storage.Founding> foundings = Map.of();
     /** Runs before the founders are stored, so that a test can fail that. */
     Runnable beforeFounders = () -> {};
     private Storage.Standing standing = Storage.Standing.VOTER;
@@ -235,6 +237,16 @@ public final class SimDisk implements CommittedLog.Disk {
         public void keepFounders(Set<Integer> ids) {
             disk.beforeFounders.run();
             disk.founders = Map.of(identity.storeId(), ids);
+        }
+
+        @Override
+        public Optional<Founding> founding() {
+            return Optional.of(disk.foundings.getOrDefault(identity.storeId(), Founding.UNKNOWN));
+        }
+
+        @Override
+        public void keepFounding(Founding founding) {
+            disk.foundings = Map.of(identity.storeId(), founding);
         }
 
         @Override
@@ -434,6 +446,7 @@ public final class SimDisk implements CommittedLog.Disk {
         other.storeId = storeId;
         other.namedStoreId = namedStoreId;
         other.founders = founders;
+        other.foundings = foundings;
         return other;
     }
 
