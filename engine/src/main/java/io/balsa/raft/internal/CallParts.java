@@ -1,6 +1,7 @@
 package io.balsa.raft.internal;
 
 import java.util.Optional;
+import java.util.function.LongPredicate;
 import java.util.function.LongSupplier;
 
 import io.balsa.raft.RaftConfig;
@@ -14,6 +15,7 @@ import io.balsa.raft.internal.call.Backlog;
 import io.balsa.raft.internal.call.CallMeters;
 import io.balsa.raft.internal.call.Callers;
 import io.balsa.raft.internal.call.Changes;
+import io.balsa.raft.internal.call.FloorRaise;
 import io.balsa.raft.internal.call.ForwardedChanges;
 import io.balsa.raft.internal.call.HandOvers;
 import io.balsa.raft.internal.call.PeerChanges;
@@ -40,6 +42,7 @@ final class CallParts<R> {
     final Proposals<R> proposals;
     final HandOvers handOvers;
     final ForwardedChanges passedOn;
+    final FloorRaise floor;
     final Changes changes;
     final PeerChanges peerChanges;
 
@@ -73,10 +76,13 @@ final class CallParts<R> {
         state.applier.answerTo(proposals);
         handOvers = new HandOvers(core);
         passedOn = new ForwardedChanges(core, peers.links, peers.credentials, peers.outbox, heartbeatNs);
+        final LongPredicate precedeUpgrade = waitedNs -> time.isEmpty() || time.get().precedeUpgrade(waitedNs);
+        floor = new FloorRaise(config, core, configurations, peers.links, peers.credentials, identity.upgrades,
+            identity.registrar, passedOn, precedeUpgrade);
+        proposals.awaitFloor(floor);
         changes = new Changes(core, configurations, identity.registrar, identity.upgrades, identity.versions,
             identity.missingVotes, transport, peers.addresses, log.maxCommandLength(), config.electionTimeout(), reads,
-            passedOn, waitedNs -> time.isEmpty() || time.get().precedeUpgrade(waitedNs),
-            () -> time.isEmpty() || time.get().precedeRaise());
+            passedOn, floor, precedeUpgrade, () -> time.isEmpty() || time.get().precedeRaise());
         peerChanges = new PeerChanges(core, peers.links, peers.outbox, changes);
     }
 }

@@ -36,7 +36,7 @@ final class SessionParts<R> {
             state.stages, peers.credentials, peers.outbox, machine::isInUse, calls.backlog);
         peers.outbox.addHandshakeFlags(Credentials.HAS_SESSIONS);
         final LeaderRoute route =
-            new LeaderRoute(core, peers.links, peers.credentials, peers.outbox, forwarded, isCaughtUp);
+            new LeaderRoute(core, peers.links, peers.credentials, peers.outbox, forwarded, calls.floor, isCaughtUp);
         final long origin = StateHash.of(storage.identity().storeId(), storage.boot()) ^ random.nextLong();
         final Alarm alarm = sharedAlarm.map(Alarm::share).orElseGet(() -> new Alarm(
             Thread.ofPlatform().daemon().name(storage.groupName() + "-" + config.nodeId() + "-alarm").factory()));

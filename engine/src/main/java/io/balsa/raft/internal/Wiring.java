@@ -141,8 +141,8 @@ public final class Wiring<R> {
         calls = new CallParts<>(config, storage, transport, stateMachine, core, configurations, peers, state, identity,
             loopOwner, () -> this.nowNs, resources);
         effects.answerTo(calls.proposals, calls.reads);
-        levels = new LevelWaits(config, core, configurations, identity.upgrades, leadership::get, this::isCaughtUp,
-            this::readBarrier);
+        levels = new LevelWaits(config, core, configurations, identity.upgrades, calls.floor, leadership::get,
+            this::isCaughtUp, this::readBarrier);
         final VersionGate gate = new VersionGate(stateMachine.versioned(), versions, leadership::get);
         calls.proposals.guardBy(gate);
         sessions = stateMachine instanceof SessionMachine<R> machine

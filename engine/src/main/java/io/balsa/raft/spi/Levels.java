@@ -3,9 +3,9 @@ package io.balsa.raft.spi;
 /**
  * Lists the feature levels. A level is a group-wide version of the stored formats and of the meaning of entries; each
  * constant is the first level that has its feature. A group's level is stored in its {@link Membership} and never
- * falls. A member writes what a level adds only once that level is committed, and a level that has been released never
- * changes for a group that uses no new feature. It may gain a format only if the application must ask for that, and if
- * the format never reaches a member that does not know it, as with {@link #VERSIONS}.
+ * falls. A member writes what a level above {@link #FLOOR} adds only once that level is committed, and a level that has
+ * been released never changes for a group that uses no new feature. It may gain a format only if the application must
+ * ask for that, and if the format never reaches a member that does not know it, as with {@link #VERSIONS}.
  */
 public final class Levels {
     /** Fixed members, commands and snapshots. Every group is founded at this level. */
@@ -65,6 +65,12 @@ public final class Levels {
     public static final int RUNS = 9;
     /** A {@linkplain Versioned version} above 0 in the membership, which only members that declare it are sent. */
     public static final int VERSIONS = 9;
+
+    /**
+     * The level to which an older group rises by itself, and whose forms a member writes at every level. A level above
+     * it takes {@code Change.upgrade()}.
+     */
+    public static final int FLOOR = 9;
 
     private static final int NEWEST = RUNS;
 

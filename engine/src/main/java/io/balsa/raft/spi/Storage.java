@@ -139,14 +139,15 @@ public interface Storage extends AutoCloseable {
      * returns the other's level.
      *
      * <p>At {@link Levels#FIRST} a group has no {@code submit}, no streams and no time, and its members cannot change.
+     * Such a group serves, and never rises. A level between that one and {@link Levels#FLOOR} works only while all
+     * members declare one: a member that declares the floor holds all commands until the others do too.
      */
     int newestLevel();
 
     /**
-     * Returns whether this directory was made to found a group by a version that knows level 3. A group with a majority
-     * of such founders leaves level 1 by itself, however late its last founder starts. Any other group does so only in
-     * its first term, or while it has taken no command. A directory that was {@linkplain VoteStore#demote demoted} is
-     * no founder's any more, since it may succeed another one. The default is false.
+     * Returns whether this directory was made to found a group by a version that knows level 3. It is then the first
+     * directory of its member. A directory that was {@linkplain VoteStore#demote demoted} is no founder's any more,
+     * since it may succeed another one. The default is false.
      */
     default boolean upgradesByItself() {
         return false;

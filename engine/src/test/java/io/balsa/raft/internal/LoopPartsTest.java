@@ -37,6 +37,7 @@ final class LoopPartsTest {
     private static final Map<String, String> NEVER_DUE = Map.ofEntries(
         Map.entry("Attendance", "runs only in the cycle of a tick"),
         Map.entry("Backlog", "only measures"),
+        Map.entry("FloorRaise", "may repeat an attempt a tick late"),
         Map.entry("HandshakeTimers", "has its deadline in Links.handshakeDueNs"),
         Map.entry("Inbox", "acts only on frames"),
         Map.entry("MemberMemory", "may release idle buffers a tick late"),
@@ -53,6 +54,7 @@ final class LoopPartsTest {
         "Barrier", "awaits a read of its own",
         "Checkpoints.stop", "waits for the disk, so closeState calls it after the answers",
         "FeedOrigin", "awaits a read of its own",
+        "FloorRaise", "awaits a request of its own",
         "PeerChanges", "holds only the requests of peers, whose futures Changes.stop completes",
         "SnapshotSender.stop", "ends the transfers of a former leader, which have no callers");
 

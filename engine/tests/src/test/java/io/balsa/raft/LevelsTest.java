@@ -20,6 +20,8 @@ import org.junit.jupiter.params.provider.ValueSource;
 /** Checks when a group of three rises to which level, and what a node does at a level that it does not know. */
 class LevelsTest {
     private static final int MAX_COMMAND_BYTES = 256;
+    /** Stands for a level above the floor: a group reaches it only on request. */
+    private static final int BY_UPGRADE = Levels.FLOOR - 1;
     private static final String UNKNOWN_LEVEL = "this group is at level " + Levels.newest()
         + ", and this program knows levels up to 2: start the program that the other members run";
 
@@ -27,35 +29,42 @@ class LevelsTest {
         AgentGroup.MANUAL_SNAPSHOTS);
 
     @ParameterizedTest
-    @ValueSource(ints = {2, 3, 4})
-    @DisplayName("a new group rises once its last founder is heard, after writes, a compaction and an election")
-    void aLateFounderRaisesTheGroup(int levelOfLast) {
-        restart(MemoryStorage::foundedToday, 1, 2);
+    @ValueSource(ints = {2, 8, 9})
+    @DisplayName("a new group rises to the newest level that all its founders know")
+    void aNewGroupRisesToTheCommonLevel(int levelOfLast) {
+        runs(Levels.newest(), 1, 2);
         runs(levelOfLast, 3);
-        worksWithoutTheThird();
-        assertEquals(Levels.FIRST, level(2));
-        group.network.heal();
+        group.elect(1);
         awaitLevel(levelOfLast);
     }
 
     @Test
-    @DisplayName("a group that an older version founded stays, although one of its directories was formatted today")
-    void anOlderGroupStays() {
-        runs(Levels.newest(), 1, 3);
-        restart(MemoryStorage::foundedToday, 2);
+    @DisplayName("a group that has served at level 1 rises to the floor once its last founder is heard, and no sooner")
+    void aLateFounderRaisesTheGroup() {
+        runs(Levels.newest(), 1, 2, 3);
         worksWithoutTheThird();
-        group.network.heal();
         group.runsFor(2_000);
         assertEquals(Levels.FIRST, level(2));
-        assertInstanceOf(ChangeOutcome.Done.class, outcome(2, Change.upgrade()));
-        awaitLevel(Levels.newest());
+        runs(Levels.newest(), 3);
+        awaitLevel(Levels.FLOOR);
     }
 
     @Test
-    @DisplayName("a group at level 2 stays there under a newer program, and still drops a dead member")
-    void levelTwoKeepsItsChanges() {
+    @DisplayName("a group that has served at level 1 rises to no level below the floor")
+    void anOlderGroupStays() {
+        runs(Levels.newest(), 1, 2);
+        worksWithoutTheThird();
+        runs(Levels.FLOOR - 1, 3);
+        group.runsFor(2_000);
+        assertEquals(Levels.FIRST, level(2));
+        commits(2);
+    }
+
+    @Test
+    @DisplayName("a level that is not the floor takes an upgrade, which waits for a dead member until it is dropped")
+    void anUpgradeNeedsEveryMember() {
         foundedAtLevelTwo();
-        runs(Levels.newest(), 1, 2, 3);
+        runs(BY_UPGRADE, 1, 2, 3);
         group.elect(1);
         group.runsFor(1_000);
         isolateTheThird();
@@ -64,7 +73,7 @@ class LevelsTest {
         assertInstanceOf(ChangeOutcome.Done.class, outcome(1, Change.remove(3)));
         assertEquals(2, level(1));
         assertInstanceOf(ChangeOutcome.Done.class, outcome(1, Change.upgrade()));
-        assertEquals(Levels.newest(), level(1));
+        assertEquals(BY_UPGRADE, level(1));
     }
 
     @Test
@@ -98,14 +107,12 @@ class LevelsTest {
     @DisplayName("a node that missed the entry of a level that it does not know stops when a peer tells of it")
     void anUnknownLevelOfThePeersStopsANode() {
         foundedAtLevelTwo();
-        runs(Levels.newest(), 1, 2, 3);
+        group.stops(3);
+        runs(Levels.newest(), 1, 2);
         group.elect(1);
-        group.runsFor(100);
-        isolateTheThird();
-        assertInstanceOf(ChangeOutcome.Done.class, outcome(1, Change.upgrade()));
+        group.runsUntil(() -> group.agent(1).leadership().level() == Levels.FLOOR, "the raise");
         runs(2, 3);
         group.nodesMayStop();
-        group.network.heal();
         group.runsUntil(() -> group.agent(3).status().failure().isPresent(), "node 3 stops");
         assertTrue(group.failureOf(3).startsWith(UNKNOWN_LEVEL), group.failureOf(3));
         commits(1);
@@ -119,7 +126,7 @@ class LevelsTest {
 
     /** Leaves no sign in the log that the group is new; node 2 leads afterwards. */
     private void worksWithoutTheThird() {
-        isolateTheThird();
+        group.stops(3);
         group.elect(1);
         commits(1);
         restart(MemoryStorage::reopened, 1, 2);

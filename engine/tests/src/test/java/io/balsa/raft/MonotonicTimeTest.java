@@ -238,12 +238,12 @@ class MonotonicTimeTest {
     }
 
     /** Restarts a group of level 2 on newer programs, and returns the date at which its lease ends. */
-    private long restartAfterHalfALease() {
+    private long restartAfterHalfALease(int level) {
         startAll(Levels.SESSIONS);
         takeLease();
         final long endMs = machines[1].until;
         setAllWrong(LEASE_MS / 2); // as long as the group is down
-        startAll(Levels.MONOTONIC_TIME);
+        startAll(level);
         return endMs;
     }
 
@@ -256,13 +256,21 @@ class MonotonicTimeTest {
 
     @Test
     void anUpgradeRightAfterARestartMovesNoExpiry() {
-        assertUpgradeKeeps(restartAfterHalfALease(), 1);
+        assertUpgradeKeeps(restartAfterHalfALease(Levels.MONOTONIC_TIME), 1);
+    }
+
+    @Test
+    void theRaiseToTheFloorMovesNoExpiry() {
+        final long endMs = restartAfterHalfALease(Levels.FLOOR);
+        final PlainLease machine = machines[1];
+        group.runsUntil(() -> machine.date != 0, "the group counts lifetimes");
+        assertNear(endMs, machine.until - machine.now + machine.date, ABOUT_MS);
     }
 
     @ParameterizedTest
     @ValueSource(ints = {0, 1, 2, 3, 5, 10, 50})
     void aChangeOfLeaderAroundAnUpgradeMovesNoExpiry(int afterMs) {
-        final long endMs = restartAfterHalfALease();
+        final long endMs = restartAfterHalfALease(Levels.MONOTONIC_TIME);
         assertFalse(group.agent(1).change(Change.upgrade()).isDone());
         group.runsFor(afterMs);
         assertFalse(group.agent(1).handOver(2).isDone());

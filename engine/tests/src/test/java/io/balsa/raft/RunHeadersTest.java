@@ -3,7 +3,6 @@ package io.balsa.raft;
 import static org.junit.jupiter.api.Assertions.assertArrayEquals;
 import static org.junit.jupiter.api.Assertions.assertDoesNotThrow;
 import static org.junit.jupiter.api.Assertions.assertEquals;
-import static org.junit.jupiter.api.Assertions.assertInstanceOf;
 
 import java.time.Duration;
 import java.util.ArrayList;
@@ -38,9 +37,8 @@ class RunHeadersTest {
         return ExactlyOnce.of(ledgers.get(id), Codec.LONG);
     }
 
-    private void start(int levelOfNode3) {
+    private void start(int level) {
         for (int id = 1; id <= 3; id++) {
-            final int level = id == 3 ? levelOfNode3 : Levels.RUNS;
             group.restarts(id, machine(id), storage -> storage.foundedToday().reopenedAtLevel(level));
         }
         group.elect(1);
@@ -101,15 +99,17 @@ class RunHeadersTest {
         start(Levels.RUNS - 1);
         replies(send(1, 1, 2));
         assertEquals("HH", newEntries());
+        group.restarts(1, machine(1), storage -> storage.reopenedAtLevel(Levels.RUNS));
+        group.restarts(2, machine(2), storage -> storage.reopenedAtLevel(Levels.RUNS));
+        group.elect(1);
+        newEntries();
         group.restarts(3, machine(3), storage -> storage.reopenedAtLevel(Levels.RUNS));
-        group.runsFor(200);
         group.logs.forEach(log -> log.stalled = true);
-        final CompletableFuture<ChangeOutcome> upgrade = group.agent(1).change(Change.upgrade());
         assertEquals("-", newEntries());
         send(1, 3, 4);
         assertEquals("HH", newEntries());
         group.logs.forEach(log -> log.stalled = false);
-        assertInstanceOf(ChangeOutcome.Done.class, await(upgrade));
+        group.runsUntil(() -> group.agent(1).leadership().level() == Levels.RUNS, "the raise is committed");
         send(1, 5, 6);
         assertEquals("H+", newEntries());
         assertAllApplied(6);

@@ -66,6 +66,7 @@ public final class Changes {
     private final Duration electionTimeout;
     private final Reads reads;
     private final ForwardedChanges forwarded;
+    private final FloorRaise floor;
     private final Mailbox<Asked> asked = new Mailbox<>(one -> one.outcome.complete(CLOSED));
     /** Holds the changes that the loop has taken from {@code asked}, oldest first. */
     private final Queue<Asked> waiting = new WholeQueue<>();
@@ -112,11 +113,12 @@ public final class Changes {
     public Changes(RaftCore core, Configurations configurations, Registrar registrar, Upgrades upgrades,
                    MemberVersions versions, MissingVotes missingVotes, Transport transport, PeerAddresses addresses,
                    int longestEntry, Duration electionTimeout, Reads reads, ForwardedChanges forwarded,
-                   LongPredicate precedeUpgrade, BooleanSupplier precedeRaise) {
+                   FloorRaise floor, LongPredicate precedeUpgrade, BooleanSupplier precedeRaise) {
         this.versions = versions;
         this.electionTimeout = electionTimeout;
         this.reads = reads;
         this.forwarded = forwarded;
+        this.floor = floor;
         this.core = core;
         this.configurations = configurations;
         this.registrar = registrar;
@@ -348,6 +350,9 @@ public final class Changes {
      * Leaves {@code one.begun} false if the change has to wait. Throws {@code IllegalArgumentException} to refuse it.
      */
     private void begin(Asked one, Members newest, long nowNs) {
+        if ((one.change.kind() == ChangeKind.UPGRADE || one.change.isPolicy()) && floor.isImminent()) {
+            return; // the raise removes what they would be refused for
+        }
         if (one.change.kind() == ChangeKind.UPGRADE && !one.change.isRaise()) {
             final List<String> reasons = upgrades.obstacles(newest.membership(), nowNs);
             refuseIf(!reasons.isEmpty(), upgrades.foundingTrouble().orElse(ChangeRefusals.LEVEL_STAYS + newest.level()

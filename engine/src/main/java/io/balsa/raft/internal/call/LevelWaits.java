@@ -23,8 +23,8 @@ import io.balsa.raft.spi.Levels;
  * the loop, except where it says otherwise.
  *
  * <p>A member that lags may know too low a level, so above level 1 a linearizable read precedes the verdict
- * {@code STAYS}. At level 1 followers get no read index, and a new group rises by itself. The group is taken to stay at
- * level 1 once a wait has seen it there, with a leader, for {@code Upgrades.riseNs}.
+ * {@code STAYS}. At level 1 followers get no read index, and the group rises by itself. It is taken to stay at level 1
+ * once a wait has seen it there, with a leader, for {@code Upgrades.riseNs}.
  */
 public final class LevelWaits {
     private static final long NEVER = Long.MAX_VALUE;
@@ -35,7 +35,7 @@ public final class LevelWaits {
         REACHED,
         /** This member lacks a leader, lags, awaits its read, or sees a rise under way. */
         OPEN,
-        /** The group is at level 1 and shows no sign of a rise, but it still has time for one. */
+        /** The group shows no sign of a rise, but it waits for the floor, or still has time to leave level 1. */
         MAY_RISE,
         /**
          * The group needs an upgrade, or at level 1 a {@linkplain io.balsa.raft.spi.Storage founder} that is absent.
@@ -46,6 +46,7 @@ public final class LevelWaits {
     private final RaftCore core;
     private final Configurations configurations;
     private final Upgrades upgrades;
+    private final FloorRaise floor;
     private final Supplier<Leadership> leadership;
     private final BooleanSupplier isCaughtUp;
     private final Supplier<CompletableFuture<LookOutcome<Boolean>>> reads;
@@ -63,11 +64,12 @@ public final class LevelWaits {
      *     that was committed before the call
      */
     public LevelWaits(RaftConfig config, RaftCore core, Configurations configurations, Upgrades upgrades,
-                      Supplier<Leadership> leadership, BooleanSupplier isCaughtUp,
+                      FloorRaise floor, Supplier<Leadership> leadership, BooleanSupplier isCaughtUp,
                       Supplier<CompletableFuture<LookOutcome<Boolean>>> reads) {
         this.core = core;
         this.configurations = configurations;
         this.upgrades = upgrades;
+        this.floor = floor;
         this.leadership = leadership;
         this.isCaughtUp = isCaughtUp;
         this.reads = reads;
@@ -180,7 +182,10 @@ public final class LevelWaits {
 
         /** Returns {@code STAYS} only once a linearizable read has proved the known level current. */
         private Verdict pollRead(long nowNs) {
-            return barrier.poll(nowNs) ? Verdict.STAYS : Verdict.OPEN;
+            if (!barrier.poll(nowNs)) {
+                return Verdict.OPEN;
+            }
+            return floor.reaches(needed) ? Verdict.MAY_RISE : Verdict.STAYS;
         }
 
         private Verdict pollFirstLevel(Leadership known, long nowNs) {

@@ -93,6 +93,7 @@ public class Proposals<R> {
     private @Nullable BooleanSupplier admission;
     private @Nullable Supplier<FirstVersion.Admission> founding;
     private @Nullable VersionGate gate;
+    private @Nullable FloorRaise floor;
     /** How long a new command would wait for those before it; 0 while the state machine keeps up. */
     private volatile long waitNs;
 
@@ -272,6 +273,11 @@ public class Proposals<R> {
         founding = verdicts;
     }
 
+    /** Lets {@code raise} hold back the commands of an older group. It is called before the first cycle. */
+    public void awaitFloor(FloorRaise raise) {
+        floor = raise;
+    }
+
     /** Lets {@code versions} refuse the commands of later versions. It is called before the first offer. */
     public void guardBy(VersionGate versions) {
         gate = versions;
@@ -432,6 +438,9 @@ public class Proposals<R> {
         final FirstVersion.Admission verdict = founding == null ? FirstVersion.Admission.TAKE : founding.get();
         if (verdict != FirstVersion.Admission.TAKE) {
             return verdict == FirstVersion.Admission.HOLD ? RaftLog.Room.BUSY : null;
+        }
+        if (floor != null && floor.holdsCommands()) {
+            return RaftLog.Room.BUSY;
         }
         try {
             final RaftLog.Room room = log.roomFor(commandLength);

@@ -1,6 +1,7 @@
 /**
  * Takes what callers ask for, and answers them: commands ({@code Proposals}), reads ({@code Reads}), changes of members
  * ({@code Changes}), transfers of leadership ({@code HandOvers}) and waits for a level ({@code LevelWaits}).
+ * {@code FloorRaise} takes an older group to the lowest level that is written.
  *
  * <p>Commands and reads reach the loop through a ring and slots in place of a {@code Mailbox}, so they allocate
  * nothing. {@code Backlog} measures a state machine that lags, so that callers who would wait too long are refused.

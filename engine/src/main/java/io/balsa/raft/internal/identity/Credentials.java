@@ -46,7 +46,6 @@ public final class Credentials implements Rows.Table {
     private final boolean[] recovers = new boolean[Rows.MAX];
     private final boolean[] lacksSessions = new boolean[Rows.MAX];
     private final boolean[] hasSnapshotRoom = new boolean[Rows.MAX];
-    private final boolean[] isFounder = new boolean[Rows.MAX];
     private final boolean[] comparesStates = new boolean[Rows.MAX];
     private final int[] committedLevel = new int[Rows.MAX];
     private final short[] wish = new short[Rows.MAX];
@@ -73,7 +72,6 @@ public final class Credentials implements Rows.Table {
         recovers[row] = false;
         lacksSessions[row] = false;
         hasSnapshotRoom[row] = false;
-        isFounder[row] = false;
         comparesStates[row] = false;
         committedLevel[row] = 0;
         wish[row] = Wish.NOTHING.value();
@@ -109,7 +107,6 @@ public final class Credentials implements Rows.Table {
     void onFlags(int row, long flags) {
         lacksSessions[row] = (flags & HAS_SESSIONS) == 0;
         hasSnapshotRoom[row] = (flags & HAS_SNAPSHOT_ROOM) != 0;
-        isFounder[row] = (flags & IS_FOUNDER) != 0;
         comparesStates[row] = (flags & COMPARES_STATES) != 0;
         committedLevel[row] = (int) (flags >>> LEVEL_SHIFT) & 0xFF;
         if (isLevelCredible(row)) { // no leader sends this node the entry of a level that it does not know
@@ -141,10 +138,6 @@ public final class Credentials implements Rows.Table {
         final Members newest = (Members) configurations.newest();
         return newest.isEmpty()
             || newest.isMember(links.id(row)) && newest.isStoreOf(links.id(row), links.storeId(row));
-    }
-
-    boolean isFounder(int row) {
-        return isFounder[row];
     }
 
     /** Returns whether this peer's last handshake had {@link #COMPARES_STATES}. */

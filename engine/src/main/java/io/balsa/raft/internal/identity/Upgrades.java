@@ -17,8 +17,8 @@ import io.balsa.raft.spi.RaftLog;
 
 /**
  * Decides to which {@linkplain Levels level} a group may rise; the leader acts on it. A higher level shuts older
- * programs out, so every member must know it, and an operator must ask for it. Only a new group leaves level 1 by
- * itself.
+ * programs out, so every member must know it. A group leaves level 1 by itself once all its founders are heard, and
+ * {@code FloorRaise} takes a group from a later level to {@link Levels#FLOOR}. Any other raise needs an operator.
  */
 public final class Upgrades {
     /** Stands for the level of a member that does not answer. */
@@ -64,21 +64,29 @@ public final class Upgrades {
         return TIMEOUTS_TO_RISE * silenceNs;
     }
 
-    /** Returns the level to which a group at level 1 may now rise without an operator; 1 if it must stay. */
+    /** Returns whether this member takes a group to {@link Levels#FLOOR} without an operator. */
+    public boolean hasFloor() {
+        return writesOwnEntries && target() >= Levels.FLOOR;
+    }
+
+    /**
+     * Returns the level to which a group at level 1 may now rise without an operator; 1 if it must stay. A group that
+     * is {@linkplain #isJustFounded new} gets the newest level that all founders know. Any other gets the floor, so
+     * that it can return to the release before.
+     */
     public int levelOfNewGroup(int[] founders, long nowNs) {
         int common = target();
-        int bootstrapped = 0;
         for (final int founder : founders) {
             final int row = links.rowOf(founder);
             if (row >= 0 && credentials.committedLevel(row) > Levels.FIRST) {
                 return Levels.FIRST; // it belongs to an earlier founding, and naming it would let this one grow
             }
             common = Math.min(common, levelOf(founder, nowNs));
-            bootstrapped += (row < 0 ? isFounder : credentials.isFounder(row)) ? 1 : 0;
         }
-        // It takes a majority, since one member of an old group may have been wiped and bootstrapped by mistake.
-        final boolean isNew = writesOwnEntries && bootstrapped > founders.length / 2;
-        return common > Levels.FIRST && (isNew || isJustFounded()) ? common : Levels.FIRST;
+        if (common > Levels.FIRST && isJustFounded()) {
+            return common;
+        }
+        return hasFloor() && common >= Levels.FLOOR ? Levels.FLOOR : Levels.FIRST;
     }
 
     /** Returns whether a group at level 1 seems new, and only silent founders keep it from rising. */

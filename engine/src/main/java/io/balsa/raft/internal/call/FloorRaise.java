@@ -1,0 +1,167 @@
+package io.balsa.raft.internal.call;
+
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.LongPredicate;
+
+import io.balsa.raft.Change;
+import io.balsa.raft.ChangeOutcome;
+import io.balsa.raft.Outcome;
+import io.balsa.raft.RaftConfig;
+import io.balsa.raft.core.Configurations;
+import io.balsa.raft.core.RaftCore;
+import io.balsa.raft.core.Role;
+import io.balsa.raft.internal.identity.Credentials;
+import io.balsa.raft.internal.identity.Registrar;
+import io.balsa.raft.internal.identity.Upgrades;
+import io.balsa.raft.internal.peer.ChangeFields;
+import io.balsa.raft.internal.peer.Links;
+import io.balsa.raft.internal.status.Members;
+import io.balsa.raft.spi.Levels;
+
+/**
+ * Raises a group that has a membership entry to {@link Levels#FLOOR}, and holds its commands until then. A group at
+ * level 1 is left to {@link Upgrades}, since its first membership needs all founders. Only the loop thread uses this
+ * class.
+ *
+ * <p>The leader waits for no silent member. A follower asks its leader for an upgrade, since a leader of 1.7.0 raises
+ * nothing by itself. It asks only a leader whose newest level is the floor: a higher level would end the rollback.
+ *
+ * <p>A member without {@linkplain Upgrades#hasFloor a floor} does none of this, and serves at the group's level.
+ */
+public final class FloorRaise {
+    private static final int NO_ROW = -1;
+
+    private final RaftCore core;
+    private final Configurations configurations;
+    private final Links links;
+    private final Credentials credentials;
+    private final Registrar registrar;
+    private final ForwardedChanges forwarded;
+    private final LongPredicate precedeUpgrade;
+    private final boolean hasFloor;
+    private final long electionTimeoutNs;
+    private final long heartbeatNs;
+
+    /** The term in which this member last knew a leader below the floor. The fields below belong to that term. */
+    private long term;
+    private long termSinceNs;
+    /** The earliest time of the next attempt. */
+    private long attemptNs;
+    /** The row of a live member that knows no level as high as the floor, or {@link #NO_ROW}. */
+    private int lowRow = NO_ROW;
+    /** This follower's latest request, or null. */
+    private CompletableFuture<ChangeOutcome> request;
+    /** Why the leader refused this follower's last answered request, or null. */
+    private String refusal;
+
+    /**
+     * Creates the rule of one member.
+     *
+     * @param precedeUpgrade takes the nanoseconds that the raise has waited, and writes the time entry that must
+     *     precede it; it returns false if the raise is to wait longer
+     */
+    public FloorRaise(RaftConfig config, RaftCore core, Configurations configurations, Links links,
+                      Credentials credentials, Upgrades upgrades, Registrar registrar, ForwardedChanges forwarded,
+                      LongPredicate precedeUpgrade) {
+        this.core = core;
+        this.configurations = configurations;
+        this.links = links;
+        this.credentials = credentials;
+        this.registrar = registrar;
+        this.forwarded = forwarded;
+        this.precedeUpgrade = precedeUpgrade;
+        hasFloor = upgrades.hasFloor();
+        electionTimeoutNs = config.electionTimeout().toNanos();
+        heartbeatNs = config.heartbeatInterval().toNanos();
+    }
+
+    /** Returns whether commands must wait. The raise may be uncommitted, since later entries commit only with it. */
+    public boolean holdsCommands() {
+        return newest().level() < Levels.FLOOR && reaches(Levels.FLOOR);
+    }
+
+    /** Returns whether the group has {@code level}, or gets it by this rule, so that a caller should wait for it. */
+    public boolean reaches(int level) {
+        return hasFloor && level <= Levels.FLOOR && newest().level() > Levels.FIRST;
+    }
+
+    /** Returns whether this leader has yet to write the raise, and no member keeps it from that. */
+    boolean isImminent() {
+        return holdsCommands() && lowRow == NO_ROW;
+    }
+
+    /** Writes the raise as leader, or asks for it as follower. It is called in every cycle, before other changes. */
+    public void poll(long nowNs) {
+        lowRow = NO_ROW;
+        if (!holdsCommands() || core.leaderId() == Outcome.Rejected.NO_LEADER) {
+            return;
+        }
+        if (term != core.currentTerm()) {
+            term = core.currentTerm();
+            termSinceNs = nowNs;
+            attemptNs = nowNs;
+            refusal = null;
+        }
+        if (core.role() == Role.LEADER) {
+            raise(nowNs);
+        } else {
+            askLeader(nowNs);
+        }
+    }
+
+    private void raise(long nowNs) {
+        for (int row = 0; row < links.rows().count() && lowRow == NO_ROW; row++) {
+            lowRow = isLowMember(row) && isLive(row, nowNs) ? row : NO_ROW;
+        }
+        if (lowRow == NO_ROW && nowNs - attemptNs >= 0 && core.administration().mayChange()
+            && precedeUpgrade.test(nowNs - termSinceNs)) {
+            attemptNs = nowNs + heartbeatNs; // each attempt that the core refuses costs a time entry
+            core.administration().change(registrar.at(Levels.FLOOR), nowNs);
+        }
+    }
+
+    private boolean isLowMember(int row) {
+        return !links.isFree(row) && links.isKnown(row) && credentials.speaks(row) < Levels.FLOOR
+            && newest().isMember(links.id(row));
+    }
+
+    /** Followers send each other nothing, so a new leader can judge silence only after an election timeout. */
+    private boolean isLive(int row, long nowNs) {
+        return nowNs - termSinceNs < electionTimeoutNs || !links.isSilent(row, electionTimeoutNs, nowNs);
+    }
+
+    private void askLeader(long nowNs) {
+        if (request != null && request.isDone()) {
+            refusal = request.join() instanceof ChangeOutcome.Refused refused ? refused.reason() : null;
+            request = null;
+        }
+        final int row = links.rowOf(core.leaderId());
+        if (row < 0 || !links.isKnown(row)) {
+            return;
+        }
+        if (credentials.speaks(row) < Levels.FLOOR) {
+            lowRow = row;
+        } else if (credentials.speaks(row) == Levels.FLOOR && request == null && nowNs - attemptNs >= 0) {
+            attemptNs = nowNs + electionTimeoutNs; // seldom, since each answer overtakes an operator's fenced change
+            request = new CompletableFuture<>();
+            forwarded.ask(ChangeFields.of(Change.upgrade()), request);
+        }
+    }
+
+    /** Says what keeps the group below the floor, if an operator must act. */
+    public Optional<String> describeTrouble() {
+        if (!holdsCommands() || (lowRow == NO_ROW && refusal == null)) {
+            return Optional.empty();
+        }
+        final String wait = "commands wait until the group rises from level " + newest().level() + " to " + Levels.FLOOR;
+        return Optional.of(lowRow == NO_ROW ? wait + ", which the leader refuses (" + refusal
+            + "): start the members that are down, or stop that leader and start it on this release"
+            : wait + ", and node " + links.id(lowRow) + " knows level " + credentials.speaks(lowRow) + " only: stop that"
+                + " node, and start it on this release with a Storage of level " + Levels.FLOOR);
+    }
+
+    private Members newest() {
+        return (Members) configurations.newest();
+    }
+}
