@@ -4,14 +4,15 @@ import java.io.IOException;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.util.List;
-import java.util.function.LongFunction;
 
 import io.balsa.mmap.internal.directory.NodeFolder;
+import io.balsa.mmap.internal.directory.StoreMarker;
 import io.balsa.mmap.internal.directory.VoteFile;
 import io.balsa.mmap.internal.disk.Disk;
 import io.balsa.mmap.internal.disk.RealDisk;
+import io.balsa.mmap.internal.recovery.FrontGap;
+import io.balsa.mmap.internal.recovery.Recovered;
 import io.balsa.mmap.internal.recovery.Recovery;
-import io.balsa.mmap.internal.segment.SegmentFiles;
 import io.balsa.raft.shared.FileFailures;
 import io.balsa.raft.spi.LogCorruptException;
 import io.balsa.raft.spi.RaftException;
@@ -28,7 +29,8 @@ public final class LogVerify {
 
     /**
      * Reads the whole log and checks checksums, sequence, identity and completeness. It also checks that a snapshot
-     * covers the compacted entries, but leaves its content to {@link SnapshotVerify}. A tail torn by a crash is no
+     * covers the compacted entries and the group's first state, but leaves its content to {@link SnapshotVerify}. A
+     * state on disk may stand for that snapshot, so only its member's start checks this. A tail torn by a crash is no
      * problem: it was never durable.
      *
      * @param dir a node's directory
@@ -36,8 +38,7 @@ public final class LogVerify {
      * @throws RaftException when the directory holds no server or cannot be read at all
      */
     public static List<String> verify(Path dir) {
-        // A running node compacts its log only after the snapshot exists, so the snapshots are checked after the log.
-        return verify(dir, firstIndex -> missingBefore(dir, firstIndex), RealDisk.REAL);
+        return verify(dir, true, RealDisk.REAL);
     }
 
     /** Verifies the log as {@link #verify} does, but does not require a snapshot for its compacted entries. */
@@ -46,19 +47,17 @@ public final class LogVerify {
     }
 
     static List<String> verifyLog(Path dir, Disk disk) {
-        return verify(dir, firstIndex -> List.of(), disk);
+        return verify(dir, false, disk);
     }
 
-    /**
-     * Scans the log, and returns its first damage as one line. For a sound log it returns the problems that
-     * {@code further} finds, given the log's first index.
-     */
-    private static List<String> verify(Path dir, LongFunction<List<String>> further, Disk disk) {
+    /** Scans the log, and returns its first damage as one line. With {@code checksFront}, a gap counts too. */
+    private static List<String> verify(Path dir, boolean checksFront, Disk disk) {
         NodeFolder.require(dir);
         try {
             final VoteFile.Slot slot = VoteFile.read(dir, disk);
-            final Recovery.Findings findings = Recovery.scan(dir, slot, disk);
-            return further.apply(findings.recovered().firstIndex());
+            final Recovered log = Recovery.scan(dir, slot, disk).recovered();
+            // A running node compacts its log only after the snapshot exists, so the snapshots are checked second.
+            return checksFront ? gapBefore(dir, slot.identity().storeId(), log, disk) : List.of();
         } catch (LogCorruptException e) {
             return List.of(e.getMessage());
         } catch (NoSuchFileException e) {
@@ -69,13 +68,10 @@ public final class LogVerify {
         }
     }
 
-    private static List<String> missingBefore(Path dir, long firstIndex) {
-        final long newest = SnapshotList.list(dir).stream()
-            .mapToLong(item -> item instanceof SnapshotList.Whole whole ? whole.index() : 0).max().orElse(0);
-        return firstIndex - 1 <= newest ? List.of()
-            : List.of("the log in " + SegmentFiles.logDirectory(dir) + " begins with entry " + firstIndex
-                + ", but the newest whole snapshot ends with entry " + newest
-                + ": what is between them is lost; start this node with BalsaNode.rebuild(true), so that its peers "
-                + "restore it");
+    private static List<String> gapBefore(Path dir, long storeId, Recovered log, Disk disk) throws IOException {
+        final long coveredIndex = StoreMarker.STATE_ON_DISK.names(dir, storeId, disk) ? Long.MAX_VALUE
+            : SnapshotList.list(dir).stream()
+                .mapToLong(item -> item instanceof SnapshotList.Whole whole ? whole.index() : 0).max().orElse(0);
+        return FrontGap.in(dir, storeId, log, coveredIndex, disk).stream().toList();
     }
 }

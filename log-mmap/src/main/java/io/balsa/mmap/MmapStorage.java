@@ -39,6 +39,7 @@ import io.balsa.mmap.internal.snapshot.SnapshotFiles;
 import io.balsa.mmap.shared.DataFolder;
 import io.balsa.mmap.shared.Mounts;
 import io.balsa.mmap.shared.Presence;
+import io.balsa.mmap.shared.RebuildGuard;
 import io.balsa.raft.shared.Causes;
 import io.balsa.raft.shared.FileFailures;
 import io.balsa.raft.shared.GroupId;
@@ -211,25 +212,25 @@ public final class MmapStorage implements Storage {
      * @param durability the group's mode, in case the directory has lost it
      */
     public static Optional<Standing> rebuildIfDamaged(Path dir, long clusterId, int nodeId, Durability durability) {
-        return Rebuild.prepareIfDamaged(dir, clusterId, nodeId, durability, RealDisk.REAL);
+        return Rebuild.prepareIfDamaged(dir, clusterId, nodeId, durability, RebuildGuard.NONE, RealDisk.REAL);
     }
 
     /**
      * Prepares a rebuild if the directory of a node with its state on disk is damaged, and returns the new standing;
-     * returns empty if it is sound. The caller must then clear a state whose {@code mark} is of another store or a
-     * later term.
+     * returns empty if it is sound. The member then replaces a state whose {@code mark} is of another store or a later
+     * term, once its leader has sent what refills it.
      *
      * @param mark stands for the front of the log, as a snapshot does; the directory counts as damaged, and its votes
-     *             as lost, when the mark is of another store or of a later term
+     *             as lost, when the mark is of another store or of a later term, unless they are lost already
      * @throws RaftException also when the mark belongs to another group or node
      */
     public static Optional<Standing> rebuildIfDamaged(Path dir, long clusterId, int nodeId, Durability durability,
                                                       Optional<StateMark> mark) {
-        return Rebuild.prepareIfDamaged(dir, clusterId, nodeId, durability, mark, RealDisk.REAL);
+        return Rebuild.prepareIfDamaged(dir, clusterId, nodeId, durability, mark, RebuildGuard.NONE, RealDisk.REAL);
     }
 
     static Optional<Standing> rebuildIfDamaged(Path dir, long clusterId, int nodeId, Disk disk) {
-        return Rebuild.prepareIfDamaged(dir, clusterId, nodeId, Durability.FORCED, disk);
+        return Rebuild.prepareIfDamaged(dir, clusterId, nodeId, Durability.FORCED, RebuildGuard.NONE, disk);
     }
 
     /**
@@ -311,11 +312,12 @@ public final class MmapStorage implements Storage {
                 pools.isPresent() ? config.tailBytes() : Math.max(config.tailBytes(), SpareSpace.SINGLE_TAIL_BYTES));
             votes = VoteFile.open(dir, spare);
             VolumeMarkers.update(dir, disk);
-            Housekeeping.writeFilesAnew(dir, votes.slot(), spare);
+            final long firstIndex = FoundingFile.read(dir, votes.identity().storeId(), disk).firstIndex();
+            Housekeeping.writeFilesAnew(dir, votes.slot(), firstIndex, spare);
             if (votes.identity().standing() == Standing.VOTE_LOST) {
                 StoreMarker.FOUNDER.erase(dir, disk); // it may succeed another directory, which no founder does
             }
-            snapshots = SnapshotFiles.open(dir, votes.identity().clusterId(), config.snapshotPace(), disk);
+            snapshots = SnapshotFiles.open(dir, votes.identity().clusterId(), firstIndex, config.snapshotPace(), disk);
             final Path logDirectory = SegmentFiles.logDirectory(dir);
             disk.createDirectories(logDirectory);
             FileSpace.warnWithoutNativeCalls();
@@ -524,6 +526,7 @@ public final class MmapStorage implements Storage {
 
     @Override
     public void keepFounding(Founding founding) {
+        snapshots.keepFirst(founding.firstIndex()); // also if the write fails, since the member repeats it
         Threads.uninterrupted(() -> FoundingFile.write(dir, identity.storeId(), founding, disk));
     }
 

@@ -15,6 +15,7 @@
  *                                    looked at once log or snapshot name the members
  *    .founder                        the store id, where the directory was formatted to found a group
  *    .founders                       of a hosted member: the store id, the ids of the group's founders, a checksum
+ *    .founding                       the store id, the founding's id, entry and digests of the first state, a checksum
  *    .committed                      how far the log was known to be committed at the last clean stop
  *    .second-founding                the store id, where that group has turned out to exist already
  *    .named                          the store id, where this directory has replaced another one for good
@@ -29,7 +30,8 @@
  *        spare                       space for votes on a full disk, where file systems copy on write
  *      run-0000000006/
  *        19700101-11LX.cq4           of a former run: read, never appended to; its unused end is truncated
- *    snapshots/                      the newest two, named by index, term and content hash
+ *    snapshots/                      the newest two, and the group's first while the log holds every entry after it;
+ *                                    named by index, term and content hash
  *      0000000000000120000-4-9f3c0d5e71a2b846.snapshot
  *      0000000000000110000-4-17d2a90b3ce4f865.snapshot
  *      0000000000000130000-4.saving  being written; deleted at the next start, as is *.receiving

@@ -65,7 +65,7 @@ final class SnapshotCost {
 
         private Series(SnapshotPace pace, Path dir) throws IOException {
             this.pace = pace;
-            this.snapshots = SnapshotFiles.open(Files.createDirectories(dir), 1, pace, RealDisk.REAL);
+            this.snapshots = SnapshotFiles.open(Files.createDirectories(dir), 1, 0, pace, RealDisk.REAL);
         }
     }
 

@@ -37,7 +37,7 @@ public final class Snapshots {
 
     public static SnapshotFiles open(Path dir, Disk disk) {
         try {
-            return SnapshotFiles.open(Files.createDirectories(dir), CLUSTER, PACE, disk);
+            return SnapshotFiles.open(Files.createDirectories(dir), CLUSTER, 0, PACE, disk);
         } catch (IOException e) {
             throw new UncheckedIOException(e);
         }

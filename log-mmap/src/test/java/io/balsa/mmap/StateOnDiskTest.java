@@ -12,6 +12,7 @@ import java.util.concurrent.atomic.AtomicLong;
 import io.balsa.mmap.internal.disk.Disk;
 import io.balsa.mmap.internal.disk.RealDisk;
 import io.balsa.mmap.internal.recovery.Rebuild;
+import io.balsa.mmap.shared.RebuildGuard;
 import io.balsa.raft.shared.StateMark;
 import io.balsa.raft.spi.Durability;
 import io.balsa.raft.spi.RaftException;
@@ -44,7 +45,7 @@ class StateOnDiskTest {
 
     private Optional<Standing> rebuild(long storeId, long index, long term, Disk disk) {
         return Rebuild.prepareIfDamaged(dir, CLUSTER, NODE, Durability.FORCED, Optional.of(new StateMark(CLUSTER, NODE,
-            storeId, index, term, 0, 0, 0, Optional.empty(), new UnsafeBuffer(new byte[0]))), disk);
+            storeId, index, term, 0, 0, 0, Optional.empty(), new UnsafeBuffer(new byte[0]))), RebuildGuard.NONE, disk);
     }
 
     @Test
@@ -56,6 +57,7 @@ class StateOnDiskTest {
     @Test
     void aMarkOfAnotherStoreCostsTheVote() {
         assertEquals(Optional.of(Standing.VOTE_LOST), rebuild(STORE + 1, 10, 7, RealDisk.REAL));
+        assertEquals(Optional.empty(), rebuild(STORE + 1, 10, 7, RealDisk.REAL), "what was set aside stays");
     }
 
     @Test

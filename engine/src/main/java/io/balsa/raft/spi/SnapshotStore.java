@@ -35,7 +35,7 @@ public interface SnapshotStore {
 
     /**
      * Returns the snapshot of {@link Storage.Founding#firstIndex}, which a store may keep beside the newest two while
-     * the log begins at entry 1. A newcomer then gets the group's whole history. Any thread; does not wait.
+     * the log holds every entry after it. A newcomer then gets the group's whole history. Any thread; does not wait.
      */
     default Optional<Snapshot> first() {
         return Optional.empty();
@@ -106,7 +106,8 @@ public interface SnapshotStore {
 
     /**
      * Deletes the snapshots up to {@code index}, since a durable {@link OnDisk} state covers them. The thread that
-     * saves calls it. A store that keeps them only takes more room. By default it deletes nothing.
+     * saves calls it. The {@link #first} one stays, and is then the newest. A store that keeps them only takes more
+     * room. By default it deletes nothing.
      */
     default void discardUpTo(long index) {
     }

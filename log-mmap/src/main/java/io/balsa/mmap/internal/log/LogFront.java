@@ -1,5 +1,7 @@
 package io.balsa.mmap.internal.log;
 
+import java.util.function.LongConsumer;
+
 import io.balsa.mmap.internal.recovery.Recovered;
 import io.balsa.mmap.internal.tail.Tail;
 
@@ -13,6 +15,7 @@ final class LogFront {
 
     private static final long NONE = Long.MAX_VALUE;
 
+    private final LongConsumer onMove;
     private long firstIndex;
     private long baseTerm;
 
@@ -25,7 +28,9 @@ final class LogFront {
     private long neededFrom;
     private boolean due;
 
-    LogFront(Recovered recovered) {
+    /** {@code onMove} gets the index of the entry before the log's first one, at once and after each move. */
+    LogFront(Recovered recovered, LongConsumer onMove) {
+        this.onMove = onMove;
         moveTo(recovered.firstIndex() - 1, recovered.baseTerm());
     }
 
@@ -49,6 +54,7 @@ final class LogFront {
         baseTerm = term;
         announcedFirstIndex = firstIndex;
         announcedBaseTerm = term;
+        onMove.accept(index);
     }
 
     /**

@@ -72,8 +72,10 @@ public final class LogWiring {
             disk.createDirectory(runDirectory);
             disk.forceDirectory(SegmentFiles.logDirectory(dir));
             final FileWatch watch = new FileWatch(dir, recovered.segments(), snapshots, progress, System.nanoTime());
+            final LogFront front = new LogFront(recovered, snapshots::onLogBase);
+            snapshots.retireFirst();
             return start(config, votes.identity(), group + "-" + votes.identity().nodeId(), runDirectory, recovered,
-                progress, length, new LogLevel(votes), watch, logThread, pools, disk, timing);
+                front, progress, length, new LogLevel(votes), watch, logThread, pools, disk, timing);
         } catch (IOException | RuntimeException | Error e) {
             length.close();
             if (countsInMemory) {
@@ -105,10 +107,9 @@ public final class LogWiring {
     }
 
     private static MmapRaftLog start(MmapConfig config, Identity identity, String name, Path runDirectory,
-                                     Recovered recovered, Progress progress, LogLength length, LogLevel level,
-                                     FileWatch watch, ThreadOptions logThread, Optional<LogPools> pools,
-                                     SpareSpace disk,
-                                     LogTiming timing)
+                                     Recovered recovered, LogFront front, Progress progress, LogLength length,
+                                     LogLevel level, FileWatch watch, ThreadOptions logThread,
+                                     Optional<LogPools> pools, SpareSpace disk, LogTiming timing)
         throws IOException {
         final WriterIdle idle =
             new WriterIdle(progress, GuardedIdleStrategy.of(logThread, name + "-log"), timing.idleNanos());
@@ -140,8 +141,8 @@ public final class LogWiring {
                 ? new PooledRunner(writer, preparer, progress, pools.get().forces(), coldReader)
                 : new ThreadRunner(writer, preparer, progress, logThread.factory(), name + "-log",
                     identity.durability());
-            final MmapRaftLog log = new MmapRaftLog(config, recovered, tail, progress, writer, runner, preparer,
-                coldReader, identity.durability(), tailMemory(name, pools, progress));
+            final MmapRaftLog log = new MmapRaftLog(config, recovered, front, tail, progress, writer, runner,
+                preparer, coldReader, identity.durability(), tailMemory(name, pools, progress));
             runner.start();
             if (level.isReached()) { // the run before may have kept the front, for a reuse that never came
                 preparer.giveBackBefore(recovered.neededFrom());

@@ -85,7 +85,7 @@ public final class MmapRaftLog implements RaftLog, MemoryBudget.Borrower {
     private long urgent;
     private boolean closed;
 
-    MmapRaftLog(MmapConfig config, Recovered recovered, Tail tail, Progress progress, LogWriter writer,
+    MmapRaftLog(MmapConfig config, Recovered recovered, LogFront front, Tail tail, Progress progress, LogWriter writer,
                 WriterRunner runner, SegmentPreparer preparer, ColdReader coldReader, Durability durability,
                 BufferGrowth memory) {
         this.tail = tail;
@@ -102,7 +102,7 @@ public final class MmapRaftLog implements RaftLog, MemoryBudget.Borrower {
         this.recoveredTerms = recovered.terms();
         this.recoveredConfigurations = recovered.configurations();
         this.terms = recoveredTerms.copy();
-        this.front = new LogFront(recovered);
+        this.front = front;
         this.maxCommandLength = config.maxCommandBytes();
         this.countsInMemory = durability == Durability.MEMORY_QUORUM;
         this.lastIndex = recovered.lastIndex();

@@ -163,10 +163,11 @@ public final class GroupInspection {
                 + " repeat that start, with the same members and generation");
         }
         // A state on disk may stand for the snapshots, and only its machine can tell.
-        if (!StoreMarker.STATE_ON_DISK.names(dir, slot.identity().storeId(), disk)
-            && verifyNewestSnapshot(slot.identity().clusterId()) < log.firstIndex() - 1) {
-            throw new RaftException("directory " + dir + " lacks a snapshot of the entries before " + log.firstIndex()
-                + "; start it with BalsaNode.rebuild(true), so that its peers restore them");
+        if (!StoreMarker.STATE_ON_DISK.names(dir, slot.identity().storeId(), disk)) {
+            final long coveredIndex = verifyNewestSnapshot(slot.identity().clusterId());
+            FrontGap.in(dir, slot.identity().storeId(), log, coveredIndex, disk).ifPresent(gap -> {
+                throw new RaftException(gap);
+            });
         }
     }
 

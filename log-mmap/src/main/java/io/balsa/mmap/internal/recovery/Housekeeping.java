@@ -8,8 +8,8 @@ import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
 import java.util.List;
 import java.util.Map;
-import java.util.Optional;
 
+import io.balsa.mmap.internal.directory.FoundingFile;
 import io.balsa.mmap.internal.directory.LogLength;
 import io.balsa.mmap.internal.directory.MembersFile;
 import io.balsa.mmap.internal.directory.VoteFile;
@@ -33,20 +33,24 @@ public final class Housekeeping {
     }
 
     /**
-     * Writes the newest snapshot and the members once more if a force has failed: a disk that failed one may have lost
-     * what it called done before. To be called before they are read, since the page cache may drop them meanwhile.
+     * Writes the newest snapshot, the one of {@code firstIndex}, the members and the note of the founding once more if
+     * a force has failed: a disk that failed one may have lost what it called done before. To be called before they are
+     * read, since the page cache may drop them meanwhile.
      */
-    public static void writeFilesAnew(Path dir, VoteFile.Slot slot, Disk disk) throws IOException {
+    public static void writeFilesAnew(Path dir, VoteFile.Slot slot, long firstIndex, Disk disk) throws IOException {
         if (!LogLength.noted(dir, slot.bootCounter(), disk).forceFailed()) {
             return;
         }
-        final Optional<Path> newest = SnapshotDirectory.newest(SnapshotDirectory.of(dir));
-        if (newest.isPresent()) {
-            writeAnew(newest.get(), disk);
+        final List<Path> snapshots = SnapshotDirectory.list(SnapshotDirectory.of(dir));
+        for (final Path snapshot : snapshots) {
+            if (snapshot.equals(snapshots.getLast()) || SnapshotDirectory.indexOf(snapshot) == firstIndex) {
+                writeAnew(snapshot, disk);
+            }
         }
-        final Path members = MembersFile.path(dir);
-        if (Presence.exists(members)) {
-            writeAnew(members, disk);
+        for (final Path note : List.of(MembersFile.path(dir), FoundingFile.path(dir))) {
+            if (Presence.exists(note)) {
+                writeAnew(note, disk);
+            }
         }
     }
 

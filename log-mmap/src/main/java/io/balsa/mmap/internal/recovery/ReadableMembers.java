@@ -2,17 +2,23 @@ package io.balsa.mmap.internal.recovery;
 
 import java.io.IOException;
 import java.nio.file.Path;
+import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalInt;
+import java.util.function.Consumer;
 
 import io.balsa.mmap.internal.disk.Disk;
 import io.balsa.mmap.internal.segment.RecordBodies;
 import io.balsa.mmap.internal.segment.RecordEntries;
 import io.balsa.mmap.internal.segment.Records;
+import io.balsa.mmap.internal.segment.SegmentFiles;
 import io.balsa.mmap.internal.segment.SegmentView;
+import io.balsa.mmap.internal.segment.UnreadableException;
 import io.balsa.mmap.internal.snapshot.SnapshotDirectory;
 import io.balsa.mmap.internal.snapshot.SnapshotReader;
 import io.balsa.raft.shared.FileFailures;
+import io.balsa.raft.shared.GuardedLogger;
+import io.balsa.raft.shared.StateMark;
 import io.balsa.raft.spi.LogCorruptException;
 import io.balsa.raft.spi.Membership;
 import io.balsa.raft.spi.RaftLog;
@@ -24,6 +30,8 @@ import org.agrona.DirectBuffer;
  * decides.
  */
 public final class ReadableMembers {
+    private static final System.Logger LOGGER = GuardedLogger.of(ReadableMembers.class);
+
     private final Optional<Long> storeId;
     private final RecordEntries entries = new RecordEntries();
     private Optional<Membership> newest = Optional.empty();
@@ -35,23 +43,42 @@ public final class ReadableMembers {
         this.storeId = storeId;
     }
 
-    /** Returns nothing where the group still goes by the members it was founded with. */
-    Optional<Membership> newest() {
-        return newest;
+    /**
+     * Returns the newest members in {@code dir} and {@code mark}, or nothing where the group still goes by its founders.
+     *
+     * @param check sees each segment before it is read, and may throw
+     */
+    public static Optional<Membership> of(Path dir, Optional<Long> storeId, Optional<StateMark> mark,
+                                          Consumer<SegmentView> check, Disk disk)
+        throws IOException {
+        final ReadableMembers members = new ReadableMembers(storeId);
+        mark.flatMap(StateMark::members).ifPresent(members::take);
+        members.readSnapshots(dir, disk);
+        for (final Map.Entry<Integer, Path> segment : SegmentFiles.list(dir, disk).entrySet()) {
+            try (SegmentView view = SegmentView.open(segment.getValue(), segment.getKey(), disk)) {
+                check.accept(view);
+                members.read(view);
+            } catch (IOException | UnreadableException unreadable) {
+                if (!FileFailures.isDamage(unreadable)) {
+                    throw unreadable;
+                }
+                LOGGER.log(System.Logger.Level.WARNING, segment.getValue()
+                    + " cannot be read to its end, so it may not say whose it is, or who the members are: "
+                    + unreadable);
+            }
+        }
+        return members.newest;
     }
 
-    /**
-     * Takes the members of a snapshot or of a {@linkplain io.balsa.raft.shared.StateMark mark}, unless newer ones are
-     * known.
-     */
-    void take(Membership.Entry entry) {
+    /** Takes the members of a snapshot or of a {@linkplain StateMark mark}, unless newer ones are known. */
+    private void take(Membership.Entry entry) {
         if (entry.index() >= snapshotsIndex) {
             newest = Optional.of(entry.membership());
             snapshotsIndex = entry.index();
         }
     }
 
-    void readSnapshots(Path dir, Disk disk) throws IOException {
+    private void readSnapshots(Path dir, Disk disk) throws IOException {
         for (final Path file : SnapshotDirectory.list(SnapshotDirectory.of(dir))) { // the newest last
             try (SnapshotReader reader = SnapshotReader.open(file, disk)) {
                 reader.summary().header().configuration().ifPresent(this::take);

@@ -4,11 +4,11 @@ import java.io.IOException;
 import java.nio.file.Path;
 import java.security.SecureRandom;
 import java.util.List;
-import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 
 import io.balsa.mmap.internal.directory.DirectoryLock;
+import io.balsa.mmap.internal.directory.FoundingFile;
 import io.balsa.mmap.internal.directory.MembersFile;
 import io.balsa.mmap.internal.directory.StoreMarker;
 import io.balsa.mmap.internal.directory.VoteFile;
@@ -17,19 +17,20 @@ import io.balsa.mmap.internal.segment.RecordBodies;
 import io.balsa.mmap.internal.segment.Records;
 import io.balsa.mmap.internal.segment.SegmentFiles;
 import io.balsa.mmap.internal.segment.SegmentView;
-import io.balsa.mmap.internal.segment.UnreadableException;
 import io.balsa.mmap.internal.snapshot.SnapshotDirectory;
 import io.balsa.mmap.internal.snapshot.SnapshotReader;
 import io.balsa.mmap.record.RecordHeaderDecoder;
 import io.balsa.mmap.record.SegmentHeaderDecoder;
 import io.balsa.mmap.shared.DataFolder;
 import io.balsa.mmap.shared.Presence;
+import io.balsa.mmap.shared.RebuildGuard;
 import io.balsa.mmap.shared.Strangers;
 import io.balsa.raft.shared.FileFailures;
 import io.balsa.raft.shared.GuardedLogger;
 import io.balsa.raft.shared.StateMark;
 import io.balsa.raft.spi.Durability;
 import io.balsa.raft.spi.LogCorruptException;
+import io.balsa.raft.spi.Membership;
 import io.balsa.raft.spi.RaftException;
 import io.balsa.raft.spi.Storage.Identity;
 import io.balsa.raft.spi.Storage.Standing;
@@ -51,29 +52,32 @@ public final class Rebuild {
     private final Durability durability;
     /** The {@linkplain StateMark mark} of the node's state on disk. */
     private final Optional<StateMark> mark;
+    private final RebuildGuard guard;
     private final Disk disk;
     private final DamagedFiles damaged;
 
-    private Rebuild(Path dir, long clusterId, int nodeId, Durability durability, Optional<StateMark> mark, Disk disk) {
+    private Rebuild(Path dir, long clusterId, int nodeId, Durability durability, Optional<StateMark> mark,
+                    RebuildGuard guard, Disk disk) {
         this.dir = dir;
         this.clusterId = clusterId;
         this.nodeId = nodeId;
         this.durability = durability;
         this.mark = mark;
+        this.guard = guard;
         this.disk = disk;
         this.damaged = new DamagedFiles(dir, disk);
     }
 
     /** Empties it, whatever it holds. */
     public static Standing prepare(Path dir, long clusterId, int nodeId, Durability durability, Disk disk) {
-        return locked(new Rebuild(dir, clusterId, nodeId, durability, Optional.empty(), disk),
+        return locked(new Rebuild(dir, clusterId, nodeId, durability, Optional.empty(), RebuildGuard.NONE, disk),
             rebuild -> Optional.of(rebuild.prepare())).orElseThrow();
     }
 
     /** Empties it unless it is sound; empty if it is. Refuses where only a mark could tell. */
     public static Optional<Standing> prepareIfDamaged(Path dir, long clusterId, int nodeId, Durability durability,
-                                                      Disk disk) {
-        return locked(new Rebuild(dir, clusterId, nodeId, durability, Optional.empty(), disk), rebuild -> {
+                                                      RebuildGuard guard, Disk disk) {
+        return locked(new Rebuild(dir, clusterId, nodeId, durability, Optional.empty(), guard, disk), rebuild -> {
             if (rebuild.isSound()) {
                 return rebuild.leave();
             }
@@ -84,9 +88,9 @@ public final class Rebuild {
 
     /** As above, for a state on disk, which may have no mark. */
     public static Optional<Standing> prepareIfDamaged(Path dir, long clusterId, int nodeId, Durability durability,
-                                                      Optional<StateMark> mark, Disk disk) {
+                                                      Optional<StateMark> mark, RebuildGuard guard, Disk disk) {
         mark.ifPresent(found -> found.requireOwner(clusterId, nodeId));
-        return locked(new Rebuild(dir, clusterId, nodeId, durability, mark, disk),
+        return locked(new Rebuild(dir, clusterId, nodeId, durability, mark, guard, disk),
             rebuild -> rebuild.isSound() ? rebuild.leave() : Optional.of(rebuild.prepare()));
     }
 
@@ -138,13 +142,17 @@ public final class Rebuild {
     private boolean isSound() throws IOException {
         try {
             final VoteFile.Slot slot = VoteFile.read(dir, disk);
-            final long firstIndex = Recovery.scan(dir, slot, disk).recovered().firstIndex();
-            if (lacksVotes(slot)) {
+            final Recovered log = Recovery.scan(dir, slot, disk).recovered();
+            // Such a mark stays until the state is refilled. A second rebuild would replace what the first set aside.
+            if (lacksVotes(slot) && slot.identity().standing() != Standing.VOTE_LOST) {
                 return false;
             }
+            final long markIndex = markIndex(slot);
             final Optional<Path> newest = SnapshotDirectory.newest(SnapshotDirectory.of(dir))
-                .filter(file -> mark.isEmpty() || SnapshotDirectory.indexOf(file) > markIndex());
-            return newest.isPresent() ? isSound(newest.get(), firstIndex) : firstIndex - 1 <= markIndex();
+                .filter(file -> SnapshotDirectory.indexOf(file) > markIndex);
+            final long coveredIndex = newest.isPresent() ? verify(newest.get()) : markIndex;
+            return FoundingFile.readIfSound(dir, slot.identity().storeId(), disk).isPresent()
+                && FrontGap.in(dir, slot.identity().storeId(), log, coveredIndex, disk).isEmpty();
         } catch (LogCorruptException damaged) {
             return false;
         } catch (IOException unreadable) {
@@ -153,12 +161,13 @@ public final class Rebuild {
         }
     }
 
-    private long markIndex() {
-        return mark.map(StateMark::index).orElse(0L);
+    /** Returns the last entry that the state on disk covers, or 0 if the member cannot resume from that state. */
+    private long markIndex(VoteFile.Slot slot) {
+        return mark.filter(found -> !lacksVotes(slot)).map(StateMark::index).orElse(0L);
     }
 
     private Optional<Standing> leave() throws IOException {
-        NeedlessSnapshots.setAsideUnreadable(dir, markIndex(), disk);
+        NeedlessSnapshots.setAsideUnreadable(dir, markIndex(VoteFile.read(dir, disk)), disk);
         return Optional.empty();
     }
 
@@ -180,11 +189,12 @@ public final class Rebuild {
             .isPresent();
     }
 
-    private boolean isSound(Path snapshot, long firstIndex) throws IOException {
+    /** Reads a snapshot to its end, and returns its last entry. */
+    private long verify(Path snapshot) throws IOException {
         try (SnapshotReader reader = SnapshotReader.open(snapshot, disk)) {
             SnapshotDirectory.check(snapshot, reader, clusterId);
             reader.verify();
-            return firstIndex - 1 <= reader.summary().header().index();
+            return reader.summary().header().index();
         }
     }
 
@@ -197,10 +207,11 @@ public final class Rebuild {
         } else {
             checkIsANodes();
         }
-        final ReadableMembers members = new ReadableMembers(newest.map(slot -> slot.identity().storeId()));
-        mark.flatMap(StateMark::members).ifPresent(members::take);
-        members.readSnapshots(dir, disk);
-        checkSegments(members);
+        final Optional<Membership> members =
+            ReadableMembers.of(dir, newest.map(slot -> slot.identity().storeId()), mark, this::checkOwner, disk);
+        if (newest.map(this::markIndex).orElse(0L) == 0) {
+            guard.beforeLoss(members);
+        }
 
         // Whoever reads one slot only cannot know whether the other held a later vote. Nor can whoever reads a file
         // that has not seen the newest run.
@@ -215,9 +226,11 @@ public final class Rebuild {
         disk.forceDirectory(dir.toRealPath().getParent());
         VoteFile.create(dir, slot, disk);
         if (!DamagedFiles.areHalfMoved(dir)) { // else they are kept already, and the files left may name older ones
-            members.newest().ifPresent(found -> MembersFile.keepAddresses(dir, found, disk));
+            members.ifPresent(found -> MembersFile.keepAddresses(dir, found, disk));
         }
         damaged.moveLogAndSnapshots();
+        // Last: without the note, a log that has lost its first snapshot would pass for sound.
+        FoundingFile.forgetFirstState(dir, slot.identity().storeId(), disk);
         return slot.identity().standing();
     }
 
@@ -266,22 +279,6 @@ public final class Rebuild {
     }
 
     /** The vote file may be gone or may have been replaced; the segments that can be read say whose they are, too. */
-    private void checkSegments(ReadableMembers members) throws IOException {
-        for (final Map.Entry<Integer, Path> segment : SegmentFiles.list(dir, disk).entrySet()) {
-            try (SegmentView view = SegmentView.open(segment.getValue(), segment.getKey(), disk)) {
-                checkOwner(view);
-                members.read(view);
-            } catch (IOException | UnreadableException unreadable) {
-                if (!FileFailures.isDamage(unreadable)) {
-                    throw unreadable;
-                }
-                LOGGER.log(System.Logger.Level.WARNING, segment.getValue()
-                    + " cannot be read to its end, so it may not say whose it is, or who the members are: "
-                    + unreadable);
-            }
-        }
-    }
-
     private void checkOwner(SegmentView view) {
         final int payload = view.firstPayload();
         if (payload != SegmentView.NONE && view.isRecord(payload)

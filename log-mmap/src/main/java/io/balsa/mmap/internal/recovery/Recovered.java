@@ -16,8 +16,9 @@ import io.balsa.mmap.internal.segment.TermRuns;
  * @param lastCrc       its checksum
  * @param configurations the entries from {@code firstIndex} on that name the members
  * @param neededFrom    the place before which the files hold nothing that is needed
+ * @param hasCommands   whether an entry was read that is neither a no-op nor a membership
  */
 public record Recovered(SegmentTable segments, int lastSegment, long firstIndex, long baseTerm, long lastIndex,
                         long lastRecordSeq, int lastCrc, TermRuns terms, IndexMap indexMap,
-                        RecoveredConfigurations configurations, long neededFrom) {
+                        RecoveredConfigurations configurations, long neededFrom, boolean hasCommands) {
 }

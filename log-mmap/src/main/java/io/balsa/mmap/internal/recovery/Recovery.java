@@ -397,6 +397,8 @@ public final class Recovery {
         } else if (kind > RaftLog.SESSION) {
             throw new LogCorruptException(view.file() + " at " + payload + ": entry " + index + " of unknown kind "
                 + kind + "; start the program that wrote it");
+        } else if (kind != RaftLog.NO_OP) {
+            replay.command();
         }
         hasContent = true;
     }
@@ -477,7 +479,7 @@ public final class Recovery {
         final int lastSegment = segments.isEmpty() ? 0 : segments.getLast().getKey();
         return new Findings(new Recovered(kept, lastSegment, replay.firstIndex(), replay.baseTerm(), replay.lastIndex(),
             nextRecordSeq - 1, lastCrc, replay.terms(), replay.indexMap(), replay.configurations(),
-            replay.neededFrom()), ends, obsolete, unproven(), endsWithCleanStop);
+            replay.neededFrom(), replay.hasCommands()), ends, obsolete, unproven(), endsWithCleanStop);
     }
 
     /** Returns the ranges that may be only in the page cache: all after the records that were noted as durable. */

@@ -16,6 +16,7 @@ final class Replay {
     private long baseTerm;
     private int baseSegment;
     private long baseLocation;
+    private long firstCommand;
 
     /** Begins in the middle of the log, where {@code nextIndex} would have been appended next. */
     void beginAt(long nextIndex) {
@@ -28,12 +29,18 @@ final class Replay {
         baseTerm = 0;
         baseSegment = 0;
         baseLocation = 0;
+        firstCommand = 0;
     }
 
     void entry(long index, long term, long location) {
         lastIndex = index;
         terms.add(index, term);
         indexMap.add(index, location);
+    }
+
+    /** Notes that the last entry is neither a no-op nor a membership. */
+    void command() {
+        firstCommand = firstCommand == 0 ? lastIndex : firstCommand;
     }
 
     /** The last entry names the members, in these bytes. */
@@ -45,6 +52,7 @@ final class Replay {
         lastIndex = Math.min(lastIndex, fromIndex - 1);
         // What was missing and is truncated is missed no more.
         missing = Math.min(missing, lastIndex);
+        firstCommand = firstCommand < fromIndex ? firstCommand : 0;
         terms.truncateFrom(fromIndex);
         indexMap.truncateFrom(fromIndex);
         configurations.truncateFrom(fromIndex);
@@ -106,6 +114,10 @@ final class Replay {
 
     long firstIndex() {
         return baseIndex + 1;
+    }
+
+    boolean hasCommands() {
+        return firstCommand > 0;
     }
 
     long baseTerm() {

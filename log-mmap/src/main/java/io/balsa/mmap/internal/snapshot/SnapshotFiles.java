@@ -36,6 +36,9 @@ import org.agrona.MutableDirectBuffer;
  * <p>A snapshot is written under another name, forced, and renamed: what bears a snapshot's name is whole. What the
  * disk did to it since is looked for when the store is opened: all of the newest is read, of others header and footer.
  *
+ * <p>It keeps the newest two, and the group's {@linkplain #first first snapshot} while the log holds every entry after
+ * it. Once the log has moved on, the next save, discard or start deletes that file.
+ *
  * <p>Four locks, taken in this order: a thread saves under one while another receives under the second; under the third
  * either makes its file the newest snapshot; under the fourth files that are kept open are read and closed.
  * {@link #newest} and {@link #open} need none: a client's virtual thread that waited for one while a disk hangs would
@@ -49,12 +52,15 @@ public final class SnapshotFiles implements SnapshotStore, AutoCloseable {
     /** A snapshot that may be read; its file is opened when somebody does, and stays open until it goes. */
     private static final class Kept {
         private final Snapshot snapshot;
+        /** Lets {@link SnapshotFiles#first} answer without an allocation. */
+        private final Optional<Snapshot> present;
         private final Path file;
         private FileChannel channel;
         private volatile boolean isMissing;
 
         private Kept(Snapshot snapshot, Path file) {
             this.snapshot = snapshot;
+            this.present = Optional.of(snapshot);
             this.file = file;
         }
     }
@@ -73,6 +79,10 @@ public final class SnapshotFiles implements SnapshotStore, AutoCloseable {
     private ByteBuffer copied;
     private IncomingSnapshot incoming;
     private volatile Optional<Snapshot> newest = Optional.empty();
+    /** The last entry of the group's first snapshot, or 0. */
+    private volatile long firstIndex;
+    /** The entry before the log's first one; 0 until the log is read. */
+    private volatile long logBaseIndex;
     private volatile boolean closed;
     private volatile long reserveBytes;
     /** Only the thread that calls {@link #look()} uses it. */
@@ -85,12 +95,18 @@ public final class SnapshotFiles implements SnapshotStore, AutoCloseable {
         this.disk = disk;
     }
 
-    /** Looks through the snapshots in {@code dir}, the node's directory. */
-    public static SnapshotFiles open(Path dir, long clusterId, Pace pace, Disk disk) throws IOException {
+    /**
+     * Looks through the snapshots in {@code dir}, the node's directory.
+     *
+     * @param firstIndex the last entry of the group's first snapshot, or 0
+     */
+    public static SnapshotFiles open(Path dir, long clusterId, long firstIndex, Pace pace, Disk disk)
+        throws IOException {
         final Path directory = SnapshotDirectory.of(dir);
         disk.createDirectories(directory);
         disk.forceDirectory(dir);
         final SnapshotFiles files = new SnapshotFiles(directory, clusterId, pace, disk);
+        files.keepFirst(firstIndex);
         files.recover();
         return files;
     }
@@ -147,6 +163,41 @@ public final class SnapshotFiles implements SnapshotStore, AutoCloseable {
     @Override
     public Optional<Snapshot> newest() {
         return newest;
+    }
+
+    @Override
+    public Optional<Snapshot> first() {
+        final List<Kept> all = kept;
+        for (int i = 0; i < all.size(); i++) {
+            if (isFirst(all.get(i))) {
+                return all.get(i).present;
+            }
+        }
+        return Optional.empty();
+    }
+
+    private boolean isFirst(Kept one) {
+        final long index = one.snapshot.index();
+        return index == firstIndex && index >= logBaseIndex && !one.isMissing;
+    }
+
+    /** Keeps the snapshot of this entry as the group's first one, also if it is saved later. Does not wait. */
+    public void keepFirst(long index) {
+        firstIndex = index;
+    }
+
+    /** Records that the log begins after this entry. Does not wait. */
+    public void onLogBase(long index) {
+        logBaseIndex = index;
+    }
+
+    /** Deletes a first snapshot that the recovered log has left behind, unless it is one of the newest two. */
+    public void retireFirst() {
+        synchronized (keeping) {
+            if (kept.size() > KEPT) {
+                keepNewestOf(kept);
+            }
+        }
     }
 
     @Override
@@ -289,10 +340,11 @@ public final class SnapshotFiles implements SnapshotStore, AutoCloseable {
     }
 
     private void keepNewestOf(List<Kept> all) {
-        final int retired = Math.max(0, all.size() - KEPT);
-        kept = List.copyOf(all.subList(retired, all.size()));
-        newest = Optional.of(all.getLast().snapshot); // after what lets it be opened
-        for (final Kept old : all.subList(0, retired)) {
+        final List<Kept> retired = all.stream().limit(Math.max(0, all.size() - KEPT)).filter(one -> !isFirst(one))
+            .toList();
+        kept = all.stream().filter(one -> !retired.contains(one)).toList();
+        newest = all.getLast().present; // after what lets it be opened
+        for (final Kept old : retired) {
             closeQuietly(old);
             retire(old.file);
         }
@@ -317,10 +369,12 @@ public final class SnapshotFiles implements SnapshotStore, AutoCloseable {
         synchronized (saving) { // so that the end of the store waits for it
             synchronized (keeping) {
                 requireOpen();
-                final List<Kept> all = kept;
-                newest = newest.filter(snapshot -> snapshot.index() > index);
-                kept = all.stream().filter(one -> one.snapshot.index() > index).toList();
-                for (final Kept old : all.subList(0, all.size() - kept.size())) {
+                final List<Kept> covered =
+                    kept.stream().filter(one -> one.snapshot.index() <= index && !isFirst(one)).toList();
+                final List<Kept> rest = kept.stream().filter(one -> !covered.contains(one)).toList();
+                newest = rest.isEmpty() ? Optional.empty() : rest.getLast().present;
+                kept = rest;
+                for (final Kept old : covered) {
                     closeQuietly(old);
                     deleteQuietly(old.file);
                 }

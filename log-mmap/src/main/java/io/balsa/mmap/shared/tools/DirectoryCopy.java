@@ -6,7 +6,9 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 
+import io.balsa.mmap.MmapStorage;
 import io.balsa.mmap.internal.directory.DirectoryLock;
+import io.balsa.mmap.internal.directory.FoundingFile;
 import io.balsa.mmap.internal.directory.StoreMarker;
 import io.balsa.mmap.internal.directory.VoteFile;
 import io.balsa.mmap.internal.disk.RealDisk;
@@ -51,7 +53,10 @@ public final class DirectoryCopy {
         }
     }
 
-    /** Leaves out what a rebuild has set aside, and all markers but that of a second founding. */
+    /**
+     * Leaves out what a rebuild has set aside, and all markers but that of a second founding. A sound note of the
+     * founding is copied, so that the copy's log is never replayed without the group's first state.
+     */
     private static void copyParts(Path dir, Path target) throws IOException {
         DataFolder.requireVolumes(dir);
         DamagedFiles.requireNoneHalfMoved(dir);
@@ -64,6 +69,10 @@ public final class DirectoryCopy {
         files.addAll(SnapshotDirectory.list(SnapshotDirectory.of(dir)));
         if (Presence.exists(StoreMarker.SECOND_FOUNDING.path(dir))) {
             files.add(StoreMarker.SECOND_FOUNDING.path(dir));
+        }
+        if (Presence.exists(FoundingFile.path(dir)) && MmapStorage.identityOf(dir)
+            .flatMap(owner -> FoundingFile.readIfSound(dir, owner.storeId(), RealDisk.REAL)).isPresent()) {
+            files.add(FoundingFile.path(dir));
         }
         for (final Path file : files) {
             Files.copy(file, target.resolve(dir.relativize(file)));

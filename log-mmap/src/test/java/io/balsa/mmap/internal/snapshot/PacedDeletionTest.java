@@ -95,7 +95,7 @@ class PacedDeletionTest {
 
     @Test
     void theStoreFreesADisplacedSnapshotInSteps() throws IOException {
-        try (SnapshotFiles files = SnapshotFiles.open(dir, 1, SnapshotPace.unpaced(), disk)) {
+        try (SnapshotFiles files = SnapshotFiles.open(dir, 1, 0, SnapshotPace.unpaced(), disk)) {
             for (int index = 1; index <= 3; index++) {
                 final byte[] state = new byte[index == 1 ? LENGTH : 1];
                 files.save(index, 1, 0, new TreeSet<>(List.of(0)), out -> out.write(state));
@@ -107,7 +107,7 @@ class PacedDeletionTest {
     @Test
     void aFailedForceIsReportedAsSuchAndTheNewSnapshotStays() throws IOException {
         try (LogLines lines = new LogLines(SnapshotFiles.class);
-             SnapshotFiles files = SnapshotFiles.open(dir, 1, SnapshotPace.unpaced(), disk)) {
+             SnapshotFiles files = SnapshotFiles.open(dir, 1, 0, SnapshotPace.unpaced(), disk)) {
             final TreeSet<Integer> members = new TreeSet<>(List.of(0));
             file = SnapshotDirectory.file(dir.resolve("snapshots"),
                 files.save(1, 1, 0, members, out -> out.write(new byte[LENGTH])));

@@ -213,7 +213,7 @@ class SnapshotDamageTest {
     @Test
     void aSnapshotOfAnotherClusterIsKeptAside() throws IOException {
         store.close();
-        try (SnapshotFiles foreign = SnapshotFiles.open(dir, Snapshots.CLUSTER + 1, Snapshots.PACE, RealDisk.REAL)) {
+        try (SnapshotFiles foreign = SnapshotFiles.open(dir, Snapshots.CLUSTER + 1, 0, Snapshots.PACE, RealDisk.REAL)) {
             assertEquals(Optional.empty(), foreign.newest());
         }
         assertEquals(2, lines.all().size());

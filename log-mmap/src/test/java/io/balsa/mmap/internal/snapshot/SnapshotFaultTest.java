@@ -164,7 +164,7 @@ class SnapshotFaultTest {
             final Path dir = Directories.copy(untidy, temp.resolve("opened"));
             final StepDisk disk = new StepDisk();
             disk.fail(call, Failure.AFTER);
-            try (SnapshotFiles store = SnapshotFiles.open(dir, Snapshots.CLUSTER, Snapshots.PACE, disk)) {
+            try (SnapshotFiles store = SnapshotFiles.open(dir, Snapshots.CLUSTER, 0, Snapshots.PACE, disk)) {
                 calls = disk.calls().size(); // it was not reached, or what it was to delete is of no consequence
                 disk.mend();
                 Snapshots.assertNewest("opened in spite of failing call " + call, store, NEXT);

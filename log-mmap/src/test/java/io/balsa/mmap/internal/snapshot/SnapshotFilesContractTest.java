@@ -23,7 +23,7 @@ class SnapshotFilesContractTest extends SnapshotStoreContract {
     @Override
     protected SnapshotStore open(int member) throws IOException {
         final Path dir = Files.createDirectories(temp.resolve("node-" + member));
-        open[member] = SnapshotFiles.open(dir, Directories.IDENTITY.clusterId(), SnapshotPace.unpaced(),
+        open[member] = SnapshotFiles.open(dir, Directories.IDENTITY.clusterId(), 0, SnapshotPace.unpaced(),
             member == 0 ? disk : RealDisk.REAL);
         return open[member];
     }

@@ -55,7 +55,7 @@ final class SegmentPreparerTest {
         zeros.step();
         try (VoteFile votes = VoteFile.open(dir, RealDisk.REAL)) {
             final LogLength length = LogLength.begin(dir, votes, 0, disk, progress, () -> 0);
-            final Recovered recovered = new Recovered(segments, 0, 1, 0, 0, 0, 0, null, null, null, 0);
+            final Recovered recovered = new Recovered(segments, 0, 1, 0, 0, 0, 0, null, null, null, 0, false);
             new SegmentPreparer(dir, segmentBytes, recovered, new SpareSpace(disk), zeros, length,
                 new DirectoryForces(disk, progress), null, new FileWatch(dir, segments, null, progress, 0),
                 new DescriptorShortage(dir, progress, () -> 0), progress, "preparer", Optional.empty()).stop();

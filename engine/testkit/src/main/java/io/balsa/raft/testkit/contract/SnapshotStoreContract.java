@@ -100,6 +100,7 @@ public abstract class SnapshotStoreContract {
             assertThrows(StorageException.class, () -> bytes(store, first));
             assertState(store, second, SMALL + 1);
             assertHolds(store, third, SMALL + 2);
+            assertEquals(Optional.empty(), store.first(), "no first state is noted");
             crashAndReopen();
         }
     }

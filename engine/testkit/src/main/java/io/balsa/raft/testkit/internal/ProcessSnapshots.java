@@ -31,6 +31,11 @@ final class ProcessSnapshots implements SnapshotStore {
     }
 
     @Override
+    public Optional<Snapshot> first() {
+        return disk.snapshots().first();
+    }
+
+    @Override
     public Snapshot save(long index, long term, long stateHash, SortedSet<Integer> members, StateMachine.View view) {
         return writing(() -> {
             final Snapshot saved = disk.snapshots().save(index, term, stateHash, members, view);

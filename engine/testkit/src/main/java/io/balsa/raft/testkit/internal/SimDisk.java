@@ -117,6 +117,11 @@ public final class SimDisk implements CommittedLog.Disk {
         this.observer = observer;
         this.storeId = random.nextLong();
         foundingStoreId = storeId;
+        snapshots.keepFirst(() -> founding().firstIndex(), image::firstIndex);
+    }
+
+    private Storage.Founding founding() {
+        return foundings.getOrDefault(storeId, Storage.Founding.UNKNOWN);
     }
 
     /** Sets the group's durability. Must be called before the disk is first opened. */
@@ -407,6 +412,7 @@ public final class SimDisk implements CommittedLog.Disk {
     void rebuild(boolean withoutVotes) {
         final boolean neverKnewVotes = standing == Storage.Standing.FOLLOWER || standing == Storage.Standing.VOTE_LOST;
         loseLog();
+        foundings = Map.of(storeId, new Storage.Founding(founding().id(), 0, 0, 0));
         if (withoutVotes || neverKnewVotes) {
             loseVotes();
             standing = Storage.Standing.VOTE_LOST;

@@ -10,6 +10,7 @@ import java.util.Arrays;
 import java.util.List;
 import java.util.Optional;
 import java.util.SortedSet;
+import java.util.function.LongSupplier;
 
 import io.balsa.raft.spi.LogCorruptException;
 import io.balsa.raft.spi.Membership;
@@ -22,8 +23,8 @@ import org.agrona.MutableDirectBuffer;
 import org.agrona.concurrent.UnsafeBuffer;
 
 /**
- * Stores a simulated server's snapshots in memory. The newest two outlive its processes, while a partly received one is
- * lost with its process. Each call is atomic.
+ * Stores a simulated server's snapshots in memory. The newest two and the {@linkplain #keepFirst first} outlive its
+ * processes, while a partly received one is lost with its process. Each call is atomic.
  */
 public final class SimSnapshots implements SnapshotStore {
     private static final int KEPT = 2;
@@ -32,6 +33,7 @@ public final class SimSnapshots implements SnapshotStore {
         private static final int FIXED = 3 * Long.BYTES + Integer.BYTES;
 
         private final Snapshot snapshot;
+        private final Optional<Snapshot> present;
         /**
          * Index, term, state hash, members and state, in that order. The members are either a count and the ids, or a
          * configuration's negated length, its index and its bytes.
@@ -40,6 +42,7 @@ public final class SimSnapshots implements SnapshotStore {
 
         private Stored(Snapshot snapshot, byte[] bytes) {
             this.snapshot = snapshot;
+            this.present = Optional.of(snapshot);
             this.bytes = bytes;
         }
 
@@ -80,6 +83,8 @@ public final class SimSnapshots implements SnapshotStore {
     }
 
     private final List<Stored> stored = new ArrayList<>();
+    private LongSupplier firstIndex = () -> 0;
+    private LongSupplier logFirstIndex = () -> 1;
     private Incoming incoming;
     private boolean broken;
     private Stored unreadable;
@@ -97,6 +102,31 @@ public final class SimSnapshots implements SnapshotStore {
     @Override
     public synchronized Optional<Snapshot> newest() {
         return stored.isEmpty() ? Optional.empty() : Optional.of(stored.getLast().snapshot);
+    }
+
+    /**
+     * Keeps the group's first snapshot while the log holds every entry after it.
+     *
+     * @param noted returns the last entry of that snapshot, or 0
+     * @param logFront returns the log's first index
+     */
+    public synchronized void keepFirst(LongSupplier noted, LongSupplier logFront) {
+        firstIndex = noted;
+        logFirstIndex = logFront;
+    }
+
+    @Override
+    public synchronized Optional<Snapshot> first() {
+        for (int i = 0; i < stored.size(); i++) {
+            if (isFirst(stored.get(i))) {
+                return stored.get(i).present;
+            }
+        }
+        return Optional.empty();
+    }
+
+    private boolean isFirst(Stored one) {
+        return one.snapshot.index() == firstIndex.getAsLong() && one.snapshot.index() >= logFirstIndex.getAsLong() - 1;
     }
 
     @Override
@@ -131,15 +161,13 @@ public final class SimSnapshots implements SnapshotStore {
         if (newest().isEmpty() || newest().get().index() <= newest.snapshot.index()) {
             stored.removeIf(one -> one.snapshot.index() == newest.snapshot.index());
             stored.add(newest);
-            if (stored.size() > KEPT) {
-                stored.removeFirst();
-            }
+            stored.subList(0, Math.max(0, stored.size() - KEPT)).removeIf(one -> !isFirst(one));
         }
     }
 
     @Override
     public synchronized void discardUpTo(long index) {
-        stored.removeIf(one -> one.snapshot.index() <= index);
+        stored.removeIf(one -> one.snapshot.index() <= index && !isFirst(one));
     }
 
     /** Makes all later reads of this snapshot fail with an I/O error. */
