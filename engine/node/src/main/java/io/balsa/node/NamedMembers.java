@@ -9,6 +9,7 @@ import java.util.TreeMap;
 
 import io.balsa.aeron.Endpoint;
 import io.balsa.mmap.MmapStorage;
+import io.balsa.raft.shared.JointMove;
 import io.balsa.raft.shared.StateMark;
 import io.balsa.raft.spi.Membership;
 import io.balsa.raft.spi.SnapshotStore.Snapshot;
@@ -35,11 +36,11 @@ record NamedMembers(List<SortedMap<Integer, String>> configurations) {
                 .orElseGet(() -> snapshot.flatMap(storage.snapshots()::membersOf));
         oldest.ifPresent(entry -> {
             newest[0] = entry.index();
-            configurations.add(addresses(entry.membership()));
+            configurations.add(JointMove.addressesIn(entry.membership()));
         });
         storage.log().recoveredConfigurations((index, term, kind, buffer, offset, length) -> {
             if (index > newest[0]) {
-                configurations.add(addresses(Membership.decode(buffer, offset, length)));
+                configurations.add(JointMove.addressesIn(Membership.decode(buffer, offset, length)));
             }
             return true;
         });
@@ -49,14 +50,20 @@ record NamedMembers(List<SortedMap<Integer, String>> configurations) {
         return new NamedMembers(configurations);
     }
 
-    private static SortedMap<Integer, String> addresses(Membership membership) {
-        final SortedMap<Integer, String> addresses = new TreeMap<>();
-        membership.members().forEach(member -> addresses.put(member.id(), member.address()));
-        return addresses;
-    }
-
     boolean isEmpty() {
         return configurations.isEmpty();
+    }
+
+    /**
+     * Returns the members whose stored addresses a {@link JointMove} must leave unused, in the order of their ids.
+     *
+     * @param given the addresses by member id that the start was configured with, or that its host knows
+     */
+    List<Integer> leftBehind(Map<Integer, String> given, int self) {
+        final boolean isJoint =
+            !isEmpty() && JointMove.isMade(self, configurations.getLast(), id -> given.getOrDefault(id, ""));
+        return isJoint ? configurations.getLast().keySet().stream().filter(id -> !given.containsKey(id)).toList()
+            : List.of();
     }
 
     /**

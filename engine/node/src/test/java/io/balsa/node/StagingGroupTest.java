@@ -4,6 +4,8 @@ import static io.balsa.harness.Poll.PATIENCE;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertNotEquals;
 
+import java.io.IOException;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -15,6 +17,7 @@ import java.util.TreeMap;
 import io.balsa.aeron.ClusterKey;
 import io.balsa.harness.Poll;
 import io.balsa.mmap.MmapConfig;
+import io.balsa.mmap.shared.tools.DirectoryCopy;
 import io.balsa.raft.Change;
 import io.balsa.raft.ChangeOutcome;
 import io.balsa.raft.RaftNode;
@@ -24,13 +27,15 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Makes a staging group as docs/recovery.md says, beside an original that runs and has a learner. */
+/** Makes a staging group from a backup, and from copied directories, beside an original that has a learner. */
 @Tag("system")
 @Tag("slow")
 final class StagingGroupTest {
     private static final byte[] ONE = {1};
     private static final int LEARNER = 3;
 
+    private final ClusterKey key = ClusterKey.generate();
+    private final Map<Integer, String> all = Loopback.members(LEARNER + 1);
     private final List<RaftNode<Long>> original = new ArrayList<>();
     private final List<RaftNode<Long>> staging = new ArrayList<>();
 
@@ -56,10 +61,8 @@ final class StagingGroupTest {
         return addresses;
     }
 
-    @Test
-    void aRestoredGroupWithItsOwnKeyLeavesTheOriginalAndItsLearnerAlone() {
-        final ClusterKey key = ClusterKey.generate();
-        final Map<Integer, String> all = Loopback.members(LEARNER + 1);
+    /** Starts three voters and a learner at {@code all}, with a count of 1, and returns the learner's builder. */
+    private BalsaNode startOriginal() {
         final Map<Integer, String> voters = new TreeMap<>(all);
         final String learnerAddress = voters.remove(LEARNER);
         for (final int id : voters.keySet()) {
@@ -72,6 +75,43 @@ final class StagingGroupTest {
         original.add(learner.start(BackupsTest.counter()));
         Poll.await("the learner is added",
             () -> first.change(Change.addLearner(LEARNER, learnerAddress), PATIENCE) instanceof ChangeOutcome.Done);
+        return learner;
+    }
+
+    /** The copies lack the learner's address, and so does the membership that they store. */
+    @Test
+    void copiedDirectoriesLeaveTheOriginalsLearnerAloneEvenAfterARestart() throws IOException {
+        startOriginal();
+        final Map<Integer, String> members = Loopback.members(LEARNER);
+        for (final int id : members.keySet()) {
+            original.get(id).read(() -> true, PATIENCE);
+        }
+        for (final int id : members.keySet()) {
+            original.get(id).close();
+            DirectoryCopy.make(dir.resolve("original" + id), Files.createDirectory(dir.resolve("staging" + id)));
+        }
+        long count = 1;
+        for (final Map<Integer, String> given : List.of(members, Map.<Integer, String>of())) {
+            for (final int id : members.keySet()) {
+                try (OpenNode copy = member(id, given, dir.resolve("staging" + id), key).open()) {
+                    assertEquals(members, copy.members());
+                    staging.add(copy.start(BackupsTest.counter()));
+                }
+            }
+            assertEquals(++count, staging.getFirst().submit(ONE, PATIENCE).orElseThrow());
+            Poll.await("the copies store their own addresses", () -> staging.stream().map(StagingGroupTest::addressesAt)
+                .allMatch(stored -> stored.remove(LEARNER).isEmpty() && stored.equals(members)));
+            staging.forEach(RaftNode::close);
+            staging.clear();
+        }
+        assertEquals(all, addressesAt(original.getLast()));
+        assertEquals(Optional.empty(), original.getLast().status().failure());
+    }
+
+    @Test
+    void aRestoredGroupWithItsOwnKeyLeavesTheOriginalAndItsLearnerAlone() {
+        final BalsaNode learner = startOriginal();
+        final RaftNode<Long> first = original.getFirst();
         final BackupFile backup = BackupFile.save(original.getLast(), learner, dir.resolve("backup"), PATIENCE);
         assertEquals(2, first.submit(ONE, PATIENCE).orElseThrow());
 

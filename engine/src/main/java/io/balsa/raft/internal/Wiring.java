@@ -132,7 +132,7 @@ public final class Wiring<R> {
             leadership);
         core = startup.newCore(peers.rows, effects, random, nowNs);
         peers.credentials.configured(newestMembers());
-        peers.addresses.fillIn(newestMembers());
+        peers.addresses.begin(configurations);
         Startup.requirePeers(config, newestMembers(), transport);
 
         identity = new IdentityParts(config, storage, transport, startup, core, peers, state.snapshots::storedVersion,

@@ -4,12 +4,14 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertInstanceOf;
 
+import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.UnaryOperator;
 import java.util.stream.IntStream;
 
 import io.balsa.raft.internal.peer.Links;
+import io.balsa.raft.shared.JointMove;
 import io.balsa.raft.spi.Storage;
 import io.balsa.raft.wire.BooleanType;
 import io.balsa.raft.wire.EnvelopeEncoder;
@@ -107,6 +109,100 @@ class PeerAddressesTest {
         group.network.heal();
 
         group.runsUntil(() -> group.agent(3).status().leaderId() == 4, "node 3 follows node 4");
+    }
+
+    /** Nodes 1 to 3 vote, and node 4 learns. */
+    private static AgentGroup groupWithLearner() {
+        final AgentGroup group = group(4, storage -> storage.reopenedAtLevel(2));
+        complete(group, Change.remove(4));
+        group.restarts(4, new Ledger(0), MemoryStorage::wiped);
+        complete(group, Change.addLearner(4, "host4"));
+        return group;
+    }
+
+    /** Restarts a voter at a new address, and gives it only the new addresses of these voters. */
+    private static void startCopy(AgentGroup group, int id, int... given) {
+        group.network.port(id).at = "copy" + id;
+        IntStream.rangeClosed(1, 4).forEach(peer -> group.network.port(id).locate(peer, ""));
+        IntStream.of(given).forEach(peer -> group.network.port(id).locate(peer, "copy" + peer));
+        group.restarts(id, new Ledger(0));
+    }
+
+    private static List<String> storedAt(AgentGroup group, int id) {
+        return List.copyOf(JointMove.addressesIn(group.agent(id).status().members().membership()).values());
+    }
+
+    @Test
+    void copiesCallNoAddressThatTheyWereNotGivenEvenAfterARestart() {
+        final AgentGroup group = groupWithLearner();
+        group.stops(3);
+        for (final int[] given : List.of(new int[] {1, 2}, new int[0])) {
+            startCopy(group, 1, given);
+            startCopy(group, 2, given);
+            group.elect(1);
+            group.runsFor(3_000);
+            for (int id = 1; id <= 2; id++) {
+                assertEquals(List.of("copy1", "copy2", "", ""), storedAt(group, id));
+                assertEquals("", group.network.port(id).addressOf(3) + group.network.port(id).addressOf(4));
+            }
+        }
+    }
+
+    @Test
+    void aCopyThatLagsTakesNoAddressFromTheOriginalsLaterMemberships() {
+        final AgentGroup group = groupWithLearner();
+        group.stops(3);
+        group.network.cut(3, 4);
+        group.network.port(4).at = "moved4";
+        group.restarts(4, new Ledger(0));
+        group.runsUntil(() -> storedAt(group, 2).contains("moved4"), "the learner's move is stored");
+        IntStream.of(1, 2).forEach(id -> startCopy(group, id, 1, 2, 3));
+        startCopy(group, 3, 1, 2);
+        group.network.port(3).onWork = () -> assertEquals("", group.network.port(3).addressOf(4));
+        group.elect(1);
+        group.runsFor(3_000);
+        assertEquals(List.of("copy1", "copy2", "copy3", ""), storedAt(group, 3));
+    }
+
+    @Test
+    void aCopyWhoseRecordOfTheMoveIsTruncatedReturnsToNoFormerAddress() {
+        final AgentGroup group = groupWithLearner();
+        IntStream.of(1, 2, 3).forEach(id -> startCopy(group, id, 1, 2, 3));
+        final long noOpIndex = group.log(1).lastIndex() + 1;
+        group.network.port(1).onWork = () -> IntStream.of(2, 3).filter(id -> group.log(1).lastIndex() > noOpIndex)
+            .forEach(id -> {
+                group.network.cut(1, id);
+                group.network.port(id).poll((buffer, offset, length) -> {}, 1_000); // drops the entry
+            });
+        group.winsElection(1);
+        group.runsUntil(() -> storedAt(group, 1).contains("copy1"), "node 1 records the move");
+        assertEquals("host1", storedAt(group, 2).getFirst());
+        startCopy(group, 1, 1, 2, 3);
+        group.network.port(1).onWork = () -> assertEquals("", group.network.port(1).addressOf(4));
+        group.runsUntil(() -> storedAt(group, 2).contains("copy2"), "another leader records the move");
+        group.network.heal();
+        group.runsUntil(() -> group.agent(1).status().leaderId() > 1, "node 1 follows");
+        group.runsFor(1_000);
+        assertEquals(List.of("copy1", "copy2", "copy3", ""), storedAt(group, 1));
+    }
+
+    @Test
+    void aLearnerThatWasLeftBehindReturnsWithTheNewAddresses() {
+        final AgentGroup group = groupWithLearner();
+        IntStream.of(1, 2, 3).forEach(id -> startCopy(group, id, 1, 2, 3));
+        group.elect(1);
+        group.runsFor(3_000);
+        IntStream.of(1, 2, 3).forEach(id -> group.network.port(4).locate(id, "copy" + id));
+        group.restarts(4, new Ledger(0));
+        group.runsUntil(() -> storedAt(group, 4).equals(List.of("copy1", "copy2", "copy3", "host4")), "it is listed");
+    }
+
+    @Test
+    void aMemberThatMovesAloneFindsTheOthersAtTheirStoredAddresses() {
+        final AgentGroup group = groupWithLearner();
+        startCopy(group, 2);
+        group.runsFor(3_000);
+        assertEquals(List.of("host1", "copy2", "host3", "host4"), storedAt(group, 2));
     }
 
     private static void complete(AgentGroup group, Change change) {

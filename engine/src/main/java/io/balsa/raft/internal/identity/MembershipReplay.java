@@ -62,7 +62,8 @@ public final class MembershipReplay {
     private void withhold() {
         isWithholding = true;
         for (final Member member : newest.membership().members()) {
-            if (!member.address().isEmpty() && links.rowOf(member.id()) >= 0) {
+            if (links.rowOf(member.id()) >= 0
+                && (!member.address().isEmpty() || addresses.refusesFrames(member.id()))) {
                 links.setAddressWithheld(member.id(), addresses.addressOf(member.id()).isEmpty());
             }
         }

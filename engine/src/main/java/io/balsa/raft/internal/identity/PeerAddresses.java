@@ -1,11 +1,14 @@
 package io.balsa.raft.internal.identity;
 
 import java.util.Map;
+import java.util.Optional;
 import java.util.TreeMap;
 
+import io.balsa.raft.core.Configurations;
 import io.balsa.raft.core.Rows;
 import io.balsa.raft.internal.peer.Links;
 import io.balsa.raft.internal.status.Members;
+import io.balsa.raft.shared.JointMove;
 import io.balsa.raft.shared.SharedTransport;
 import io.balsa.raft.spi.Membership.Member;
 import io.balsa.raft.spi.Transport;
@@ -15,6 +18,10 @@ import org.agrona.collections.IntHashSet;
  * Chooses each peer's address: from its newest handshake, else from the options at the start, else from the membership.
  * A new address in a membership takes effect when {@link MembershipReplay} passes it on. It may be older than the
  * address that it replaces, so a member that lacks a leader tries both in turn.
+ *
+ * <p>After a {@link JointMove}, a membership that lacks this member's new address is <i>outdated</i>: it may describe
+ * the original of a copied group, so none of its addresses is used. The {@link Registrar} of a moved leader erases them
+ * in the entry that records the move, which also protects all later starts.
  *
  * <p>The transport forgets each peer that loses its {@linkplain Rows row}.
  */
@@ -32,6 +39,7 @@ public final class PeerAddresses {
     /** The last server that asked for a vote, and the one that handshakes name in place of a leader. */
     private int lastCandidate = NONE;
     private int contact = NONE;
+    private boolean hasMovedJointly;
 
     /** The peer whose address is {@linkplain #redirect redirected}, its two addresses, and when that began. */
     private int redirected = NONE;
@@ -49,19 +57,51 @@ public final class PeerAddresses {
         rows.onRelease(this::forget);
     }
 
-    /** Fills in the addresses that the transport lacks, such as those that the options at the start left out. */
-    public void fillIn(Members members) {
+    /**
+     * Fills in the addresses that the options at the start left out. It compares the given ones with the last
+     * membership that lists this member elsewhere, since the entry that records a move may yet be truncated.
+     */
+    public void begin(Configurations recovered) {
+        long index = recovered.newestIndex();
+        while (listsOwnAddress((Members) recovered.at(index)) && recovered.indexAt(index - 1) < index) {
+            index = recovered.indexAt(index - 1);
+        }
+        hasMovedJointly = JointMove.isMade(selfId, JointMove.addressesIn(((Members) recovered.at(index)).membership()),
+            id -> id == selfId || rows.rowOf(id) >= 0 ? transport.addressOf(id) : "");
+        fillIn((Members) recovered.newest());
+    }
+
+    private boolean listsOwnAddress(Members members) {
+        return members.membership().find(selfId).map(Member::address).equals(Optional.of(transport.addressOf(selfId)));
+    }
+
+    /** Returns whether the addresses in this membership may be those of another group. */
+    boolean isOutdated(Members members) {
+        return hasMovedJointly && !listsOwnAddress(members);
+    }
+
+    private void fillIn(Members members) {
+        final boolean isOutdated = isOutdated(members);
         for (final Member member : members.membership().members()) {
             if (rows.rowOf(member.id()) >= 0 && transport.addressOf(member.id()).isEmpty()) {
-                locate(member);
+                links.setAddressWithheld(member.id(), refusesFrames(member.id()));
+                if (!isOutdated) {
+                    locate(member);
+                }
             }
         }
     }
 
+    /** Returns whether the transport must get no frame for this peer until it has an address for it. */
+    boolean refusesFrames(int peer) {
+        return !(transport instanceof SharedTransport) && !transport.hasPeer(peer);
+    }
+
     /** Adopts a new membership's changed addresses. They may be outdated, so the leader keeps its working one. */
     void configured(Members before, Members now, int leader) {
+        final boolean isOutdated = isOutdated(now);
         for (final Member member : now.membership().members()) {
-            if (member.id() != leader && rows.rowOf(member.id()) >= 0 && before.membership().find(member.id())
+            if (!isOutdated && member.id() != leader && rows.rowOf(member.id()) >= 0 && before.membership().find(member.id())
                 .filter(one -> one.address().equals(member.address())).isEmpty()) {
                 move(member);
             }

@@ -12,7 +12,8 @@ import io.balsa.raft.wire.Wish;
 
 /**
  * Records in the membership, as leader, what handshakes report: the storage id of a newcomer or of a rebuilt voter, and
- * the address of a member that has moved. The set of voters stays the same.
+ * the address of a member that has moved. The set of voters stays the same. In an {@linkplain PeerAddresses outdated}
+ * membership it replaces every address by the one in use, which is empty for a member that was not named or heard.
  *
  * <p>It also writes the first membership entry of a new group, when {@link Upgrades} allows it.
  */
@@ -106,8 +107,10 @@ public final class Registrar {
     }
 
     private Members updated(Members members, boolean withAddresses) {
+        final boolean erases = withAddresses && addresses.isOutdated(members);
         return new Members(members.membership().withMembers(members.membership().members().stream()
-            .map(member -> updated(member, withAddresses)).toList()));
+            .map(member -> updated(member, withAddresses))
+            .map(member -> erases ? member.withAddress(addresses.addressOf(member.id())) : member).toList()));
     }
 
     private Member updated(Member member, boolean withAddress) {
