@@ -213,8 +213,10 @@ class KvNodeTest {
                 () -> KvNode.start(options.withBootstrap(false).withRebuild(true)));
             assertFalse(Files.exists(sound.dir().resolve("damaged")), "not emptied");
         }
-        KvNode.start(sound.withBootstrap(false).withRebuild(true)).close(); // nothing was left locked
-        assertTrue(Files.exists(sound.dir().resolve("damaged")));
+        final String said = assertThrows(RaftException.class,
+            () -> KvNode.start(sound.withBootstrap(false).withRebuild(true))).getMessage();
+        assertTrue(said.contains("only voter"), "nothing was left locked: " + said);
+        assertFalse(Files.exists(sound.dir().resolve("damaged")));
     }
 
     @Test

@@ -1,6 +1,5 @@
 package io.balsa.node;
 
-import java.io.IOException;
 import java.nio.file.Path;
 import java.util.HashSet;
 import java.util.List;
@@ -25,7 +24,6 @@ import io.balsa.mmap.MmapStorage;
 import io.balsa.raft.EntryId;
 import io.balsa.raft.RaftConfig;
 import io.balsa.raft.RaftNode;
-import io.balsa.raft.shared.Causes;
 import io.balsa.raft.shared.GroupId;
 import io.balsa.raft.shared.GuardedLogger;
 import io.balsa.raft.shared.Refusals;
@@ -39,7 +37,6 @@ import io.balsa.raft.spi.OnDisk;
 import io.balsa.raft.spi.RaftException;
 import io.balsa.raft.spi.StateMachine;
 import io.balsa.raft.spi.Storage;
-import io.balsa.raft.spi.StorageException;
 import io.balsa.raft.spi.ThreadOptions;
 
 /**
@@ -92,7 +89,8 @@ public final class BalsaNode {
      *
      * @param id this member, one of {@code members}
      * @param members the UDP address, {@code host:port}, of each member by id; a member also binds {@code port + 1}.
-     *     Once the log stores the membership, these addresses are optional hints
+     *     Once the log stores the membership, these addresses are optional hints. A start that gives this member and
+     *     another one new addresses uses no stored address, since the directory may be a copy
      * @param dir the member's own directory
      * @throws IllegalArgumentException when an address cannot be read
      */
@@ -193,7 +191,7 @@ public final class BalsaNode {
      * Sets whether the whole group starts for the first time, so that an empty directory is a founding member's and may
      * vote. Otherwise an empty directory may have forgotten votes: its member follows and never votes. A directory that
      * was formatted before is opened as it is. A start refuses this setting together with {@code joining} or
-     * {@code rebuild}.
+     * {@code rebuild}. A founder keeps the data that its state {@link OnDisk} holds at its first start.
      */
     public BalsaNode bootstrap(boolean bootstrap) {
         this.bootstrap = bootstrap;
@@ -233,9 +231,11 @@ public final class BalsaNode {
      * or without {@link #bootstrap}. That member votes once it has caught up and all other voters have answered it.
      * Learners, newcomers, and directories that were removed or replaced stay as they are.
      *
-     * <p>A state {@link OnDisk} is kept, and the member resumes from the mark of its last checkpoint. That
-     * state is <b>deleted</b>, not moved aside, if it has no mark, or if the directory has lost its identity or is an
-     * older copy. A damaged mark is refused.
+     * <p>A state {@link OnDisk} is kept, and the member resumes from the mark of its last checkpoint. If the
+     * state has no mark, or the directory has lost its identity or is an older copy, the member replaces that state
+     * once it holds what refills it. A damaged mark is refused.
+     *
+     * <p>A group's only voter refuses a rebuild that would give up its state, since no peer could restore it.
      */
     public BalsaNode rebuild(boolean rebuild) {
         this.rebuild = rebuild;
@@ -410,7 +410,11 @@ public final class BalsaNode {
         refusals.check(this::requireOneWayToStart);
         refusals.check(() -> {
             final NodeDirectory directory = NodeDirectory.look(dir, id, chooseClusterId(Optional.empty()), durability);
-            directory.requireFiles(rebuild);
+            try {
+                directory.requireFiles(rebuild);
+            } catch (RaftException e) {
+                throw new SoleVoter(dir, id, members.keySet(), false, Optional.empty()).advise(e);
+            }
             if (givenRaftConfig().unsafeRecovery()) {
                 directory.requireNeedOfRecovery();
             }
@@ -496,7 +500,8 @@ public final class BalsaNode {
 
     private OptionalLong chooseClusterId(Optional<OnDisk> state) {
         return clusterIds.choose(() -> MmapStorage.identityOf(dir)
-            .map(Storage.Identity::clusterId).or(() -> state.flatMap(StateMark::of).map(StateMark::clusterId)),
+            .map(Storage.Identity::clusterId)
+            .or(() -> state.flatMap(StateMark::of).filter(mark -> mark.index() > 0).map(StateMark::clusterId)),
             BalsaNode::warn);
     }
 
@@ -511,20 +516,27 @@ public final class BalsaNode {
         if (recovers) {
             directory.requireNeedOfRecovery();
         }
-        final Optional<StateMark> mark = state.flatMap(StateMark::of);
-        final OpenNode.Preparation preparation =
-            rebuild ? directory.rebuild(state.isPresent(), mark) : directory.formatIfEmpty(standingOfNew(), mark);
+        final Optional<StateMark> mark = state.flatMap(disk -> directory.markOf(disk, bootstrap));
+        final SoleVoter sole =
+            new SoleVoter(dir, id, members.keySet(), state.isPresent(), mark.filter(found -> found.index() > 0));
+        try {
+            return openPrepared(rebuild ? directory.rebuild(state.isPresent(), mark, sole)
+                : directory.formatIfEmpty(standingOfNew(), mark), mark, sole);
+        } catch (RaftException e) {
+            throw sole.advise(e);
+        }
+    }
+
+    private OpenNode openPrepared(OpenNode.Preparation preparation, Optional<StateMark> mark, SoleVoter sole) {
         final MmapStorage storage = hosting.map(Hosting::host)
             .map(host -> MmapStorage.open(dir, log, groupName, host.forces(), host.chores()))
             .orElseGet(() -> MmapStorage.open(dir, log, groupName, logThread));
         try {
-            final boolean clears = rebuild && mark.filter(found -> found.storeId() != storage.identity().storeId()
-                || found.term() > storage.votes().currentTerm()).isPresent();
-            if (clears) { // behind the lower standing, so that a voter never lacks what it has acknowledged
-                state.ifPresent(BalsaNode::clear);
-            }
-            final NamedMembers named = NamedMembers.in(storage, clears ? Optional.empty() : mark);
+            final Optional<StateMark> usable = mark.filter(found -> found.storeId() == storage.identity().storeId()
+                && found.term() <= storage.votes().currentTerm());
+            final NamedMembers named = NamedMembers.in(storage, usable);
             final SortedMap<Integer, Endpoint> places = named.addTo(members, id);
+            leaveBehind(named, places);
             if (!places.containsKey(id)) {
                 throw new RaftException("directory " + dir + " does not say where node " + id
                     + " is found by its peers; name its address" + (named.isEmpty() ? " and all other members'" : ""));
@@ -540,7 +552,7 @@ public final class BalsaNode {
             final AeronTransport transport = hosting.map(Hosting::transport).orElseGet(() -> AeronTransport
                 .open(networkConfig(storage.identity().clusterId(), places), storage.groupName() + "-" + id));
             return new OpenNode(dir, raft, storage, transport, preparation, places, loopThread,
-                hosting.map(Hosting::host), RaftHost.followsSnapshotLength(settings));
+                hosting.map(Hosting::host), RaftHost.followsSnapshotLength(settings), sole);
         } catch (RuntimeException | Error e) {
             try {
                 storage.close();
@@ -548,6 +560,20 @@ public final class BalsaNode {
                 e.addSuppressed(alsoFailed);
             }
             throw e;
+        }
+    }
+
+    /** Takes the stored addresses out of {@code places} that may be those of a copied directory's original. */
+    private void leaveBehind(NamedMembers named, SortedMap<Integer, Endpoint> places) {
+        final Map<Integer, String> given = new TreeMap<>();
+        hosting.ifPresent(on -> given.putAll(on.host().knownHosts()));
+        members.forEach((member, place) -> given.put(member, place.toString()));
+        final List<Integer> left = named.leftBehind(given, id);
+        if (!left.isEmpty()) {
+            places.keySet().removeAll(left);
+            warn(groupName + "-" + id + ": several members have new addresses, as in a copied group, so this node does"
+                + " not call the members " + left + " at their stored ones; if the group has moved, give this node"
+                + " their addresses, or give them the new ones");
         }
     }
 
@@ -562,16 +588,6 @@ public final class BalsaNode {
         }
         checkGivenMembers.run();
         return given;
-    }
-
-    private static void clear(OnDisk state) {
-        try {
-            state.clear();
-        } catch (IOException e) {
-            throw new StorageException("the state on disk cannot be cleared: " + Causes.of(e)
-                + "; check its rights and the"
-                + " disk's health, or remove it", e);
-        }
     }
 
     private Storage.Standing standingOfNew() {

@@ -8,9 +8,13 @@ import java.util.OptionalLong;
 import io.balsa.mmap.LogStats;
 import io.balsa.mmap.MmapStorage;
 import io.balsa.mmap.shared.DataFolder;
+import io.balsa.mmap.shared.RebuildGuard;
+import io.balsa.mmap.shared.tools.GuardedRebuild;
 import io.balsa.raft.shared.StateMark;
 import io.balsa.raft.shared.WrongDurability;
 import io.balsa.raft.spi.Durability;
+import io.balsa.raft.spi.Membership;
+import io.balsa.raft.spi.OnDisk;
 import io.balsa.raft.spi.RaftException;
 import io.balsa.raft.spi.Storage;
 
@@ -94,22 +98,34 @@ record NodeDirectory(Path path, int nodeId, long clusterId, Durability durabilit
     }
 
     /**
+     * Opens the state on disk, and returns its mark. A founder measures and marks its first state anew, so it ignores a
+     * mark of index 0, which a copy of another founder's database has too.
+     *
+     * @param founds whether an empty directory is to found the group
+     * @throws RaftException when the mark belongs to another group or node
+     */
+    Optional<StateMark> markOf(OnDisk state, boolean founds) {
+        final Optional<StateMark> mark = StateMark.of(state).filter(found -> found.index() > 0
+            || !(MmapStorage.isEmpty(path) ? founds : MmapStorage.upgradesByItself(path)));
+        mark.ifPresent(found -> found.requireOwner(clusterId, nodeId));
+        return mark;
+    }
+
+    /**
      * Formats the directory if it is empty.
      *
      * @param standing whether the member of a newly formatted directory votes, joins or only follows
      * @param mark the {@linkplain StateMark mark} of the member's state on disk, if there is one
-     * @throws RaftException when {@code mark} belongs to another group or node, or there is a mark and the directory is
-     *     empty
+     * @throws RaftException when there is a mark and the directory is empty
      */
     OpenNode.Preparation formatIfEmpty(Storage.Standing standing, Optional<StateMark> mark) {
-        mark.ifPresent(found -> found.requireOwner(clusterId, nodeId));
         if (!MmapStorage.isEmpty(path)) {
             return OpenNode.Preparation.NONE;
         }
         if (mark.isPresent()) {
             throw new RaftException("directory " + path + " is empty, but the state on disk is that of node " + nodeId
-                + " after entry " + mark.get().index() + "; give the directory that it ran with, or start it with"
-                + " BalsaNode.rebuild(true), or give a new member an empty state");
+                + " after entry " + mark.get().index() + "; start it with BalsaNode.rebuild(true) if the directory"
+                + " that it ran with is lost, or give a new member an empty state");
         }
         MmapStorage.format(path,
             new Storage.Identity(clusterId, nodeId, new SecureRandom().nextLong(), standing).with(durability));
@@ -121,11 +137,17 @@ record NodeDirectory(Path path, int nodeId, long clusterId, Durability durabilit
      *
      * @param isOnDisk whether the state machine keeps its state on disk; otherwise {@code mark} is ignored
      * @param mark the checkpoint mark of that state, if it has one
+     * @param guard may refuse to give up the member's state
      */
-    OpenNode.Preparation rebuild(boolean isOnDisk, Optional<StateMark> mark) {
-        final Optional<Storage.Standing> emptied =
-            isOnDisk ? MmapStorage.rebuildIfDamaged(path, clusterId, nodeId, durability, mark)
-                : MmapStorage.rebuildIfDamaged(path, clusterId, nodeId, durability);
+    OpenNode.Preparation rebuild(boolean isOnDisk, Optional<StateMark> mark, RebuildGuard guard) {
+        final boolean isEmpty = MmapStorage.isEmpty(path);
+        if (isEmpty && isOnDisk) { // before the directory and its lock are made
+            DataFolder.requireVolumes(path);
+            guard.beforeLoss(mark.flatMap(StateMark::members).map(Membership.Entry::membership));
+        }
+        final GuardedRebuild rebuild =
+            new GuardedRebuild(path, clusterId, nodeId, durability, isEmpty ? RebuildGuard.NONE : guard);
+        final Optional<Storage.Standing> emptied = isOnDisk ? rebuild.ifDamaged(mark) : rebuild.ifDamaged();
         return emptied.isPresent() ? OpenNode.Preparation.EMPTIED : OpenNode.Preparation.NONE;
     }
 }

@@ -50,12 +50,13 @@ public final class OpenNode implements AutoCloseable {
     private final Optional<RaftHost> host;
     /** Whether a hosted member's log between two snapshots is at least as long as the earlier snapshot. */
     private final boolean followsSnapshotLength;
+    private final SoleVoter sole;
     private RaftConfig config;
     private boolean startedOrClosed;
 
     OpenNode(Path dir, RaftConfig config, MmapStorage storage, AeronTransport transport, Preparation preparation,
              SortedMap<Integer, Endpoint> addresses, ThreadOptions loopThread, Optional<RaftHost> host,
-             boolean followsSnapshotLength) {
+             boolean followsSnapshotLength, SoleVoter sole) {
         this.dir = dir;
         this.config = config;
         this.storage = storage;
@@ -65,6 +66,7 @@ public final class OpenNode implements AutoCloseable {
         this.loopThread = loopThread;
         this.host = host;
         this.followsSnapshotLength = followsSnapshotLength;
+        this.sole = sole;
     }
 
     /** Returns the open storage. The member owns it after {@link #start}. */
@@ -115,6 +117,9 @@ public final class OpenNode implements AutoCloseable {
             GuardedLogger.flush(); // the program may exit now
             if (ThreadGuard.unmask(e) instanceof OutOfMemoryError error) {
                 throw withoutMemory(name, error);
+            }
+            if (e instanceof RaftException refusal) {
+                throw sole.advise(refusal);
             }
             throw e;
         }

@@ -1,9 +1,12 @@
 package io.balsa.node;
 
+import java.io.IOException;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.Set;
 import java.util.SplittableRandom;
 import java.util.concurrent.CancellationException;
@@ -25,6 +28,7 @@ import io.balsa.raft.RaftAgent;
 import io.balsa.raft.RaftConfig;
 import io.balsa.raft.shared.Causes;
 import io.balsa.raft.shared.GuardedLogger;
+import io.balsa.raft.shared.StateMark;
 import io.balsa.raft.shared.SystemPaths;
 import io.balsa.raft.shared.Threads;
 import io.balsa.raft.shared.Trees;
@@ -35,6 +39,7 @@ import io.balsa.raft.spi.RaftLog;
 import io.balsa.raft.spi.StateMachine;
 import io.balsa.raft.spi.Storage;
 import io.balsa.raft.spi.Transport;
+import io.balsa.raft.spi.VoteStore;
 import org.agrona.DirectBuffer;
 
 /**
@@ -57,7 +62,10 @@ public final class Rescue {
         this.survivor = Objects.requireNonNull(survivor, "survivor");
     }
 
-    /** Returns a builder for a rescue from the directory of a stopped member, which stays as it is. */
+    /**
+     * Returns a builder for a rescue from the directory of a stopped member, which stays as it is. If only the member's
+     * state on disk is left, {@code survivor} is an empty folder, and the rescue ends at that state's last checkpoint.
+     */
     public static Rescue of(Path survivor) {
         return new Rescue(survivor);
     }
@@ -110,7 +118,7 @@ public final class Rescue {
         final BackupFile saved = NewBackup.create(file, unfinished -> {
             final Path copy = OwnerOnly.createDirectory(unfinished.resolveSibling(unfinished.getFileName() + ".log"));
             try {
-                DirectoryCopy.make(survivor, copy);
+                makeCopy(copy, machine);
                 return BackupFile.describe(file, BackupFile.copyNewest(copy, openAndReplay(copy, machine), unfinished));
             } catch (LogCorruptException e) {
                 throw new LogCorruptException(String.valueOf(e.getMessage()).replaceFirst("; [^;]*$", "")
@@ -125,6 +133,26 @@ public final class Rescue {
             + saved.term() + ": acknowledged commands that had not reached this member are missing; restore " + file
             + ", and never start the old members again");
         return saved;
+    }
+
+    /** Copies the survivor's directory, or makes one that fits the mark of a state on disk that has lost its own. */
+    private void makeCopy(Path copy, StateMachine<?> machine) throws IOException {
+        final Optional<StateMark> alone = machine.onDisk()
+            .filter(state -> Files.isDirectory(survivor) && MmapStorage.isEmpty(survivor)).flatMap(StateMark::of)
+            .filter(mark -> mark.index() > 0);
+        if (alone.isEmpty()) {
+            DirectoryCopy.make(survivor, copy);
+            return;
+        }
+        final StateMark mark = alone.get();
+        LOGGER.log(System.Logger.Level.WARNING, "directory " + survivor + " is empty, so the rescue ends with the state"
+            + " on disk after entry " + mark.index() + ": later commands are missing; give the member's directory if it"
+            + " still exists");
+        MmapStorage.format(copy,
+            new Storage.Identity(mark.clusterId(), mark.nodeId(), mark.storeId(), Storage.Standing.REBUILDING));
+        try (MmapStorage storage = MmapStorage.open(copy, MmapConfig.defaults())) {
+            storage.votes().persist(mark.term(), VoteStore.NOBODY);
+        }
     }
 
     private long openAndReplay(Path copy, StateMachine<?> machine) {

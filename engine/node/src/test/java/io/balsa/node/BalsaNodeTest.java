@@ -369,6 +369,30 @@ final class BalsaNodeTest {
     }
 
     @Test
+    void aSoleVoterRefusesARebuildAndIsNotAdvisedOne() throws IOException {
+        final BalsaNode sole = BalsaNode.of(0, alone, dir(0));
+        assertEquals(1, commitAlone(sole.bootstrap(true)));
+        Files.move(dir(0).resolve("vote"), temp.resolve("vote"));
+        final List<String> before = files(dir(0));
+        final String cure = "node 0 is its group's only voter, so no peer can restore it; put its files back";
+        assertRefused("term and vote are lost; " + cure, sole.bootstrap(false)::open);
+        assertTrue(sole.check().getFirst().contains(cure), sole.check()::toString);
+        assertRefused("last copy of the state: " + cure, sole.rebuild(true)::open);
+        assertEquals(before, files(dir(0)));
+        Files.move(temp.resolve("vote"), dir(0).resolve("vote"));
+        assertEquals(2, commitAlone(sole));
+    }
+
+    @Test
+    void aDamagedMemberThatIsGivenOtherMembersMayHaveLostTheirEntries() throws IOException {
+        assertEquals(1, commitAlone(BalsaNode.of(0, alone, dir(0)).bootstrap(true)));
+        Files.delete(dir(0).resolve("vote"));
+        try (OpenNode rebuilt = BalsaNode.of(0, Loopback.members(3), dir(0)).rebuild(true).open()) {
+            assertEquals(OpenNode.Preparation.EMPTIED, rebuilt.preparation());
+        }
+    }
+
+    @Test
     void aTransportThatLacksAMemberIsRefusedAtTheStart() {
         final Map<Integer, String> members = Loopback.members(2);
         try (OpenNode ofTwo = BalsaNode.of(0, members, dir(0)).bootstrap(true).open();
