@@ -101,6 +101,26 @@ class PeersTest {
         }
     }
 
+    @Test
+    void aStrangerWithTheIdOfAPeerIsReachedAndLeavesNothingBehind() throws IOException {
+        try (Group group = start(2)) {
+            group.connect();
+            group.join("127.0.0.1");
+            final Path logs = filesOf(group, 0).resolve("driver/publications");
+            final long logsBefore = files(logs);
+            final String peerAddress = group.node(0).addressOf(1);
+            final long heardByPeer = group.heard[1];
+            final UnsafeBuffer frame = new UnsafeBuffer(new byte[64]);
+            group.turnUntil("the stranger hears", () -> {
+                group.node(0).offerAt(1, group.node(2).addressOf(2), frame, 0, frame.capacity());
+                return group.heard[2] > 0;
+            });
+            assertEquals(peerAddress, group.node(0).addressOf(1));
+            assertEquals(heardByPeer, group.heard[1]);
+            group.turnUntil("its log is gone", () -> files(logs) == logsBefore);
+        }
+    }
+
     /** As systemd does with all that a user has in shared memory, when that user logs out. */
     @Test
     @Tag("slow")

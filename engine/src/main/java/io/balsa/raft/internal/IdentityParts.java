@@ -8,6 +8,7 @@ import io.balsa.raft.core.Configurations;
 import io.balsa.raft.core.RaftCore;
 import io.balsa.raft.internal.identity.FirstVersion;
 import io.balsa.raft.internal.identity.FoundingFence;
+import io.balsa.raft.internal.identity.FoundingId;
 import io.balsa.raft.internal.identity.FoundingNote;
 import io.balsa.raft.internal.identity.HandshakeReceiver;
 import io.balsa.raft.internal.identity.HandshakeTimers;
@@ -15,6 +16,7 @@ import io.balsa.raft.internal.identity.Introduction;
 import io.balsa.raft.internal.identity.MemberVersions;
 import io.balsa.raft.internal.identity.MissingFounders;
 import io.balsa.raft.internal.identity.MissingVotes;
+import io.balsa.raft.internal.identity.OtherGroups;
 import io.balsa.raft.internal.identity.Registrar;
 import io.balsa.raft.internal.identity.Reinstatement;
 import io.balsa.raft.internal.identity.StorageFence;
@@ -37,6 +39,8 @@ final class IdentityParts {
     final Reinstatement reinstatement;
     final MissingVotes missingVotes;
     final FoundingNote note;
+    final FoundingId foundingId;
+    final OtherGroups otherGroups;
     /** Only a hosted founder has this part. */
     final Optional<MissingFounders> missingFounders;
 
@@ -67,12 +71,15 @@ final class IdentityParts {
             : Optional.empty();
         reinstatement = startup.reinstatement;
         note = startup.note;
+        foundingId = new FoundingId(core, configurations, peers.links, note);
+        otherGroups = new OtherGroups(config, foundingId, configurations, peers.links, peers.credentials, peers.outbox,
+            peers.trouble, transport);
         missingVotes = new MissingVotes(core, configurations, peers.links, fence, reinstatement, startup.recovers(),
             electionTimeoutNs);
         receiver = new HandshakeReceiver(core, peers.links, peers.outbox, peers.trouble, storage, peers.credentials,
-            fence, founding, peers.addresses, configurations, missingVotes);
+            fence, founding, foundingId, otherGroups, peers.addresses, configurations, missingVotes);
         peers.outbox.introduceItself(new Introduction(core, configurations, peers.credentials, versions, fence,
-            founding, peers.addresses, reinstatement, startup.recovers(), address), core::persistedIndex);
+            founding, foundingId, peers.addresses, reinstatement, startup.recovers(), address), core::persistedIndex);
         timers = new HandshakeTimers(core, configurations, peers.links, peers.outbox, peers.trouble, peers.addresses,
             peers.replay, transport, electionTimeoutNs);
     }

@@ -12,6 +12,7 @@ import io.balsa.raft.internal.call.Reads;
 import io.balsa.raft.internal.compare.Comparisons;
 import io.balsa.raft.internal.identity.Credentials;
 import io.balsa.raft.internal.identity.FoundingFence;
+import io.balsa.raft.internal.identity.FoundingId;
 import io.balsa.raft.internal.identity.HandshakeReceiver;
 import io.balsa.raft.internal.identity.StorageFence;
 import io.balsa.raft.internal.peer.DeferredAppends;
@@ -76,6 +77,7 @@ public final class Inbox implements Transport.FrameHandler {
     private final Storage storage;
     private final Credentials credentials;
     private final HandshakeReceiver handshakes;
+    private final FoundingId foundingId;
     /** Null unless the member is hosted. */
     private final FoundingFence founding;
     private final PublishedLeadership leadership;
@@ -138,6 +140,7 @@ public final class Inbox implements Transport.FrameHandler {
         this.receiver = receiver;
         this.leadership = leadership;
         founding = handshakes.founding().orElse(null);
+        foundingId = handshakes.foundingId();
         log = storage.log();
         links = peers.links;
         outbox = peers.outbox;
@@ -187,9 +190,13 @@ public final class Inbox implements Transport.FrameHandler {
         final boolean toUs = header.schemaId() == MessageHeaderDecoder.SCHEMA_ID
             && header.version() >= MIN_SCHEMA_VERSION
             && envelope.clusterId() == clusterId && envelope.to() == selfId && envelope.from() != selfId;
+        final boolean isHandshake = toUs && header.templateId() == HelloDecoder.TEMPLATE_ID;
+        if (isHandshake && handshakes.refusesOtherGroup(header, envelope, buffer, offset, length, nowNs)) {
+            dropped++;
+            return;
+        }
         row = links.rowOf(envelope.from());
-        if (row < 0 && toUs && header.templateId() == HelloDecoder.TEMPLATE_ID
-            && handshakes.addStranger(header, envelope, buffer, offset, length)) {
+        if (row < 0 && isHandshake && handshakes.addStranger(header, envelope, buffer, offset, length)) {
             row = links.rowOf(envelope.from());
         }
         if (!toUs || row < 0 || header.blockLength() < minBlockLength(header.templateId())
@@ -199,10 +206,10 @@ public final class Inbox implements Transport.FrameHandler {
                 trouble.onStranger(envelope.from(), nowNs);
             }
             noteOtherCluster();
-        } else if (header.templateId() == HelloDecoder.TEMPLATE_ID) {
+        } else if (isHandshake) {
             dropped += handshakes.take(header, envelope, row, buffer, offset, length, nowNs) ? 0 : 1;
             leadership.onHandshake();
-        } else if (founding != null && founding.fences(row)) {
+        } else if (foundingId.fences(row) || (founding != null && founding.fences(row))) {
             dropped++;
             sendHandshake();
         } else if (handshakes.fence().fences(row) || !links.admitFrame(row, envelope.fromBoot(), envelope.toBoot())) {
@@ -528,6 +535,7 @@ public final class Inbox implements Transport.FrameHandler {
         }
         heartbeats += received.count() == 0 && leaderCommit <= core.commitIndex() ? 1 : 0;
         core.onAppendEntries(envelope.from(), term, round, prevLogIndex, prevLogTerm, leaderCommit, entries, nowNs);
+        foundingId.onAppend(row);
         meters.onAppend(term, leaderCommit, nowNs);
     }
 

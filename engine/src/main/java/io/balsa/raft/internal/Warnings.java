@@ -45,6 +45,7 @@ final class Warnings {
     private volatile String clockTrouble;
     private volatile Submissions.Refusal refusal;
     private volatile boolean otherClusterIsLogged;
+    private volatile String otherGroup;
     private Optional<Mismatch> mismatch = Optional.empty();
     private long logMismatchNs;
     private volatile Throwable thrown;
@@ -106,6 +107,7 @@ final class Warnings {
         if (parts.sessions != null) {
             logRefusal(parts.sessions.submissions.warningToLog());
         }
+        logOtherGroup(parts.identity.otherGroups.warningToLog());
         logEarlyElection();
         logThrown(parts.calls.callers.thrown());
         if (!otherClusterIsLogged && parts.inbox.otherCluster() != null) {
@@ -135,6 +137,13 @@ final class Warnings {
     private void logResignation(Optional<ResignationNotice> notice) {
         if (notice.isPresent()) {
             warn(notice.get().describe(parts.config.diskStallTimeout()));
+        }
+    }
+
+    private void logOtherGroup(String newest) {
+        if (newest != null && !newest.equals(otherGroup)) {
+            otherGroup = newest;
+            warn(newest);
         }
     }
 

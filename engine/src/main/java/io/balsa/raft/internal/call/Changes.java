@@ -22,6 +22,7 @@ import io.balsa.raft.core.RaftCore;
 import io.balsa.raft.core.Role;
 import io.balsa.raft.internal.identity.MemberVersions;
 import io.balsa.raft.internal.identity.MissingVotes;
+import io.balsa.raft.internal.identity.OtherGroups;
 import io.balsa.raft.internal.identity.PeerAddresses;
 import io.balsa.raft.internal.identity.Registrar;
 import io.balsa.raft.internal.identity.Upgrades;
@@ -31,6 +32,7 @@ import io.balsa.raft.internal.thread.Mailbox;
 import io.balsa.raft.internal.thread.WholeQueue;
 import io.balsa.raft.shared.ChangeRefusals;
 import io.balsa.raft.shared.call.ChangeFence;
+import io.balsa.raft.shared.call.ChangeRules;
 import io.balsa.raft.spi.Levels;
 import io.balsa.raft.spi.Membership;
 import io.balsa.raft.spi.Membership.Member;
@@ -58,6 +60,7 @@ public final class Changes {
     private final Upgrades upgrades;
     private final MemberVersions versions;
     private final MissingVotes missingVotes;
+    private final OtherGroups otherGroups;
     private final LongPredicate precedeUpgrade;
     private final BooleanSupplier precedeRaise;
     private final Transport transport;
@@ -95,6 +98,10 @@ public final class Changes {
         private long readyNs = Long.MAX_VALUE;
         /** When this leader first looked at the change. */
         private long askedNs = Long.MAX_VALUE;
+        /** Asks the node that the change names for its group; null until the change is otherwise ready. */
+        private OtherGroups.Probe probe;
+        /** Why the leader takes the change back after it has begun; null while it does not. */
+        private String withdrawal;
 
         private Asked(ChangeFields change, long turn) {
             this.change = change;
@@ -111,7 +118,8 @@ public final class Changes {
      * @param precedeRaise writes the time that a migration is to see; it returns false if the raise must wait
      */
     public Changes(RaftCore core, Configurations configurations, Registrar registrar, Upgrades upgrades,
-                   MemberVersions versions, MissingVotes missingVotes, Transport transport, PeerAddresses addresses,
+                   MemberVersions versions, MissingVotes missingVotes, OtherGroups otherGroups, Transport transport,
+                   PeerAddresses addresses,
                    int longestEntry, Duration electionTimeout, Reads reads, ForwardedChanges forwarded,
                    FloorRaise floor, LongPredicate precedeUpgrade, BooleanSupplier precedeRaise) {
         this.versions = versions;
@@ -124,6 +132,7 @@ public final class Changes {
         this.registrar = registrar;
         this.upgrades = upgrades;
         this.missingVotes = missingVotes;
+        this.otherGroups = otherGroups;
         this.precedeUpgrade = precedeUpgrade;
         this.precedeRaise = precedeRaise;
         this.transport = transport;
@@ -288,6 +297,7 @@ public final class Changes {
     private boolean advance(Asked one, long nowNs) {
         final Members newest = (Members) configurations.newest();
         final long index = configurations.newestIndex();
+        checkGroup(one, newest, nowNs);
         if (isDone(one, newest)) {
             // A change that has begun was checked then. Its member may have announced another address since.
             return index <= core.commitIndex() && (one.begun || stillLeads(one))
@@ -301,14 +311,53 @@ public final class Changes {
                 + " vote already; wait for this change, then make the opposite one"));
         }
         if (one.begun && isOver(newest, index)) {
-            return one.outcome.complete(new ChangeOutcome.Refused(
-                ChangeRefusals.CANCELLED + "; ask again if it is still wanted"));
+            return one.outcome.complete(new ChangeOutcome.Refused(one.withdrawal != null ? one.withdrawal
+                : ChangeRefusals.CANCELLED + "; ask again if it is still wanted"));
         }
         if (one.begun || !core.administration().mayChange()) {
             return false; // step by step
         }
         begin(one, newest, nowNs);
         return one.outcome.isDone();
+    }
+
+    /**
+     * Throws {@code IllegalArgumentException} if the change names a node of another group. If it waits for that node to
+     * catch up already, the leader cancels it first, so that the refusal leaves the members as they were.
+     */
+    private void checkGroup(Asked one, Members newest, long nowNs) {
+        final ChangeFields change = one.change;
+        final Optional<String> refusal = !WantedAddress.namesAddress(change) ? Optional.empty()
+            : otherGroups.refuseChange(change.member(), change.address(), nowNs);
+        if (refusal.isEmpty()) {
+            return;
+        }
+        final boolean waitsForIt = wantsVote(change) && newest.membership().find(change.member())
+            .filter(member -> member.willVote() && !member.votes()).isPresent() && sameEnd(change, newest);
+        refuseIf(!one.begun && !waitsForIt, refusal.get());
+        if (one.begun && waitsForIt) {
+            one.withdrawal = refusal.get();
+            core.administration().change(
+                new Members(ChangeRules.next(Change.cancel(), withLearnersAsBefore(newest.membership()))), nowNs);
+        }
+    }
+
+    private static boolean wantsVote(ChangeFields change) {
+        return change.kind() == ChangeKind.ADD || change.kind() == ChangeKind.REPLACE;
+    }
+
+    /**
+     * Returns false while the node that the change names may yet show that it belongs to another group. A new voter
+     * needs no such wait, since its change ends only after it has caught up.
+     */
+    private boolean probe(Asked one, long nowNs) {
+        if (wantsVote(one.change) || !WantedAddress.namesAddress(one.change)) {
+            return true;
+        }
+        if (one.probe == null) {
+            one.probe = otherGroups.new Probe(one.change.member(), one.change.address(), nowNs);
+        }
+        return one.probe.poll(nowNs);
     }
 
     /**
@@ -330,8 +379,7 @@ public final class Changes {
      */
     private boolean checkVote(Asked one, Members newest, long nowNs) {
         final int member = one.change.member();
-        final boolean wantsVote = one.change.kind() == ChangeKind.ADD || one.change.kind() == ChangeKind.REPLACE;
-        if (!wantsVote || !Configurations.contains(newest.voters(), member)) {
+        if (!wantsVote(one.change) || !Configurations.contains(newest.voters(), member)) {
             return true;
         }
         if (missingVotes.awaitsPeer(member, one.askedNs, nowNs)) {
@@ -399,7 +447,7 @@ public final class Changes {
         final Membership now = waits ? withLearnersAsBefore(newest.membership()) : newest.membership();
         final Members wanted = new Members(one.change.from(now));
         if (WantedAddress.checkFree(one.change, now, transport)
-            && WantedAddress.checkLeader(one.change, core.leaderId(), transport)) {
+            && WantedAddress.checkLeader(one.change, core.leaderId(), transport) && probe(one, nowNs)) {
             write(one, wanted, nowNs);
         }
     }

@@ -74,7 +74,7 @@ final class WantedAddress {
         };
     }
 
-    private static boolean namesAddress(ChangeFields change) {
+    static boolean namesAddress(ChangeFields change) {
         return switch (change.kind()) {
             case ADD, ADD_LEARNER, REPLACE, MOVE -> true;
             case REMOVE, CANCEL, UPGRADE, LEASE, PRIORITIES, NULL_VAL -> false;

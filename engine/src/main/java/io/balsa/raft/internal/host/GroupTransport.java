@@ -124,6 +124,17 @@ public final class GroupTransport implements SharedTransport, MemoryShares.Sourc
         return route == null ? NOT_CONNECTED : route.queues[stream].offer(buffer, offset, length, maxBytes);
     }
 
+    /** Sends to the host with this id, if it is known, since a host has one address for all groups. */
+    @Override
+    public int offerAt(int id, String address, DirectBuffer buffer, int offset, int length) {
+        final boolean isPeer = routes.containsKey(id);
+        final int outcome = offer(id, CONTROL, buffer, offset, length);
+        if (!isPeer) {
+            forget(id);
+        }
+        return outcome;
+    }
+
     /**
      * Returns the queues to a peer, which it makes at first use. Returns null for an unknown host, or after a close. A
      * new route acquires the host, which keeps it known until {@code forget} or {@code close}.

@@ -38,6 +38,8 @@ public final class HandshakeReceiver {
     private final Credentials credentials;
     private final StorageFence fence;
     private final Optional<FoundingFence> founding;
+    private final FoundingId foundingId;
+    private final OtherGroups otherGroups;
     private final PeerAddresses addresses;
     private final Configurations configurations;
     private final MissingVotes missingVotes;
@@ -48,7 +50,10 @@ public final class HandshakeReceiver {
 
     public HandshakeReceiver(RaftCore core, Links links, Outbox outbox, QuorumTrouble trouble, Storage storage,
                              Credentials credentials, StorageFence fence, Optional<FoundingFence> founding,
-                             PeerAddresses addresses, Configurations configurations, MissingVotes missingVotes) {
+                             FoundingId foundingId, OtherGroups otherGroups, PeerAddresses addresses,
+                             Configurations configurations, MissingVotes missingVotes) {
+        this.foundingId = foundingId;
+        this.otherGroups = otherGroups;
         this.founding = founding;
         this.fence = fence;
         this.core = core;
@@ -62,6 +67,44 @@ public final class HandshakeReceiver {
         this.missingVotes = missingVotes;
         countsWhen = Outbox.countsWhen(storage.identity().durability());
         selfId = storage.identity().nodeId();
+    }
+
+    /**
+     * Returns whether a handshake comes from another group of this cluster id, and is dealt with. Call it first, since
+     * such a handshake must change no row, address or term. A hosted member leaves one with other founders to its
+     * {@link FoundingFence}.
+     */
+    public boolean refusesOtherGroup(MessageHeaderDecoder header, EnvelopeDecoder envelope, DirectBuffer buffer,
+                                     int offset, int length, long nowNs) {
+        if (!isWellFormed(header, buffer, offset, length)
+            || !foundingId.checkRefusal(links.rowOf(envelope.from()), envelope.fromBoot(), hello.founding())) {
+            return false;
+        }
+        if (hello.founding() == Membership.NO_FOUNDING) {
+            return true; // a late one
+        }
+        final boolean hasOtherFounders = hasOtherFounders(offset + length);
+        final boolean isTaken = (envelope.reserved() & StorageFence.IS_TAKEN) != 0;
+        hello.skipAdvertised();
+        final OtherGroups.Handshake refused = new OtherGroups.Handshake(envelope.from(), hello.at(),
+            envelope.fromBoot(), hello.storeId(), hello.founding(), hello.answer() == BooleanType.YES,
+            !isTaken && !StorageFence.Claim.of(hello, envelope.reserved()).knowsItIsOut());
+        if (hasOtherFounders) {
+            otherGroups.remember(refused, nowNs);
+            return false;
+        }
+        // Any two groups refuse each other alike. Only one that has never had a second member gives way.
+        if (isTaken && envelope.toBoot() == links.ownBoot() && core.belonging().wasNamed()
+            && !core.belonging().mayHaveGrown()) {
+            core.belonging().onSecondFounding();
+        }
+        otherGroups.onRefused(refused, nowNs);
+        return true;
+    }
+
+    /** Returns whether this member is hosted, and {@code hello}, which ends at {@code end}, states other founders. */
+    private boolean hasOtherFounders(int end) {
+        return founding.isPresent() && founding.get().isForeign(FoundingFence.claimOf(hello, end));
     }
 
     /**
@@ -79,14 +122,17 @@ public final class HandshakeReceiver {
         }
         final boolean belongs =
             hello.wish() == Wish.TO_JOIN || hello.configurationIndex() > 0 || acceptsStrangers();
-        final boolean isForeign =
-            founding.isPresent() && founding.get().isForeign(FoundingFence.claimOf(hello, offset + length));
+        final boolean isForeign = hasOtherFounders(offset + length);
         hello.skipAdvertised();
         return (belongs || isForeign) && addresses.addStranger(envelope.from(), hello.at());
     }
 
     public StorageFence fence() {
         return fence;
+    }
+
+    public FoundingId foundingId() {
+        return foundingId;
     }
 
     /** Returns the fence between foundings, which only a hosted member has. */
@@ -175,6 +221,7 @@ public final class HandshakeReceiver {
             answerAnyIncarnation(row, nowNs);
             return false;
         }
+        foundingId.onHello(row, isNewBoot, hello.founding());
         credentials.onVersions(row, versions);
         fence.onHello(row, claim);
         if (founding.isPresent()) {
@@ -268,6 +315,7 @@ public final class HandshakeReceiver {
         credentials.onHello(row, hello.speaks(), hello.recovers() == BooleanType.YES, hello.wish(), address);
         core.belonging().onNewcomer(envelope.from(), credentials.wish(row) == Wish.TO_JOIN ? links.storeId(row) : 0);
         addresses.onHello(envelope.from(), address);
+        otherGroups.onAccepted(envelope.from(), address);
         final String leaderAt = hello.leaderAt();
         locateLeader(hello.leaderId(), leaderAt);
         final int leaderRow = links.rowOf(hello.leaderId());

@@ -27,6 +27,7 @@ public final class Introduction implements Outbox.HandshakeWriter {
     private final MemberVersions versions;
     private final StorageFence fence;
     private final Optional<FoundingFence> founding;
+    private final FoundingId foundingId;
     private final PeerAddresses addresses;
     private final Reinstatement reinstatement;
     private final CountsWhen countsWhen;
@@ -43,11 +44,12 @@ public final class Introduction implements Outbox.HandshakeWriter {
      * @param address this member's address for its peers
      */
     public Introduction(RaftCore core, Configurations configurations, Credentials credentials, MemberVersions versions,
-                        StorageFence fence, Optional<FoundingFence> founding, PeerAddresses addresses,
-                        Reinstatement reinstatement, boolean recovers, String address) {
+                        StorageFence fence, Optional<FoundingFence> founding, FoundingId foundingId,
+                        PeerAddresses addresses, Reinstatement reinstatement, boolean recovers, String address) {
         final Identity identity = reinstatement.identity();
         this.reinstatement = reinstatement;
         this.founding = founding;
+        this.foundingId = foundingId;
         this.versions = versions;
         this.fence = fence;
         this.core = core;
@@ -71,9 +73,9 @@ public final class Introduction implements Outbox.HandshakeWriter {
             .lastLogIndex(core.lastIndex()).lastLogTerm(core.lastTerm())
             .recovers(recovers ? BooleanType.YES : BooleanType.NO).countsWhen(countsWhen)
             .speaks((short) credentials.ownLevel()).configurationIndex(configurations.newestIndex()).wish(wish())
-            .standingHere(fence.isRemoved(row) ? StandingHere.REMOVED : StandingHere.UNKNOWN)
+            .standingHere(row >= 0 && fence.isRemoved(row) ? StandingHere.REMOVED : StandingHere.UNKNOWN)
             .leaderId(Math.max(0, leader))
-            .founding(Membership.NO_FOUNDING)
+            .founding(foundingId.get())
             .firstState(FirstStateStage.NONE).firstIndex(0).firstHash(0).firstChecksum(0)
             .advertised(advertised).at(address).putVoters(voters, 0, writeVoters())
             .leaderAt(leader < 0 ? "" : addresses.addressOf(leader));

@@ -52,7 +52,7 @@ import org.agrona.concurrent.UnsafeBuffer;
 public final class Outbox implements Rows.Table {
     /** Writes what this member says of itself in a handshake. */
     public interface HandshakeWriter {
-        /** Writes the fields for the peer in this row, {@code advertised} among them. */
+        /** Writes the fields, {@code advertised} among them. {@code row} is the receiver's, or -1 if it has none. */
         void writeTo(HelloEncoder hello, int row, String advertised);
 
         /** Returns the flags of a handshake that change while the node runs. The default is 0. */
@@ -183,6 +183,24 @@ public final class Outbox implements Rows.Table {
         handshakeWriter.writeTo(hello, row, advertise);
         hello.standingHere(StandingHere.REMOVED);
         send(row, Transport.CONTROL, hello.limit());
+    }
+
+    /**
+     * Sends a handshake to the node {@code id} at {@code address}, whoever holds the row of that id. It is an answer to
+     * the incarnation {@code itsBoot}, unless that is {@link Links#UNKNOWN}. {@code flags} are added to this handshake
+     * only.
+     */
+    public void helloAt(int id, String address, long itsBoot, long flags) {
+        hello.wrapAndApplyHeader(frame, 0, header).envelope().clusterId(clusterId).fromBoot(ownBoot).toBoot(itsBoot)
+            .from(selfId).to(id).reserved(helloFlags | handshakeWriter.flags() | flags);
+        hello.knownBoot(Links.UNKNOWN).knownStore(Links.UNKNOWN).storeId(storeId)
+            .answer(bool(itsBoot != Links.UNKNOWN)).olderCopy(BooleanType.NO).votes(bool(voter));
+        handshakeWriter.writeTo(hello, -1, advertise);
+        try {
+            count(transport.offerAt(id, address, frame, 0, hello.limit()));
+        } catch (IllegalArgumentException noAddress) { // a peer may have sent a malformed one
+            count(Transport.NOT_CONNECTED);
+        }
     }
 
     /** Completes and sends the handshake in {@code frame}, whose envelope the caller has addressed. */
@@ -556,9 +574,13 @@ public final class Outbox implements Rows.Table {
     }
 
     private int send(int row, int stream, int length) {
+        return count(links.isAddressWithheld(row) ? Transport.NOT_CONNECTED
+            : transport.offer(links.id(row), stream, frame, 0, length));
+    }
+
+    /** Records the transport's answer to the offer of {@code frame}, and returns it. */
+    private int count(int code) {
         packedTerm = 0;
-        final int code = links.isAddressWithheld(row) ? Transport.NOT_CONNECTED
-            : transport.offer(links.id(row), stream, frame, 0, length);
         if (code == Transport.ACCEPTED) {
             sentFlag = true;
         } else {

@@ -42,7 +42,7 @@ public final class QuorumTrouble implements Rows.Table {
     private long strangerNs;
     /** Whether {@code stranger} has a member's id, and has founded the group in another directory. */
     private boolean isRivalFounder;
-    /** The explanation for a {@code stranger} that states other founders, and null for any other. */
+    /** The explanation for a {@code stranger} of another founding, and null for any other. */
     private String disagreement;
     private List<Integer> missingFounders = List.of();
     private volatile Optional<String> foundingTrouble = Optional.empty();
@@ -94,14 +94,19 @@ public final class QuorumTrouble implements Rows.Table {
         disagreement = null;
     }
 
-    /** Notes a host that states other founders. Of several such hosts the first is named, for as long as it sends. */
+    /** Notes a host that states other founders. */
     public void onOtherFounders(int host, Set<Integer> its, Set<Integer> own, long nowNs) {
-        if (stranger == NO_STRANGER || stranger == host || disagreement == null) {
-            onStranger(host, nowNs);
-            disagreement = "this group was founded on the hosts " + new TreeSet<>(own) + ", but host " + host
-                + " has it as founded on " + new TreeSet<>(its) + ": the two exchange no votes or entries. If one of"
-                + " them serves, close the other's members, move their directories away, and let those hosts join."
-                + " Otherwise delete the group, and found its next generation with the same members on each host";
+        onOtherGroup(host, "this group was founded on the hosts " + new TreeSet<>(own) + ", but host " + host
+            + " has it as founded on " + new TreeSet<>(its) + ": the two exchange no votes or entries. If one of"
+            + " them serves, close the other's members, move their directories away, and let those hosts join."
+            + " Otherwise delete the group, and found its next generation with the same members on each host", nowNs);
+    }
+
+    /** Notes a node of another founding. Of several such nodes the first is named, for as long as it sends. */
+    public void onOtherGroup(int nodeId, String description, long nowNs) {
+        if (stranger == NO_STRANGER || stranger == nodeId || disagreement == null) {
+            onStranger(nodeId, nowNs);
+            disagreement = description;
         }
     }
 

@@ -39,17 +39,17 @@ public final class Peer {
      *
      * @param endpoint the peer's host name and first port
      * @param known    the peer's address, if the caller has already resolved it
+     * @param isStranger whether only the control stream is used, see {@link Strangers}
      */
     public Peer(int id, Endpoint endpoint, Optional<InetSocketAddress> known, AddressLookup.NameService names,
-                Route route,
-                EmbeddedAeron aeron, FrameCounters counters, long nowNs) {
+                Route route, EmbeddedAeron aeron, FrameCounters counters, boolean isStranger, long nowNs) {
         this.id = id;
         this.endpoint = endpoint;
         this.names = names;
         this.route = route;
         sockets = aeron.sockets();
         control = new Outbound(aeron, Streams.CONTROL, false, counters);
-        append = new Outbound(aeron, Streams.APPEND, false, counters);
+        append = new Outbound(aeron, Streams.APPEND, isStranger, counters);
         snapshot = new Outbound(aeron, Streams.SNAPSHOT, true, counters);
         lookup = new AddressLookup(endpoint, names, known, nowNs);
         known.ifPresent(there -> redirectTo(there, nowNs));
@@ -77,6 +77,10 @@ public final class Peer {
     /** Returns the peer's id and endpoint, for log messages. */
     public String name() {
         return "node " + id + " (" + endpoint + ")";
+    }
+
+    int id() {
+        return id;
     }
 
     public Endpoint endpoint() {

@@ -517,6 +517,15 @@ public final class SimNetwork {
         }
 
         @Override
+        public int offerAt(int id, String address, DirectBuffer buffer, int offset, int length) {
+            requirePeer(id);
+            final Address there = Address.parse(address, nodes);
+            killSwitch.onCall();
+            return endpoints[node] == this || isBeside() ? send(this, there, CONTROL, buffer, offset, length)
+                : NOT_CONNECTED;
+        }
+
+        @Override
         public void watchPeers() {
             isWatching = true;
         }

@@ -26,6 +26,11 @@ abstract class WatchedTransport implements Transport {
     }
 
     @Override
+    public int offerAt(int id, String address, DirectBuffer buffer, int offset, int length) {
+        return watched.offerAt(id, address, buffer, offset, length);
+    }
+
+    @Override
     public int poll(FrameHandler handler, int limit) {
         return watched.poll(handler, limit);
     }
