@@ -28,15 +28,18 @@ import io.balsa.raft.RaftAgent;
 import io.balsa.raft.RaftConfig;
 import io.balsa.raft.SubmitOutcome;
 import io.balsa.raft.spi.Codec;
+import io.balsa.raft.spi.Membership;
 import io.balsa.raft.spi.StorageException;
 import io.balsa.raft.spi.Transport;
 import io.balsa.raft.wire.AppendResultDecoder;
 import io.balsa.raft.wire.BooleanType;
 import io.balsa.raft.wire.HelloDecoder;
+import io.balsa.raft.wire.HelloEncoder;
 import io.balsa.raft.wire.MessageHeaderDecoder;
 import io.balsa.raft.wire.SnapshotResultDecoder;
 import io.balsa.raft.wire.VoteDecoder;
 import org.agrona.DirectBuffer;
+import org.agrona.MutableDirectBuffer;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -63,6 +66,8 @@ class HostedFoundingsTest {
     private final Set<Integer> unshared = new HashSet<>();
     private SplittableRandom random = new SplittableRandom(1);
     private int bytesCutFromHandshakes;
+    /** Without the id of the founding, as from a member of 1.7.0, only the founders keep the groups apart. */
+    private boolean statesIds;
 
     @Test
     void hostsThatDisagreeSaySo() {
@@ -121,6 +126,19 @@ class HostedFoundingsTest {
         assertFalse(one.isDone() || other.isDone());
         assertSays("founded on the hosts [0], but", trouble(1));
         assertServes(1);
+        assertServes(2);
+    }
+
+    @Test
+    void aChangeThatNamesAHostOfAnotherFoundingIsRefused() {
+        statesIds = true;
+        found(Set.of(0), 0);
+        found(Set.of(2, 3), 2, 3);
+        assertServes(0);
+        assertServes(2);
+        final ChangeOutcome outcome = await(members.get(0).change(Change.add(2, network.addressOf(2))));
+        assertSays("belongs to another group", assertInstanceOf(ChangeOutcome.Refused.class, outcome).reason());
+        assertServes(0);
         assertServes(2);
     }
 
@@ -304,8 +322,12 @@ class HostedFoundingsTest {
                     foundings.putIfAbsent(id, foundings.get(to));
                     assertEquals(foundings.get(id), foundings.get(to), () -> "host " + id + " helps host " + to);
                 }
-                final int cut = header.templateId() == HelloDecoder.TEMPLATE_ID ? bytesCutFromHandshakes : 0;
-                return super.offer(to, stream, buffer, offset, length - cut);
+                final boolean isHandshake = header.templateId() == HelloDecoder.TEMPLATE_ID;
+                if (isHandshake && !statesIds) {
+                    new HelloEncoder().wrap((MutableDirectBuffer) buffer, offset + header.encodedLength())
+                        .founding(Membership.NO_FOUNDING);
+                }
+                return super.offer(to, stream, buffer, offset, length - (isHandshake ? bytesCutFromHandshakes : 0));
             }
         };
         final RaftConfig config = RaftConfig.builder(id, given).electionTimeout(TIMEOUT)
