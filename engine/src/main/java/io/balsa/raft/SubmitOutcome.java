@@ -68,17 +68,17 @@ public sealed interface SubmitOutcome<R extends @Nullable Object> {
          * The time ran out before a leader took the command, this member was removed, or the states differ. A very
          * short timeout can end so even while the group has a leader.
          */
-        NO_LEADER("this member reached no leader in time, still catches up, or was removed, or the members' states"
-            + " differ; its status() says which"),
+        NO_LEADER("this member reached no leader in time, still catches up, or was removed, or a new group lacks a"
+            + " founder, or the members' states differ; its status() says which"),
         /**
          * The group lacks the command's {@linkplain io.balsa.raft.spi.Versioned#versionOf version}. Or the time ran out
          * while the group waited for a founding member or an upgrade, or a member ran without {@link ExactlyOnce}.
          */
         NOT_UPGRADED("if the command needs a later version than the group has, run the new release on all members,"
             + " then call raiseVersion or run `balsa group version N`. Otherwise a new group waits for all its"
-            + " founders: start those that its leader's log names as missing (on a host also status().quorumTrouble()),"
-            + " or found another group on those that are up. If all have started, a member lacks ExactlyOnce or the"
-            + " group's level is too low: see Troubleshooting in docs/embedding.md"),
+            + " founders: start those that status().quorumTrouble() names, or found another group on those that are"
+            + " up. If all have started, a member lacks ExactlyOnce or the group's level is too low: see"
+            + " Troubleshooting in docs/embedding.md"),
         /**
          * Too many commands or bytes are under way at this member, or the wait for them would be too long. It is also
          * the reason if this member leads and has no memory for the command.

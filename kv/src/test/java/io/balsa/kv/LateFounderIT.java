@@ -6,8 +6,8 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import java.io.BufferedReader;
 import java.nio.file.Path;
-import java.util.List;
 
+import io.balsa.admin.NodeStatus;
 import io.balsa.harness.Child;
 import io.balsa.harness.Jvm;
 import io.balsa.harness.Launch;
@@ -36,11 +36,14 @@ class LateFounderIT {
             out.readLine();
             final long third = Long.parseLong(out.readLine().split(" ")[3]);
             Child.signal("STOP", third);
-            try (KvClient client = KvClient.connect(List.of("127.0.0.1:" + port), Poll.PATIENCE)) {
-                for (int i = 1; i <= 1_000; i++) {
-                    assertEquals(i, client.increment(new byte[] {'n'}, 1));
+            try {
+                Poll.await("the first node names the founder and the cure", () -> troubleAt(port)
+                    .matches(".*lacks node 2\\..*'balsa init DIR'.*"));
+                try (RespSocket client = new RespSocket(port)) {
+                    final String reply = client.ask("SET", "early", "me").toString();
+                    assertTrue(reply.matches("-UNAVAILABLE .*lacks node 2\\..*'balsa init DIR'.*not executed"), reply);
                 }
-                assertFalse(out.ready(), "two nodes serve, but without most commands");
+                assertFalse(out.ready(), "two nodes found no cluster");
             } finally {
                 Child.signal("CONT", third);
             }
@@ -51,6 +54,15 @@ class LateFounderIT {
         } finally {
             cluster.terminate();
             cluster.awaitExit();
+        }
+    }
+
+    private static String troubleAt(int port) {
+        try {
+            return String.valueOf(
+                NodeStatus.parse(KvClient.status("127.0.0.1:" + port, Poll.PATIENCE, Credentials.NONE)).quorumTrouble());
+        } catch (KvException stillStarting) {
+            return "";
         }
     }
 }

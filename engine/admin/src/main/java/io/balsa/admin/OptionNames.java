@@ -6,6 +6,7 @@ import java.util.logging.Handler;
 import java.util.logging.LogRecord;
 import java.util.logging.Logger;
 
+import io.balsa.raft.shared.ChangeRefusals;
 import io.balsa.raft.shared.WrongClusterId;
 import org.jspecify.annotations.NullMarked;
 
@@ -27,6 +28,12 @@ public final class OptionNames {
             .replace("AeronConfig.Builder.udpOffload(false)", "--no-udp-offload")
             .replaceFirst("Make the state machine faster(, or the commands smaller)?",
                 "This host may be busy; if that repeats, give this process more processor time or memory");
+    }
+
+    /** As {@link #translate}, for the store, whose services are founded by a command. */
+    public static String translateForStore(String message) {
+        return translate(message).replace(translate(ChangeRefusals.BOOTSTRAP_EACH),
+            "run 'balsa init DIR' at each node, or start each with --bootstrap");
     }
 
     /** Translates all that the present handlers of this logger write. */

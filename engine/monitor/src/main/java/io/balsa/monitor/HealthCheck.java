@@ -7,6 +7,7 @@ import java.util.concurrent.TimeUnit;
 
 import io.balsa.raft.RaftMetrics;
 import io.balsa.raft.RaftStatus;
+import io.balsa.raft.shared.ChangeRefusals;
 import io.balsa.raft.spi.Membership;
 
 /**
@@ -54,7 +55,8 @@ final class HealthCheck {
             return Health.notReady("not a member of the group");
         }
         if (targets.isEmpty()) {
-            return Health.notReady("no leader");
+            return Health.notReady(status.quorumTrouble().orElse("").startsWith(ChangeRefusals.AWAITS_FOUNDERS)
+                ? "a founder is missing" : "no leader");
         }
         if (targets.stream().allMatch(target -> status.appliedIndex() < target.index)) {
             final boolean hasAllCommitted = status.appliedIndex() >= metrics.leaderCommitIndex().orElse(Long.MAX_VALUE);

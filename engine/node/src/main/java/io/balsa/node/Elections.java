@@ -41,7 +41,7 @@ final class Elections {
             }
             if (System.nanoTime() - deadlineNs >= 0) {
                 throw new RaftException("nodes " + all.stream().map(RaftStatus::nodeId).toList() + " have no leader"
-                    + " after " + TIMEOUT.toSeconds() + " s; start a majority of the members");
+                    + " after " + TIMEOUT.toSeconds() + " s; start a majority of the members, or all of a new group");
             }
             LockSupport.parkNanos(POLL_NS);
         }

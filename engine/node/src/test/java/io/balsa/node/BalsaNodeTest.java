@@ -84,8 +84,10 @@ final class BalsaNodeTest {
         final Map<Integer, String> members = Loopback.members(3);
         final List<RaftNode<Long>> nodes = new ArrayList<>();
         try {
-            List.of(0, 1).forEach(id -> nodes.add(founder(id, members)));
-            Poll.await("one of two leads", () -> nodes.getFirst().status().commitIndex() > 0);
+            members.keySet().forEach(id -> nodes.add(BalsaNode.of(id, members, dir(id)).bootstrap(true)
+                .raft(raft -> raft.noOpPerTerm(false)).start(new Counter())));
+            Poll.await("the group takes a command at level 1", () -> nodes.stream()
+                .anyMatch(node -> node.propose(new byte[8], PATIENCE) instanceof Outcome.Committed));
             nodes.forEach(RaftNode::close);
             nodes.clear();
             members.keySet().forEach(id -> nodes.add(founder(id, members)));

@@ -97,6 +97,13 @@ final class Election implements Rows.Table {
         deadlineNs = electorate.isMajority(Electorate.SELF) ? nowNs : nowNs + timeoutNs + random.nextLong(timeoutNs);
     }
 
+    /** Moves a deadline that has passed to a random time within the next {@code spreadNs}. */
+    void spreadIfDue(long spreadNs, long nowNs) {
+        if (isDue(nowNs)) {
+            deadlineNs = nowNs + random.nextLong(spreadNs);
+        }
+    }
+
     /** Records a message of the leader, which makes the pre-votes collected so far obsolete. */
     void heardFromLeader(long nowNs) {
         heardFromLeaderNs = nowNs;

@@ -27,6 +27,7 @@ public final class RaftCore {
     private final Group group;
     private final Effects effects;
     private final Election election;
+    private final FounderWait founderWait;
     private final VotingRights rights;
     private final FollowerReplication follower;
     private final Commitment commitment;
@@ -88,7 +89,8 @@ public final class RaftCore {
         promise = new VotePromise(nowNs);
         group = new Group(state, rows, peers, electorate, configurations, promise, effects, settings.storeId());
         election = new Election(state, log, rows, electorate, effects, random, settings, nowNs);
-        rights = new VotingRights(state, log, rows, electorate, group, effects, settings);
+        founderWait = new FounderWait(log, rows, electorate, election, settings);
+        rights = new VotingRights(state, log, rows, electorate, group, founderWait, effects, settings);
         follower = new FollowerReplication(state, log, group, effects);
         commitment = new Commitment(state, log, peers, electorate, effects);
         ownDisk = new OwnDisk(log, peers, electorate, settings.diskStallNs(), settings.electionTimeoutNs(), nowNs);
@@ -181,7 +183,7 @@ public final class RaftCore {
     }
 
     private boolean mayLead() {
-        return state.voter && group.mayLead();
+        return state.voter && group.mayLead() && !founderWait.holds();
     }
 
     /**
@@ -619,6 +621,11 @@ public final class RaftCore {
     /** Returns the part that tells whether this server belongs to the group, and takes the peers' handshakes. */
     public Belonging belonging() {
         return belonging;
+    }
+
+    /** Returns the part that keeps a founder with an empty log out of elections. */
+    public FounderWait founderWait() {
+        return founderWait;
     }
 
     // ---- what can be seen from outside -----------------------------------------------------------------------------

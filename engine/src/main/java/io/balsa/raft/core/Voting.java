@@ -36,7 +36,7 @@ final class Voting {
     void onRequestVote(int from, long term, long lastLogIndex, long lastLogTerm, boolean preVote, boolean admitted,
                        boolean handOver, long nowNs) {
         if (preVote) {
-            final boolean granted = rights.mayVoteFor(lastLogIndex, lastLogTerm, admitted)
+            final boolean granted = rights.mayVoteFor(from, lastLogIndex, lastLogTerm, admitted)
                 && !promise.holds()
                 && (wouldVote(term, lastLogIndex, lastLogTerm, nowNs)
                     || early.wouldVote(from, term, lastLogIndex, lastLogTerm, nowNs));
@@ -46,7 +46,7 @@ final class Voting {
             || early.doubts(nowNs)) {
             final boolean newer = roles.enterTermIfNewer(term, nowNs);
             final int votedBefore = state.votedFor;
-            final boolean granted = rights.mayVoteFor(lastLogIndex, lastLogTerm, admitted)
+            final boolean granted = rights.mayVoteFor(from, lastLogIndex, lastLogTerm, admitted)
                 && (handOver || !promise.holds())
                 && grantVote(from, term, lastLogIndex, lastLogTerm, nowNs);
             if (granted && !state.voter) {

@@ -6,7 +6,7 @@ package io.balsa.raft.core;
  * <p>A server that lost its vote or acknowledged entries votes again after {@link Readmission} or
  * {@link UnsafeRecovery}. A newcomer votes once a configuration lists its storage id as a voter's. It learns that from
  * its own log, or from a candidate that may need its vote to commit that very entry. A server <em>asks to be named</em>
- * when it wants its storage id listed in place of another.
+ * when it wants its storage id listed in place of another. A founder first {@linkplain FounderWait hears the others}.
  */
 final class VotingRights {
     private final RaftState state;
@@ -16,16 +16,18 @@ final class VotingRights {
     private final Readmission readmission;
     private final UnsafeRecovery unsafeRecovery;
     private final Group group;
+    private final FounderWait founderWait;
     private final long storeId;
     /** Whether this server was rebuilt and started for an unsafe recovery. It stays true after that recovery. */
     private final boolean recovers;
     private boolean joining;
     private boolean asksToBeNamed;
 
-    VotingRights(RaftState state, LogTerms log, Rows rows, Electorate electorate, Group group, Effects effects,
-                 Settings settings) {
+    VotingRights(RaftState state, LogTerms log, Rows rows, Electorate electorate, Group group, FounderWait founderWait,
+                 Effects effects, Settings settings) {
         this.state = state;
         this.group = group;
+        this.founderWait = founderWait;
         storeId = settings.storeId();
         joining = settings.joining();
         this.log = log;
@@ -38,12 +40,15 @@ final class VotingRights {
     }
 
     /**
-     * Returns whether this server may vote for a candidate with this last entry. Raft's usual comparison with this
-     * server's own log is left to the caller.
+     * Returns whether this server may vote for {@code candidate}, which has this last entry. Raft's usual comparison
+     * with this server's own log is left to the caller.
      *
      * @param admitted whether the candidate's configuration lists this storage id as a voter's
      */
-    boolean mayVoteFor(long lastLogIndex, long lastLogTerm, boolean admitted) {
+    boolean mayVoteFor(int candidate, long lastLogIndex, long lastLogTerm, boolean admitted) {
+        if (!founderWait.admits(candidate, lastLogIndex)) {
+            return false;
+        }
         return (state.voter || joining && admitted) && unsafeRecovery.admits(lastLogIndex, lastLogTerm);
     }
 
@@ -87,6 +92,9 @@ final class VotingRights {
      * unsafe recovery is exempt from that, but during the recovery its log must cover the best reported one.
      */
     boolean mayCampaign() {
+        if (founderWait.holds()) {
+            return false;
+        }
         if (!recovers && !group.isOwnStore(storeId)) {
             return false;
         }

@@ -22,7 +22,7 @@
  *   a leader that holds callers up  Stalls, Resignation        ... by disk or machine       SlowDisk, SlowMachine
  *   what always holds               Invariants                 both quorums are reachable   QuorumProbe
  *   an election on a crash hint     EarlyPreVote               who takes over best          Successors
- *   a hand-over under overload      ApplyPace
+ *   a hand-over under overload      ApplyPace                  whether the group is new     FounderWait
  * </pre>
  *
  * <p>Three decisions keep it small. It sees indexes and terms, never commands: {@code LogTerms} describes millions of

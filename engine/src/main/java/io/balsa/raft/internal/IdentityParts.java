@@ -41,8 +41,7 @@ final class IdentityParts {
     final FoundingNote note;
     final FoundingId foundingId;
     final OtherGroups otherGroups;
-    /** Only a hosted founder has this part. */
-    final Optional<MissingFounders> missingFounders;
+    final MissingFounders missingFounders;
 
     IdentityParts(RaftConfig config, Storage storage, Transport transport, Startup startup, RaftCore core,
                   PeerParts peers, IntSupplier storedVersion, long nowNs) {
@@ -65,10 +64,11 @@ final class IdentityParts {
         final boolean isHosted = transport instanceof SharedTransport;
         final Optional<FoundingFence> founding = !isHosted ? Optional.empty()
             : Optional.of(new FoundingFence(storage, config.members(), configurations, peers.links, peers.trouble));
-        missingFounders = isHosted && isFounder && identity.voter() && config.noOpPerTerm()
-            ? Optional.of(new MissingFounders(configurations, peers.links, peers.credentials, peers.trouble,
-                2 * electionTimeoutNs))
-            : Optional.empty();
+        if (isFounder && identity.voter()) {
+            core.founderWait().begin();
+        }
+        missingFounders = new MissingFounders(core, configurations, peers.links, peers.credentials, fence,
+            peers.trouble, isHosted, isFounder && identity.voter() && config.noOpPerTerm(), electionTimeoutNs);
         reinstatement = startup.reinstatement;
         note = startup.note;
         foundingId = new FoundingId(core, configurations, peers.links, note);

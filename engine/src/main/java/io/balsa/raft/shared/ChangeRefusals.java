@@ -13,6 +13,8 @@ public final class ChangeRefusals {
     public static final String OVERTAKEN = "another change or an election came between";
     public static final String NO_MAJORITY = "no majority";
     public static final String AWAITS_FOUNDERS = "this new group waits for all its founders";
+    /** Ends the advice that follows {@link #AWAITS_FOUNDERS}. The store replaces these words with its command. */
+    public static final String BOOTSTRAP_EACH = "give each founder BalsaNode.bootstrap(true)";
     /** Also begins the {@code quorumTrouble} of a leader that refuses all commands for this reason. */
     public static final String NO_VERSION = "this group has no version yet that suits all its founders";
     public static final String CANCELLED = "another caller cancelled this change";

@@ -313,8 +313,19 @@ final class AgentGroup {
         return agent(id);
     }
 
+    /** Lets members that have just started exchange their handshakes, without which no founder votes. */
+    void foundersMeet() {
+        for (int cycles = 0; cycles < 4; cycles++) {
+            cycle();
+        }
+    }
+
     /** As {@link #elect}, up to the cycle in which it begins to lead. */
     void winsElection(int id) {
+        if (storages.stream().anyMatch(storage -> storage.upgradesByItself() && storage.log.lastIndex() == 0)) {
+            network.heal();
+            foundersMeet(); // it needs all clocks
+        }
         for (int a = 1; a <= agents.size(); a++) {
             for (int b = a + 1; b <= agents.size(); b++) {
                 network.cut(a, b);

@@ -227,8 +227,8 @@ class DoubtfulPeersTest {
         group.network.cut(1, 3);
         group.network.cut(2, 3);
         group.runsFor(1);
-        start(1, storage -> storage.wipedAs(Standing.VOTER).foundedToday());
-        start(2, storage -> storage.wipedAs(Standing.VOTER).foundedToday());
+        start(1, storage -> storage.refoundedInTerm(1));
+        start(2, storage -> storage.refoundedInTerm(1));
         start(3, MemoryStorage::reopened);
         group.network.heal();
         if (isNewer) {

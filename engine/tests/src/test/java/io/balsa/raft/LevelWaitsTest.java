@@ -35,6 +35,7 @@ class LevelWaitsTest {
 
     private void foundWithoutNode2() {
         restartAll(MemoryStorage::foundedToday);
+        group.foundersMeet();
         group.network.cut(1, 2);
         group.network.cut(2, 3);
         group.runsUntil(() -> group.agent(3).leadership().hasLeader(), "a leader");

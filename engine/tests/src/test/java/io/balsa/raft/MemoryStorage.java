@@ -17,6 +17,7 @@ import io.balsa.raft.spi.Storage;
 import io.balsa.raft.spi.StorageException;
 import io.balsa.raft.spi.VoteStore;
 import io.balsa.raft.testkit.internal.SimSnapshots;
+import org.agrona.concurrent.UnsafeBuffer;
 
 /** A directory that is only memory. */
 final class MemoryStorage implements Storage {
@@ -89,6 +90,15 @@ final class MemoryStorage implements Storage {
     MemoryStorage foundedToday() {
         final MemoryStorage next = reopenedAtLevel(Levels.newest());
         next.upgradesByItself = true;
+        return next;
+    }
+
+    /** A new founder's directory in its place, after an election that waited for nobody, as in version 1.7.0. */
+    MemoryStorage refoundedInTerm(long term) {
+        final MemoryStorage next = wipedAs(Standing.VOTER).foundedToday();
+        next.votes.persist(term, identity.nodeId());
+        next.log.append(1, RaftLog.NO_OP, new UnsafeBuffer(new byte[0]), 0, 0);
+        next.log.endBatch();
         return next;
     }
 

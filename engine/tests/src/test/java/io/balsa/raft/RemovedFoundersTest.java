@@ -11,7 +11,6 @@ import java.util.stream.IntStream;
 
 import io.balsa.raft.core.Role;
 import io.balsa.raft.spi.Membership;
-import io.balsa.raft.spi.Storage.Standing;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
@@ -70,11 +69,7 @@ class RemovedFoundersTest {
         }
         group.runsFor(1);
         for (final int id : removed) {
-            group.restarts(id, new Ledger(0), storage -> {
-                final MemoryStorage empty = storage.wipedAs(Standing.VOTER).foundedToday();
-                empty.votes.persist(term, id); // as after elections that failed
-                return empty;
-            });
+            group.restarts(id, new Ledger(0), storage -> storage.refoundedInTerm(term));
         }
         commitAt(leaderOf(removed));
     }

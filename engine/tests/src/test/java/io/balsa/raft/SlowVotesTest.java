@@ -19,6 +19,8 @@ class SlowVotesTest {
     /** A candidate forces its vote, then a voter does; the first try may fail. */
     private static final int FORCES = 2 * 2;
     private static final int TIMEOUTS_MS = 2 * 2 * 300;
+    /** The founders must have heard each other. */
+    private static final int MEETING_MS = 100;
 
     @ParameterizedTest(name = "{0} ms for each vote, {1} of 3 servers up")
     @CsvSource({"300, 3", "1000, 3", "4000, 3", "1000, 2"})
@@ -26,6 +28,7 @@ class SlowVotesTest {
         for (int seed = FIRST_SEED; seed < FIRST_SEED + SEEDS; seed++) {
             try (SimLab<Long> lab = new SimLab<>(SimLab.Options.of(SERVERS), seed, server -> new Registers(), false)) {
                 IntStream.range(0, SERVERS).forEach(server -> lab.slowDownVotes(server, forceMs));
+                lab.sleep(MEETING_MS);
                 IntStream.range(up, SERVERS).forEach(lab::disconnect);
                 while (IntStream.range(0, up).noneMatch(server -> leads(lab, server))) {
                     lab.sleep(10);

@@ -202,6 +202,7 @@ class StreamTest {
         for (int id = 1; id <= 3; id++) {
             group.restarts(id, machine(id), MemoryStorage::foundedToday);
         }
+        group.foundersMeet();
         group.network.cut(1, 2);
         group.network.cut(2, 3);
         group.runsUntil(() -> group.agent(3).leadership().hasLeader(), "a leader");

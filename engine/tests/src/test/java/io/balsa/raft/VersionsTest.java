@@ -555,6 +555,7 @@ class VersionsTest {
 
     private AgentGroup.Answers offerWithoutTheThirdFounder(int oldest) {
         startFounders(oldest, 1, 1, 1);
+        group.foundersMeet();
         group.stops(3);
         group.runsUntil(() -> group.agent(1).leadership().hasLeader(), "one leads");
         final AgentGroup.Answers answers =
@@ -579,7 +580,7 @@ class VersionsTest {
     void aProgramWithoutVersionZeroRefusesAndStoresNothingUntilTheFounding() {
         assertEquals(1, offerWithoutTheThirdFounder(1).rejected);
         final RaftAgent<Long> leader = group.agent(group.agent(1).leadership().leaderId());
-        assertTrue(leader.status().quorumTrouble().orElseThrow().contains("node 3 does not answer"));
+        assertTrue(leader.status().quorumTrouble().orElseThrow().contains("lacks node 3"));
         final CompletableFuture<Long> snapshot = leader.takeSnapshot();
         group.runsFor(10);
         assertTrue(snapshot.isCompletedExceptionally());
@@ -723,6 +724,7 @@ class VersionsTest {
         final DiskCounter.Database database = new DiskCounter.Database();
         startFounders(1, 1, 1, 1);
         group.restarts(1, new VersionedCounter(database, 1));
+        group.foundersMeet();
         group.stops(3);
         group.runsFor(7_000);
         assertTrue(group.agent(1).status().appliedIndex() > 0);

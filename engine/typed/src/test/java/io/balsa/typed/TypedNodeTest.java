@@ -135,11 +135,12 @@ class TypedNodeTest {
     @Test
     void aVoterOfAGroupThatStaysAtLevelOneAsksForTheUpgrade() {
         final Map<Integer, String> members = Map.of(0, "127.0.0.1:" + FreePorts.neighbours(2), 1,
-            "127.0.0.1:" + FreePorts.neighbours(2), 2, "127.0.0.1:" + FreePorts.neighbours(2));
-        final IntFunction<TypedNode<Bank.Open, Bank.Account>> start = id -> TypedNode
-            .start(BalsaNode.of(id, members, dir.resolve("n" + id)).bootstrap(true), new Bank());
+            "127.0.0.1:" + FreePorts.neighbours(2));
+        final IntFunction<TypedNode<Bank.Open, Bank.Account>> start = id -> TypedNode.start(
+            BalsaNode.of(id, members, dir.resolve("n" + id)).bootstrap(true).raft(raft -> raft.noOpPerTerm(false)),
+            new Bank());
         try (TypedNode<Bank.Open, Bank.Account> first = start.apply(0);
-             TypedNode<Bank.Open, Bank.Account> second = start.apply(1)) { // the third founder stays away
+             TypedNode<Bank.Open, Bank.Account> second = start.apply(1)) {
             for (TypedNode<Bank.Open, Bank.Account> node : List.of(first, second)) {
                 final SubmitOutcome<Bank.Account> outcome = Poll.awaitValue("the member knows a leader",
                     () -> Optional.of(node.submit(new Bank.Open("ada", 500, "5e88"), Duration.ofMillis(30)))

@@ -164,7 +164,7 @@ final class StatefulSetIT {
         }
     }
 
-    /** The third pod finds a cluster before the operator comes to it. */
+    /** Two pods wait until the operator comes to the third, and tell the operator so. */
     private void found() throws Exception {
         for (final Pod pod : pods.subList(0, 2)) {
             pod.exec("init /var/lib/balsa");
@@ -173,6 +173,10 @@ final class StatefulSetIT {
             assertFalse(pod.isReady());
         }
         publishNames();
+        Poll.await("a founder names the cure", () -> pods.getFirst().log().lines()
+            .anyMatch(line -> line.contains("lacks node 2.") && line.contains("balsa init")));
+        assertFalse(pods.getFirst().isReady());
+        pods.getLast().exec("init /var/lib/balsa");
         Poll.await("all are ready", () -> pods.stream().allMatch(Pod::isReady));
         assertTrue(pods.getLast().exec("init /var/lib/balsa").endsWith("is left as it is"));
         Poll.await("the members are in the log", () -> status(pods.getLast()).get("level").getAsInt() > 1);
@@ -199,7 +203,7 @@ final class StatefulSetIT {
             .contains("Guayaquil"));
     }
 
-    /** With --bootstrap in the command, the two empty volumes would now elect a leader without the data. */
+    /** The two empty volumes must not count as those of founders. */
     private void loseTheOtherVolumes(Pod survivor) throws Exception {
         stopAll();
         for (final Pod pod : pods.stream().filter(one -> one != survivor).toList()) {

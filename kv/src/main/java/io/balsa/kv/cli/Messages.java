@@ -33,6 +33,6 @@ final class Messages {
 
     /** Returns a message of the libraries in the terms of this program. */
     static String forOperators(String message) {
-        return UrlPasswords.hide(OptionNames.translate(message)).replace("(-Xmx)", "(-Xmx in BALSA_OPTS)");
+        return UrlPasswords.hide(OptionNames.translateForStore(message)).replace("(-Xmx)", "(-Xmx in BALSA_OPTS)");
     }
 }

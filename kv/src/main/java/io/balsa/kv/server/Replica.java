@@ -109,6 +109,11 @@ public interface Replica {
         throw new UnsupportedOperationException("no other node can lead this replica's group");
     }
 
+    /** Names the founders for which a new cluster waits, and the remedy; by default empty. It does not block. */
+    default Optional<String> foundingTrouble() {
+        return Optional.empty();
+    }
+
     /**
      * Tells which cluster key the node's transport uses, and what it has dropped. By default it returns
      * {@code SealStatus.NONE}.
@@ -195,6 +200,11 @@ public interface Replica {
             @Override
             public CompletableFuture<Optional<SubmitOutcome.Reason>> awaitLevel(int level, Duration timeout) {
                 return NodeAccess.of(node).awaitLevelAsync(level, timeout, false);
+            }
+
+            @Override
+            public Optional<String> foundingTrouble() {
+                return NodeAccess.of(node).foundingTrouble();
             }
 
             @Override

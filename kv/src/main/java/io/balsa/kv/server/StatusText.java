@@ -8,6 +8,7 @@ import java.util.OptionalLong;
 import io.balsa.admin.Hindrance;
 import io.balsa.admin.Json;
 import io.balsa.admin.NodeStatus;
+import io.balsa.admin.OptionNames;
 import io.balsa.kv.store.HeapShare;
 import io.balsa.kv.store.KvStateMachine;
 import io.balsa.raft.RaftMetrics;
@@ -32,7 +33,9 @@ public final class StatusText {
         hindrances.addAll(ofPaths);
         final NodeStatus.Store store = new NodeStatus.Store((long) machine.sessionCount(),
             (long) machine.view().map().size(), machine.heapBytes(), stateLimit);
-        return Json.write(NodeStatus.of(status, replica.standing(), replica.sealStatus(), store, hindrances));
+        final String json =
+            Json.write(NodeStatus.of(status, replica.standing(), replica.sealStatus(), store, hindrances));
+        return status.quorumTrouble().isPresent() ? OptionNames.translateForStore(json) : json;
     }
 
     /** The cluster's id in the answer to INFO; empty where a node of another version leaves it out. */

@@ -304,7 +304,7 @@ public final class RemoteCoordination implements Coordination, AutoCloseable {
             }
             return failover.wasRefused()
                 ? "none of the coordinators " + addresses + " leads, for " + length
-                    + "; is a majority of them running, and can they reach each other?"
+                    + "; is a majority of them running, and can they reach each other? A new service needs them all"
                 : "no coordinator of " + addresses + " has answered for " + length
                     + "; is a majority of them running there, with the same cluster key?";
         }

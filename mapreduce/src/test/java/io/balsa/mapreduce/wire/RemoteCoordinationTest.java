@@ -207,7 +207,8 @@ final class RemoteCoordinationTest {
             Poll.await("the pause after the refusal begins", () -> timer.waiting() == 2);
             timer.pass(timeout);
             assertEquals("none of the coordinators [" + coordinator.address() + "] leads, for 300 ms; "
-                + "is a majority of them running, and can they reach each other?", failure(refused));
+                + "is a majority of them running, and can they reach each other? A new service needs them all",
+            failure(refused));
         }
     }
 

@@ -85,7 +85,7 @@ public final class LevelWaits {
     }
 
     /**
-     * Returns a message that names the founders for which a new hosted group waits, if there is one. Any thread may
+     * Returns a message that names the founders for which a new group waits, if there is one. Any thread may
      * call it.
      */
     public Optional<String> foundingTrouble() {

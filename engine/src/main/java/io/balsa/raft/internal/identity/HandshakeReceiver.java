@@ -235,7 +235,7 @@ public final class HandshakeReceiver {
             links.recordPromise(row, hello.term(), 0);
             onMember(envelope, row, isNewBoot, nowNs);
             if (!isAnswer) {
-                outbox.hello(row, true);
+                outbox.hello(row, !core.founderWait().awaits(row)); // a founding need not wait for the next repeat
             }
         }
         return true;
@@ -330,6 +330,8 @@ public final class HandshakeReceiver {
         final boolean votes = hello.votes() == BooleanType.YES;
         final boolean recovers = hello.recovers() == BooleanType.YES;
         trouble.onMember(row);
+        core.founderWait().onHandshake(row, hello.configurationIndex() > 0 || hello.founding() != 0,
+            votes && hello.lastLogIndex() > 0, envelope.toBoot() == links.ownBoot(), nowNs);
         missingVotes.onHello(row, new MissingVotes.Report(votes, recovers, hello.lastLogTerm(), hello.lastLogIndex()));
         if (isNewBoot && recovers) { // it may regain its vote before a leader here has learned of its loss
             core.onLoss(envelope.from(), hello.lastLogIndex(), nowNs);

@@ -54,7 +54,7 @@ public final class Upgrades {
         return credentials.ownLevel();
     }
 
-    /** Names the founders for which a new hosted group waits, and the remedy. Any thread may call it. */
+    /** Names the founders for which a new group waits, and the remedy. Any thread may call it. */
     public Optional<String> foundingTrouble() {
         return trouble.foundingTrouble();
     }

@@ -52,7 +52,7 @@
  * first conflict with a committed entry.
  *
  * <p>Hosted members also compare their founders: {@code FoundingFence} keeps foundings on different hosts apart, grown
- * or not. {@code MissingFounders} finds the hosts for which a new group waits.
+ * or not. {@code MissingFounders} names the founders for which any new group waits.
  *
  * <p>docs/members.md lists the cases in which a member that is out is not told.
  */

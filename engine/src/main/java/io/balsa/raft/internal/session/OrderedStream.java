@@ -81,7 +81,7 @@ public final class OrderedStream<R extends @Nullable Object> {
         /** Asks for a session. */
         CompletableFuture<SubmitOutcome<Long>> openSession();
 
-        /** Returns what explains a {@code NOT_UPGRADED} of a new hosted group, if anything does. */
+        /** Returns what explains a {@code NOT_UPGRADED} of a new group, if anything does. */
         Optional<String> foundingTrouble();
 
         /** Sends an applied command again, for the sake of its session. */

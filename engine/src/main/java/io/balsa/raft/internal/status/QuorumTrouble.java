@@ -9,14 +9,13 @@ import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 
 import io.balsa.raft.core.Rows;
-import io.balsa.raft.shared.ChangeRefusals;
 import io.balsa.raft.shared.WrongDurability;
 import io.balsa.raft.spi.Durability;
 
 /**
  * Explains why this member cannot help to form a quorum, if an operator must act: too many members ended without a
  * clean stop under {@link Durability#MEMORY_QUORUM}, members differ in their durability or in their founding members,
- * the group was founded twice, a new hosted group waits for a founder, listed voters cannot regain their right to vote,
+ * the group was founded twice, a new group waits for a founder, listed voters cannot regain their right to vote,
  * or a member does not know the group's version.
  */
 public final class QuorumTrouble implements Rows.Table {
@@ -44,7 +43,6 @@ public final class QuorumTrouble implements Rows.Table {
     private boolean isRivalFounder;
     /** The explanation for a {@code stranger} of another founding, and null for any other. */
     private String disagreement;
-    private List<Integer> missingFounders = List.of();
     private volatile Optional<String> foundingTrouble = Optional.empty();
     /** The last finding of {@link #onMissingVotes}, and since when it has been the same. */
     private Optional<String> missingVotes = Optional.empty();
@@ -110,20 +108,12 @@ public final class QuorumTrouble implements Rows.Table {
         }
     }
 
-    /** Records the hosts for which a new group waits. The list is empty once the wait is over. */
-    public void onMissingFounders(List<Integer> hosts) {
-        if (hosts.isEmpty()) {
-            foundingTrouble = Optional.empty();
-        } else if (!hosts.equals(missingFounders)) {
-            foundingTrouble = Optional.of(ChangeRefusals.AWAITS_FOUNDERS + ", and lacks "
-                + hosts.stream().map(host -> "host " + host).collect(Collectors.joining(" and "))
-                + ". Start the group there with the same members. Or, if it has never served, delete it, found its next"
-                + " generation on the hosts that are up (BalsaHost.heardHosts), and add the others when they return");
-        }
-        missingFounders = hosts;
+    /** Records why this founder waits, or empty once the wait is over. */
+    public void onFounding(Optional<String> found) {
+        foundingTrouble = found;
     }
 
-    /** Names the founders for which a new hosted group waits, and the remedy. Any thread may call it. */
+    /** Names the founders for which a new group waits, and the remedy. Any thread may call it. */
     public Optional<String> foundingTrouble() {
         return foundingTrouble;
     }
@@ -141,7 +131,7 @@ public final class QuorumTrouble implements Rows.Table {
         versionTrouble = found;
     }
 
-    /** Notes a founder that tries to lead, for whose id this log lists another storage id. */
+    /** Notes a founder for whose id this log lists another storage id. */
     public void onRivalFounder(int nodeId, long nowNs) {
         onStranger(nodeId, nowNs);
         isRivalFounder = true;
@@ -161,7 +151,7 @@ public final class QuorumTrouble implements Rows.Table {
             stranger = NO_STRANGER; // it was stopped, or restarted with the right settings
         }
         mayNeedRecovery = waits && durability != Durability.FORCED && missingVotes.isPresent();
-        if (missingFounders.isEmpty() && stranger == NO_STRANGER && !someDiffer() && versionTrouble.isEmpty()) {
+        if (foundingTrouble.isEmpty() && stranger == NO_STRANGER && !someDiffer() && versionTrouble.isEmpty()) {
             suspected = false; // the usual case allocates nothing
             report(Optional.empty(), nowNs);
             return;

@@ -143,7 +143,7 @@ public class MemberAccess<R extends @Nullable Object> {
     }
 
     /**
-     * Returns a message that names the founding members for which a new hosted group waits, and says what to do. The
+     * Returns a message that names the founding members for which a new group waits, and says what to do. The
      * result is empty if the group waits for none. The call does not block.
      */
     public Optional<String> foundingTrouble() {

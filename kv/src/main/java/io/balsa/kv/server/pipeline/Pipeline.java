@@ -678,8 +678,8 @@ public final class Pipeline {
                 + failure.reason());
             return Verdict.UNKNOWN;
         }
-        slot.reply = failure.code() == Code.NOTLEADER ? notLeader()
-            : slot.numberedHere ? failure : failure.forSessions();
+        slot.reply = router.levels().explain(failure.code() == Code.NOTLEADER ? notLeader()
+            : slot.numberedHere ? failure : failure.forSessions());
         return Verdict.REFUSED;
     }
 

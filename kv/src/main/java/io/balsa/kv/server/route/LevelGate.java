@@ -9,6 +9,7 @@ import java.util.concurrent.TimeoutException;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.Consumer;
 
+import io.balsa.admin.OptionNames;
 import io.balsa.kv.data.ErrorWords;
 import io.balsa.kv.data.KvReply;
 import io.balsa.kv.resp.Call;
@@ -152,10 +153,17 @@ public final class LevelGate {
         if (needed <= level) {
             return null;
         }
-        return !isDefinite ? NOT_YET : KvReply.Failure.error(what + ErrorWords.NEEDS_LEVEL + needed
+        return !isDefinite ? explain(NOT_YET) : KvReply.Failure.error(what + ErrorWords.NEEDS_LEVEL + needed
             + ", and the group is at level " + level + "; not executed. "
             + (level == Levels.FIRST ? "If the group is new, start all its founders; otherwise run" : "Run")
             + " 'balsa member upgrade' when all nodes are up and run this program");
+    }
+
+    /** Returns {@code failure}, or in the place of UNAVAILABLE the founders for which this new cluster waits. */
+    public KvReply.Failure explain(KvReply.Failure failure) {
+        return failure.code() != KvReply.Code.UNAVAILABLE ? failure : replica.foundingTrouble()
+            .map(why -> new KvReply.Failure(failure.code(), OptionNames.translateForStore(why) + "; not executed"))
+            .orElse(failure);
     }
 
     /** Tells whether another member is known to lead. */

@@ -17,6 +17,7 @@ import io.balsa.raft.ChangeOutcome;
 import io.balsa.raft.Leadership;
 import io.balsa.raft.OpenSnapshot;
 import io.balsa.raft.Outcome;
+import io.balsa.raft.RaftStatus;
 import io.balsa.raft.ReadOutcome;
 import io.balsa.raft.Reading;
 import io.balsa.raft.spi.RaftException;
@@ -95,7 +96,9 @@ public final class AdminHandler {
 
     /** A member names no leader while the states differ, although it has one. */
     private Result lackOfLeader() {
-        return Result.elsewhere(member.status().stateCheck().mismatch().orElse("it knows no leader"));
+        final RaftStatus status = member.status();
+        return Result.elsewhere(status.stateCheck().mismatch().orElse("it knows no leader"
+            + status.quorumTrouble().map(why -> ": " + why).orElse("")));
     }
 
     /**

@@ -25,6 +25,7 @@ final class Outsider<R> {
     private Transport transport;
     private RaftAgent<R> agent;
     private boolean hasProof;
+    private boolean mayCampaign = true;
     private boolean gone;
 
     /** Starts the outsider. {@code plug} supplies the transport for each of its processes. */
@@ -61,6 +62,11 @@ final class Outsider<R> {
         return disk.storeId();
     }
 
+    /** Makes it a violation if this empty founder campaigns, since some other founder holds the group. */
+    void forbidCampaigns() {
+        mayCampaign = false;
+    }
+
     /** Returns whether the outsider has ended, or has learnt that it is out of the group. */
     boolean hasStoppedServing() {
         return gone || agent.status().removed();
@@ -79,6 +85,10 @@ final class Outsider<R> {
             return;
         }
         final RaftStatus status = agent.status();
+        if (!mayCampaign && status.role() != Role.FOLLOWER && status.lastIndex() == 0) {
+            throw new Violation("Who is out: the wiped founder n" + node.id() + " campaigns without having heard that"
+                + " all founders are empty");
+        }
         if (world.setup().founders() == 1 && node.outsider().isPresent() && disk.isFounding() && status.term() > 1) {
             throw new Violation("Who is out: the second founding of n" + node.id() + " takes part in term "
                 + status.term() + " of the first");

@@ -97,10 +97,10 @@ final class Outsiders<R> {
             && isAbsentOrNamed(before(proof), id))) {
             return;
         }
+        final boolean isElected = random.nextBoolean();
         for (final int id : ids) {
-            final SimNode<R> node = world.nodes().get(id);
             world.note(id, "is founded again at another address, as one of ", ids);
-            startBeside(node, node.disk().refounded(random), ids, proof);
+            refound(world.nodes().get(id), isElected, ids, proof);
         }
     }
 
@@ -112,15 +112,25 @@ final class Outsiders<R> {
             return;
         }
         final List<Integer> ids = IntStream.rangeClosed(0, founders.size() / 2).boxed().toList();
+        final boolean isElected = random.nextBoolean();
         for (final SimNode<R> node : founders) {
             if (ids.contains(node.id())) {
                 node.stop("is stopped, and founded again at another address");
-                startBeside(node, node.disk().refounded(random), ids, first);
+                refound(node, isElected, ids, first);
                 node.lendTo(running.getLast());
             } else {
                 node.crash("crashes as the others are wiped");
                 node.start();
             }
+        }
+    }
+
+    /** Starts one of a second founding. Unless that has had an election, it must wait for the other founders. */
+    private void refound(SimNode<R> node, boolean isElected, List<Integer> companions, LogEntry proof) {
+        startBeside(node, isElected ? node.disk().refoundedAndElected(random) : node.disk().refounded(random),
+            companions, proof);
+        if (!isElected) {
+            running.getLast().forbidCampaigns();
         }
     }
 

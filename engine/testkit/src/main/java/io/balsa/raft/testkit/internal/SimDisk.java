@@ -430,6 +430,17 @@ public final class SimDisk implements CommittedLog.Disk {
         return unwatched(itsRandom, Observer.NONE);
     }
 
+    /**
+     * Returns a founder's disk as above, which has the first entry of an election. Founders get that far without the
+     * others if they run version 1.7.0, or if they have heard empty directories under the others' ids.
+     */
+    SimDisk refoundedAndElected(RandomGenerator itsRandom) {
+        final SimDisk other = refounded(itsRandom);
+        other.image.append(new LogEntry(null, 1, RaftLog.NO_OP, new byte[0], 0));
+        other.currentTerm = 1;
+        return other;
+    }
+
     private SimDisk unwatched(RandomGenerator itsRandom, Observer itsObserver) {
         final SimDisk other = new SimDisk(nodeId, clusterId, maxCommandLength, pendingLimit, schedule, itsRandom,
             Faults.none().disk(), itsObserver);

@@ -235,7 +235,11 @@ class HostedFoundingsTest {
 
     @Test
     void eachRefusalNamesTheMissingHostAndAdvisesNoUpgrade() {
-        found(Set.of(0, 1, 2), 0, 1);
+        found(Set.of(0, 1, 2), 0, 1, 2);
+        network.setRule((from, to, buffer, offset, length) -> from == 2 && schedule.now() > TIMEOUT.toNanos() / 4
+            ? SimNetwork.Rule.LOST : 1);
+        pass(1);
+        crash(2);
         pass(10);
         final String words = trouble(0);
         assertSays("lacks host 2. ", words);
@@ -253,7 +257,8 @@ class HostedFoundingsTest {
             assertFalse(thrown.contains("upgrad"), thrown);
             assertEquals(Optional.of(words), stream.failure());
         }
-        found(Set.of(0, 1, 2), 2);
+        network.setRule((from, to, buffer, offset, length) -> 1);
+        start(2, Set.of(0, 1, 2));
         assertServes(2);
         pass(2);
         members.values().forEach(member -> assertEquals(Optional.empty(), member.status().quorumTrouble()));
