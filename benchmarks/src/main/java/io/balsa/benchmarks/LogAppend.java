@@ -4,7 +4,6 @@ import java.util.concurrent.TimeUnit;
 
 import io.balsa.mmap.MmapConfig;
 import io.balsa.mmap.MmapStorage;
-import io.balsa.raft.spi.Levels;
 import io.balsa.raft.spi.RaftLog;
 import io.balsa.raft.spi.Storage;
 import org.agrona.concurrent.UnsafeBuffer;
@@ -47,7 +46,6 @@ public class LogAppend {
         }
         storage = opened;
         log = storage.log();
-        log.onLevel(Levels.newest()); // as a node does, so that the log stores what a new group would
         command = new UnsafeBuffer(new byte[bytes]);
     }
 

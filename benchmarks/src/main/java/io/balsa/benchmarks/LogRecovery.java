@@ -6,7 +6,6 @@ import java.util.concurrent.locks.LockSupport;
 
 import io.balsa.mmap.MmapConfig;
 import io.balsa.mmap.MmapStorage;
-import io.balsa.raft.spi.Levels;
 import io.balsa.raft.spi.RaftLog;
 import io.balsa.raft.spi.Storage;
 import org.agrona.concurrent.UnsafeBuffer;
@@ -44,7 +43,6 @@ public class LogRecovery {
         final UnsafeBuffer command = new UnsafeBuffer(new byte[BYTES]);
         try (MmapStorage storage = MmapStorage.open(dir, MmapConfig.defaults())) {
             final RaftLog log = storage.log();
-            log.onLevel(Levels.newest());
             for (int i = 0; i < entries; i++) {
                 while (log.roomFor(BYTES) != RaftLog.Room.YES) {
                     log.pollPersisted((index, term) -> {});

@@ -69,11 +69,11 @@
  * everything else: a program refuses a log with a version that it does not know, and reads all others.</li>
  * </ul>
  *
- * <p>From {@link io.balsa.raft.spi.Levels#BATCHES} on, the log thread packs the entries of one term that it finds
- * waiting into records of up to 16 KiB; a longer entry keeps a record of its own. Such a record never waits to fill, is
+ * <p>The log thread packs the entries of one term that it finds waiting
+ * into records of up to 16 KiB; a longer entry keeps a record of its own. Such a record never waits to fill, is
  * never extended, and lies within one force and one segment. A truncation or a compaction may name any entry in it.
  * The loop thread gathers short entries in items of up to 4 KiB ({@code TailRun}); a record takes such an item whole.
- * {@code block} is always 1. The vote file takes version 2 first, which shuts older programs out.
+ * {@code block} is always 1. Version 2 of the vote file shuts out the programs that lack such records.
  *
  * <p>{@code SnapshotFormat} draws a snapshot. Its bytes are the same on every member.
  *
@@ -93,7 +93,7 @@
  * oldest on, and the pages at the front of the oldest that stays are punched out: it reads as zeros from its header to
  * the first record that is needed. A large segment is punched out in steps before it is deleted.
  *
- * <p>From the same level on, {@code SegmentReuse} keeps a segment of the present run whole instead, while
+ * <p>{@code SegmentReuse} keeps a segment of the present run whole instead, while
  * the log's files stay within what it grows to anyway. Once freed, the file is renamed, allocated in full and given a
  * blank head, all durably. {@code StaleBytes} then keeps a zero word behind the last record. A power
  * failure may leave old bytes there, which the next start cuts off.

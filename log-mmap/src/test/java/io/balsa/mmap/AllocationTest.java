@@ -36,8 +36,8 @@ class AllocationTest {
 
     @Test
     void appendingPollingAndReadingAllocateNothing() {
-        final Path dir = form.formatted(temp.resolve("node"));
-        final MmapConfig config = new MmapConfig(64 << 20, 4 << 20).withWriter(form.writer());
+        final Path dir = Directories.formatted(temp.resolve("node"));
+        final MmapConfig config = form.of(new MmapConfig(64 << 20, 4 << 20));
         try (MmapStorage storage = MmapStorage.open(dir, config, new PlainDisk())) {
             final RaftLog log = storage.log();
             final RaftLog.PersistedConsumer onPersisted = (index, term) -> persisted = index;

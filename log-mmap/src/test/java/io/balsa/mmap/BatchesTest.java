@@ -20,10 +20,8 @@ import io.balsa.mmap.internal.segment.Records;
 import io.balsa.mmap.internal.tail.EntryPacker;
 import io.balsa.mmap.record.RecordHeaderDecoder;
 import io.balsa.mmap.record.SegmentHeaderDecoder;
-import io.balsa.raft.spi.Levels;
 import io.balsa.raft.spi.LogCorruptException;
 import io.balsa.raft.spi.RaftLog;
-import io.balsa.raft.spi.StorageException;
 import io.balsa.raft.testkit.internal.MemoryDir;
 import org.agrona.concurrent.UnsafeBuffer;
 import org.junit.jupiter.api.BeforeEach;
@@ -34,7 +32,7 @@ import org.junit.jupiter.params.Parameter;
 import org.junit.jupiter.params.ParameterizedClass;
 import org.junit.jupiter.params.provider.EnumSource;
 
-/** From the level of batches on, a run of entries is one record. */
+/** A run of entries is one record. */
 @ParameterizedClass
 @EnumSource(MmapConfig.Writer.class)
 @Tag("system")
@@ -54,12 +52,7 @@ class BatchesTest {
     }
 
     private MmapStorage open() {
-        return MmapStorage.open(dir, Directories.SMALL.withWriter(writer), disk);
-    }
-
-    private MmapStorage openAtLevel() {
-        Form.allowBatches(dir);
-        return open();
+        return MmapStorage.open(dir, Directories.PACKED.withWriter(writer), disk);
     }
 
     /** Returns how many entries each record of entries holds. */
@@ -70,12 +63,9 @@ class BatchesTest {
     }
 
     @Test
-    void entriesShareARecordOnlyOnceTheLevelIsCommittedAndMarked() throws IOException {
+    void entriesShareARecordFromTheFirstBatchOn() {
         try (MmapStorage storage = open()) {
-            storage.log().onLevel(Levels.BATCHES - 1);
             Directories.appendBatchDurably(storage.log(), 1, 3, LENGTH);
-            assertEquals(List.of(1, 1), Directories.versionsOfVoteSlots(dir));
-            storage.log().onLevel(Levels.BATCHES);
             Directories.appendBatchDurably(storage.log(), 1, 100, LENGTH);
             assertEquals(List.of(2, 2), Directories.versionsOfVoteSlots(dir));
             storage.votes().persist(4, 1);
@@ -85,28 +75,15 @@ class BatchesTest {
             assertEquals(103, Directories.terms(storage.log()).size());
             Directories.appendBatchDurably(storage.log(), 4, 5, LENGTH);
         }
-        assertEquals(List.of(1, 1, 1, 100, 5), entriesOfRecords());
+        assertEquals(List.of(3, 100, 5), entriesOfRecords());
         assertEquals(List.of(2, 2), Directories.versionsOfVoteSlots(dir));
-        assertEquals(60 + 100 * (3 + LENGTH), Directories.records(dir).get(4).length());
-    }
-
-    @Test
-    void noBatchIsWrittenWhereTheMarkFails() {
-        try (MmapStorage storage = open()) {
-            Directories.awaitNextSegment(storage.log());
-            disk.failAfter(0);
-            storage.log().onLevel(Levels.BATCHES);
-            final StorageException failed = assertThrows(StorageException.class,
-                () -> Directories.appendBatchDurably(storage.log(), 1, 3, LENGTH));
-            assertTrue(failed.getMessage().contains("check the disk"), failed::getMessage);
-        }
-        assertEquals(List.of(), entriesOfRecords());
+        assertEquals(60 + 100 * (3 + LENGTH), Directories.records(dir).get(2).length());
     }
 
     @Test
     void aProgramThatTailsTheLogKeepsADocumentForEachEntry() {
-        final MmapConfig config = Directories.SMALL.withDocumentPerEntry(true).withWriter(writer);
-        try (MmapStorage storage = MmapStorage.open(Form.allowBatches(dir), config, disk)) {
+        final MmapConfig config = Directories.PACKED.withDocumentPerEntry(true).withWriter(writer);
+        try (MmapStorage storage = MmapStorage.open(dir, config, disk)) {
             Directories.appendBatchDurably(storage.log(), 1, 4, LENGTH);
         }
         assertEquals(List.of(1, 1, 1, 1), entriesOfRecords());
@@ -115,7 +92,7 @@ class BatchesTest {
 
     @Test
     void aRecordEndsWithItsTermAndAtItsBoundAndALongEntryHasItsOwn() {
-        try (MmapStorage storage = openAtLevel()) {
+        try (MmapStorage storage = open()) {
             final RaftLog log = storage.log();
             log.beginBatch();
             Directories.append(log, 1, LENGTH);
@@ -129,7 +106,7 @@ class BatchesTest {
 
     @Test
     void aRecordNeverWaitsToFillAndIsNeverExtended() {
-        try (MmapStorage storage = openAtLevel()) {
+        try (MmapStorage storage = open()) {
             Directories.appendDurably(storage.log(), 1, 3, LENGTH);
         }
         assertEquals(List.of(1, 1, 1), entriesOfRecords());
@@ -137,8 +114,8 @@ class BatchesTest {
 
     @Test
     void everyBatchIsOnTheDiskToItsLastByteWhenItIsReported() throws IOException {
-        final PowerCut power = new PowerCut(Form.allowBatches(dir), new SplittableRandom(1));
-        try (MmapStorage storage = MmapStorage.open(dir, Directories.SMALL.withWriter(writer), power)) {
+        final PowerCut power = new PowerCut(dir, new SplittableRandom(1));
+        try (MmapStorage storage = MmapStorage.open(dir, Directories.PACKED.withWriter(writer), power)) {
             final Promised promised = new Promised(storage);
             for (int batch = 0; batch < 4; batch++) {
                 promised.appendBatchDurably(1, 1);
@@ -151,7 +128,7 @@ class BatchesTest {
 
     @Test
     void everySegmentNamesTheEntryThatFollowsTheRecordsBeforeIt() {
-        try (MmapStorage storage = openAtLevel()) {
+        try (MmapStorage storage = open()) {
             while (Directories.segments(dir).size() < 3) {
                 Directories.appendBatchDurably(storage.log(), 1, 500, LENGTH);
             }
@@ -170,9 +147,9 @@ class BatchesTest {
 
     @Test
     void everyEntryOfARecordIsFoundOnceItHasLeftTheTail() {
-        try (MmapStorage storage = openAtLevel()) {
+        try (MmapStorage storage = open()) {
             final RaftLog log = storage.log();
-            while (log.lastIndex() * LENGTH < 3L * Directories.SMALL.tailBytes()) {
+            while (log.lastIndex() * LENGTH < 3L * Directories.PACKED.tailBytes()) {
                 Directories.appendBatchDurably(log, 1, 500, LENGTH);
             }
             for (long next = log.lastIndex(); next > 0; next -= 37) {
@@ -185,7 +162,7 @@ class BatchesTest {
 
     @Test
     void truncationAndCompactionFallInsideARecord() {
-        try (MmapStorage storage = openAtLevel()) {
+        try (MmapStorage storage = open()) {
             final RaftLog log = storage.log();
             Directories.appendBatchDurably(log, 1, 200, LENGTH);
             log.truncateFrom(151);
@@ -208,7 +185,7 @@ class BatchesTest {
     }
 
     private Path killedAfterTwoBatches() {
-        try (MmapStorage storage = openAtLevel()) {
+        try (MmapStorage storage = open()) {
             Directories.appendBatchDurably(storage.log(), 1, 10, LENGTH);
             Directories.appendBatchDurably(storage.log(), 1, 20, LENGTH);
             return Directories.asKilledNow(dir, temp.resolve("killed"), disk);

@@ -32,7 +32,7 @@ public final class ChildJvm {
 
     /** In the child: a small log with the writer that it was started with. */
     private static MmapConfig small() {
-        return Directories.SMALL.withWriter(MmapConfig.Writer.valueOf(System.getProperty(WRITER)));
+        return Directories.PACKED.withWriter(MmapConfig.Writer.valueOf(System.getProperty(WRITER)));
     }
 
     /** Opens the directory and says how that went, in one line. */

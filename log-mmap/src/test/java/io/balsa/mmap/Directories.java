@@ -43,13 +43,19 @@ import org.agrona.concurrent.UnsafeBuffer;
 public final class Directories {
     public static final Identity IDENTITY = new Identity(0xBA15A, 3, 0x5704E, Standing.VOTER);
     /** Small enough to roll, to wrap and to evict within a test. */
-    public static final MmapConfig SMALL = new MmapConfig(512 << 10, 512 << 10);
+    public static final MmapConfig PACKED = new MmapConfig(512 << 10, 512 << 10);
+    /** Gives each entry a record, so that a test knows the records whatever the log thread finds waiting. */
+    public static final MmapConfig SMALL = PACKED.withDocumentPerEntry(true);
 
     private Directories() {
     }
 
     public static Path formatted(Path dir) {
-        MmapStorage.format(dir, IDENTITY);
+        return formatted(dir, IDENTITY);
+    }
+
+    public static Path formatted(Path dir, Identity identity) {
+        MmapStorage.format(dir, identity);
         return dir;
     }
 
@@ -128,7 +134,11 @@ public final class Directories {
 
     /** Opens the directory, lets {@code use} work with it, and stops cleanly. */
     public static void use(Path dir, Consumer<MmapStorage> use) {
-        try (MmapStorage storage = MmapStorage.open(dir, SMALL)) {
+        use(dir, SMALL, use);
+    }
+
+    public static void use(Path dir, MmapConfig config, Consumer<MmapStorage> use) {
+        try (MmapStorage storage = MmapStorage.open(dir, config)) {
             use.accept(storage);
         }
     }

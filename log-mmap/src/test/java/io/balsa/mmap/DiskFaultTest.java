@@ -57,12 +57,12 @@ class DiskFaultTest {
     private final StalledDisk disk = new StalledDisk();
 
     private MmapConfig small() {
-        return Directories.SMALL.withWriter(form.writer());
+        return form.of(Directories.SMALL);
     }
 
     @Test
     void afterAFailedForceNothingCountsAndNothingIsTriedAgain() {
-        final Path dir = form.formatted(temp.resolve("node"));
+        final Path dir = Directories.formatted(temp.resolve("node"));
         final MmapStorage storage = Seams.openOnStoppedClock(dir, small(), disk, isPooled);
         final RaftLog log = storage.log();
         Directories.appendDurably(log, 1, 5, 100);
@@ -87,7 +87,7 @@ class DiskFaultTest {
 
     /** Leaves a sixth entry in the page cache that the disk does not hold, as ext4 does after a failed force. */
     private PowerCut withAFailedForce(Path dir) throws IOException {
-        form.formatted(dir);
+        Directories.formatted(dir);
         final PowerCut power = new PowerCut(dir, new SplittableRandom(1));
         final MmapStorage storage = Seams.openOnStoppedClock(dir, small(), power, isPooled);
         Directories.appendDurably(storage.log(), 1, 5, 100);
@@ -152,7 +152,7 @@ class DiskFaultTest {
 
     @Test
     void whatTheDiskCalledDoneBeforeAStartFailedToForceIsWrittenAnewAsWell() throws IOException {
-        final Path dir = form.formatted(temp.resolve("node"));
+        final Path dir = Directories.formatted(temp.resolve("node"));
         final PowerCut power = new PowerCut(dir, new SplittableRandom(1));
         lyingTo(dir, power).close();
         power.lie(false);
@@ -170,7 +170,7 @@ class DiskFaultTest {
     @EnumSource
     @Tag("slow")
     void whatTheDiskCalledDoneBeforeAForceFailedIsWrittenAnewAsWell(Forced failing) throws IOException {
-        final Path dir = form.formatted(temp.resolve("node"));
+        final Path dir = Directories.formatted(temp.resolve("node"));
         final PowerCut power = new PowerCut(dir, new SplittableRandom(1));
         final MmapStorage storage = lyingTo(dir, power);
         power.lie(false);
@@ -200,7 +200,7 @@ class DiskFaultTest {
 
     @Test
     void aBatchThatAFailedForceLeftInTheCacheIsWrittenAnewBeforeItCounts() throws IOException {
-        final Path dir = form.formatted(temp.resolve("node"));
+        final Path dir = Directories.formatted(temp.resolve("node"));
         final PowerCut power = new PowerCut(dir, new SplittableRandom(1));
         try (MmapStorage storage = Seams.openOnStoppedClock(dir, small(), power, isPooled)) {
             final RaftLog log = storage.log();
@@ -242,7 +242,7 @@ class DiskFaultTest {
 
     @Test
     void aFailedVoteIsNotTriedAgainAndTheOldOneStays() throws IOException {
-        final Path dir = form.formatted(temp.resolve("node"));
+        final Path dir = Directories.formatted(temp.resolve("node"));
         final MmapStorage storage = Seams.openOnStoppedClock(dir, small(), disk, isPooled);
         storage.votes().persist(4, 1);
         Directories.awaitNextSegment(storage.log());
@@ -259,7 +259,7 @@ class DiskFaultTest {
 
     @Test
     void whileTheDiskStallsEntriesAreTakenReadAndNotReported() {
-        final Path dir = form.formatted(temp.resolve("node"));
+        final Path dir = Directories.formatted(temp.resolve("node"));
         try (MmapStorage storage = Seams.open(dir, small(), disk, isPooled)) {
             final RaftLog log = storage.log();
             Directories.appendDurably(log, 1, 1, 100);
@@ -299,7 +299,7 @@ class DiskFaultTest {
     @Test
     @Tag("slow")
     void aFullDiskIsRefusedBeforeItIsHitAndLeavesRoomForANoOp() {
-        final Path dir = form.formatted(temp.resolve("node"));
+        final Path dir = Directories.formatted(temp.resolve("node"));
         disk.full(false);
         try (MmapStorage storage = Seams.open(dir, small(), disk, isPooled)) {
             final RaftLog log = storage.log();
@@ -324,7 +324,7 @@ class DiskFaultTest {
     @Test
     @Tag("slow")
     void aFaultNobodyForesawIsRefusedAsAFullDiskIsAndPasses() {
-        final Path dir = form.formatted(temp.resolve("node"));
+        final Path dir = Directories.formatted(temp.resolve("node"));
         try (MmapStorage storage = Seams.open(dir, small(), disk, isPooled)) {
             final RaftLog log = storage.log();
             Directories.awaitNextSegment(log);
@@ -338,7 +338,7 @@ class DiskFaultTest {
 
     @Test
     void whatIsWrittenIsForcedAlthoughWhatComesNextFindsNoSpace() {
-        final Path dir = form.formatted(temp.resolve("node"));
+        final Path dir = Directories.formatted(temp.resolve("node"));
         try (MmapStorage storage = Seams.open(dir, small(), disk, isPooled)) {
             final RaftLog log = storage.log();
             Directories.awaitNextSegment(log);
@@ -355,7 +355,7 @@ class DiskFaultTest {
 
     @Test
     void aCloseWaitsForASegmentThatIsBeingAllocated() throws InterruptedException {
-        final Path dir = form.formatted(temp.resolve("node"));
+        final Path dir = Directories.formatted(temp.resolve("node"));
         final MmapStorage storage = Seams.openOnStoppedClock(dir, small(), disk, isPooled);
         final RaftLog log = storage.log();
         Directories.awaitNextSegment(log);
@@ -411,7 +411,7 @@ class DiskFaultTest {
         assumeTrue(Launch.of("mount", "-t", "tmpfs", "-o", "size=3m", "tmpfs", mount).succeeds(),
             "a small file system cannot be mounted here (needs root)");
         try {
-            final Path dir = form.formatted(mount.resolve("node"));
+            final Path dir = Directories.formatted(mount.resolve("node"));
             try (MmapStorage storage = MmapStorage.open(dir, small())) {
                 final Path ballast = mount.resolve("ballast");
                 fill(ballast);
@@ -442,7 +442,7 @@ class DiskFaultTest {
         assumeTrue(Launch.of("mount", "-t", "tmpfs", "-o", "size=1m", "tmpfs", mount).succeeds(),
             "a small file system cannot be mounted here (needs root)");
         try {
-            final Path dir = form.formatted(mount.resolve("node"));
+            final Path dir = Directories.formatted(mount.resolve("node"));
             final List<String> said =
                 ChildJvm.of(ChildJvm.OnUnallocatedSegments.class, dir, form.writer()).run().expect(0).lines();
             final long acknowledged = said.stream().filter(line -> line.startsWith("durable "))
@@ -467,7 +467,7 @@ class DiskFaultTest {
     @Test
     @Tag("slow")
     void aForceThatTakesTwoSecondsHoldsBackNothingButTheReport() {
-        final Path dir = form.formatted(temp.resolve("node"));
+        final Path dir = Directories.formatted(temp.resolve("node"));
         final AtomicLong nowNs = new AtomicLong();
         try (MmapStorage storage = Seams.openOnClock(dir, small(), disk, isPooled, nowNs::get)) {
             final RaftLog log = storage.log();
@@ -498,7 +498,7 @@ class DiskFaultTest {
 
     @Test
     void aDirectoryThatCouldNotBeForcedIsNotForcedAgainAndTheLogIsOver() {
-        final Path dir = form.formatted(temp.resolve("node"));
+        final Path dir = Directories.formatted(temp.resolve("node"));
         final StepDisk steps = new StepDisk();
         final MmapStorage storage = Seams.openOnStoppedClock(dir, small(), steps, isPooled);
         final RaftLog log = storage.log();

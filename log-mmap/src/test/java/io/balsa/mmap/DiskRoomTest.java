@@ -48,8 +48,8 @@ class DiskRoomTest {
     @EnumSource(names = {"MAPPED", "MAPPED_BATCHES"})
     @Tag("system")
     void aSegmentThatDoesNotFitTakesNothingAndIsMadeWhenThereIsRoom(Form form) {
-        final Path dir = form.formatted(temp.resolve("node"));
-        try (MmapStorage storage = MmapStorage.open(dir, Directories.SMALL, disk)) {
+        final Path dir = Directories.formatted(temp.resolve("node"));
+        try (MmapStorage storage = MmapStorage.open(dir, form.of(Directories.SMALL), disk)) {
             final RaftLog log = storage.log();
             Directories.awaitNextSegment(log);
             usable = Directories.SMALL.segmentBytes() - 1L;

@@ -67,7 +67,7 @@ class FilesFuzzTest {
     @Test
     @Tag("system")
     void recordsOfSeveralEntries() {
-        Directories.use(Form.MAPPED_BATCHES.formatted(dir), storage -> {
+        Directories.use(Directories.formatted(dir), Directories.PACKED, storage -> {
             final RaftLog log = storage.log();
             final byte[] members = LevelTwoDirectory.JOINT.encode();
             log.beginBatch();

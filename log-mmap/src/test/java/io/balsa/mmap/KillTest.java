@@ -17,7 +17,6 @@ import org.junit.jupiter.api.io.TempDir;
 @Tag("system")
 class KillTest {
     private static final int ROUNDS = 5;
-    private static final int FIRST_ROUND_OF_BATCHES = 3;
 
     @TempDir
     private Path temp;
@@ -29,9 +28,6 @@ class KillTest {
         long durable = 0;
         for (int round = 1; round <= ROUNDS; round++) {
             final MmapConfig.Writer writer = round % 2 == 0 ? MmapConfig.Writer.MAPPED : MmapConfig.Writer.CALLS;
-            if (round == FIRST_ROUND_OF_BATCHES) {
-                Form.allowBatches(dir);
-            }
             try (Child process = ChildJvm.of(ChildJvm.Appender.class, dir, writer).start()) {
                 final BufferedReader output = process.output();
                 assertEquals("term " + round, output.readLine());

@@ -31,7 +31,6 @@ import io.balsa.mmap.internal.disk.RealDisk;
 import io.balsa.mmap.internal.recovery.Rebuild;
 import io.balsa.mmap.internal.segment.SegmentFiles;
 import io.balsa.mmap.internal.writer.SegmentPreparer;
-import io.balsa.raft.spi.Levels;
 import io.balsa.raft.spi.RaftException;
 import io.balsa.raft.spi.RaftLog;
 import io.balsa.raft.spi.Storage.Standing;
@@ -167,12 +166,11 @@ class LogFaultTest {
     @ParameterizedTest
     @EnumSource
     @Tag("slow")
-    void aLogThatReachesTheLevelOfBatchesAndReusesAFile(MmapConfig.Writer writer) {
+    void aLogThatPacksEntriesAndReusesAFile(MmapConfig.Writer writer) {
         failAtEveryCall(Directories.formatted(temp.resolve("former")), life -> {
             final RaftLog log = life.open(writer).log();
             life.awaitNextSegment();
             log.expectBytes(1 << 20);
-            log.onLevel(Levels.BATCHES);
             life.promised.appendBatchDurably(1, 8);
             life.awaitNextSegment();
             final Path oldest = Directories.segments(life.dir).getFirst();

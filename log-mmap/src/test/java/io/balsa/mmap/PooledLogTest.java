@@ -22,13 +22,11 @@ import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.locks.LockSupport;
 
 import io.balsa.harness.Poll;
-import io.balsa.mmap.internal.directory.LogLevel;
 import io.balsa.mmap.internal.disk.RealDisk;
 import io.balsa.mmap.internal.tail.Progress;
 import io.balsa.mmap.internal.writer.ForcePause;
 import io.balsa.raft.shared.MemoryBudget;
 import io.balsa.raft.spi.Durability;
-import io.balsa.raft.spi.Levels;
 import io.balsa.raft.spi.RaftLog;
 import io.balsa.raft.spi.StorageException;
 import org.junit.jupiter.api.AfterEach;
@@ -64,15 +62,6 @@ class PooledLogTest {
             log.beginBatch();
             Directories.append(log, 1, 100);
             assertFalse(log.isBatchQuick());
-        }
-    }
-
-    @Test
-    void anIdleLogReachesACommittedLevel() {
-        try (MmapStorage storage = open(Directories.formatted(temp), HOSTED)) {
-            awaitIdle();
-            storage.log().onLevel(Levels.BATCHES);
-            Poll.await("the level", Directories.partOf(storage.log(), LogLevel.class)::isReached);
         }
     }
 
@@ -170,7 +159,7 @@ class PooledLogTest {
     @ParameterizedTest
     @EnumSource(MmapConfig.Writer.class)
     void aDirectoryMovesBetweenSizesAndModes(MmapConfig.Writer writer) {
-        final Path dir = Form.MAPPED_BATCHES.formatted(temp);
+        final Path dir = Directories.formatted(temp);
         final MmapConfig large = MmapConfig.defaults().withWriter(writer);
         final List<Integer> lengths = new ArrayList<>();
         extend(MmapStorage.open(dir, large), 2, lengths);

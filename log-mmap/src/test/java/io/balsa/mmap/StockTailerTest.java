@@ -21,7 +21,6 @@ import io.balsa.mmap.internal.segment.SegmentSpace;
 import io.balsa.mmap.record.EntriesDecoder;
 import io.balsa.mmap.record.EntryDecoder;
 import io.balsa.mmap.record.RecordHeaderDecoder;
-import io.balsa.raft.spi.Levels;
 import io.balsa.raft.spi.RaftLog;
 import io.balsa.raft.testkit.internal.DirectoryArchive;
 import net.openhft.chronicle.queue.ChronicleQueue;
@@ -65,9 +64,8 @@ public class StockTailerTest {
     @EnumSource
     void readsBothFormsInOneRun(MmapConfig.Writer writer) {
         final Path dir = Directories.formatted(temp.resolve("node"));
-        try (MmapStorage storage = MmapStorage.open(dir, Directories.SMALL.withWriter(writer), new PlainDisk())) {
-            Directories.appendBatchDurably(storage.log(), 1, 10, 100);
-            storage.log().onLevel(Levels.BATCHES);
+        try (MmapStorage storage = MmapStorage.open(dir, Directories.PACKED.withWriter(writer), new PlainDisk())) {
+            Directories.appendDurably(storage.log(), 1, 10, 100);
             for (int batch = 0; batch < 30; batch++) {
                 Directories.appendBatchDurably(storage.log(), 1, 300, 100);
                 Directories.appendDurably(storage.log(), 1, 1, LENGTH);
@@ -97,8 +95,8 @@ public class StockTailerTest {
     @ParameterizedTest
     @ValueSource(ints = {100, LENGTH})
     void returnsNothingOfADocumentThatACompactionHasCut(int length) {
-        final Path dir = Form.MAPPED_BATCHES.formatted(temp.resolve("node"));
-        Directories.use(dir, storage -> {
+        final Path dir = Directories.formatted(temp.resolve("node"));
+        Directories.use(dir, Directories.PACKED, storage -> {
             final RaftLog log = storage.log();
             while (Directories.segments(dir).size() < 2) {
                 appendBatch(log, length);

@@ -2,40 +2,36 @@ package io.balsa.mmap;
 
 import static org.junit.jupiter.api.Assertions.assertArrayEquals;
 import static org.junit.jupiter.api.Assertions.assertEquals;
-import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import java.io.IOException;
+import java.io.InputStream;
 import java.nio.ByteBuffer;
 import java.nio.ByteOrder;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
 import java.util.function.Consumer;
 import java.util.zip.CRC32C;
 
-import io.balsa.harness.Poll;
-import io.balsa.mmap.internal.directory.LogLevel;
 import io.balsa.mmap.internal.directory.VoteFile;
 import io.balsa.mmap.internal.disk.RealDisk;
 import io.balsa.mmap.internal.segment.RecordEntries;
 import io.balsa.mmap.internal.segment.Records;
 import io.balsa.mmap.record.RecordHeaderDecoder;
-import io.balsa.raft.spi.Levels;
 import io.balsa.raft.spi.LogCorruptException;
+import io.balsa.raft.testkit.internal.DirectoryArchive;
 import io.balsa.raft.testkit.internal.MemoryDir;
 import org.agrona.concurrent.UnsafeBuffer;
 import org.junit.jupiter.api.BeforeEach;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** The vote file shuts older programs out from the level of batches on, and lets them in before. */
+/** Checks that the vote file shuts out the programs that know no records of several entries. */
 class VersionGuardTest {
     private static final List<Integer> UNMARKED = List.of(1, 1);
     private static final List<Integer> MARKED = List.of(2, 2);
@@ -48,17 +44,21 @@ class VersionGuardTest {
         Directories.formatted(dir);
     }
 
-    /** Runs the log with a batch behind each of these levels. The stop waits for the log thread. */
-    private void runAt(int... levels) {
-        Directories.use(dir, storage -> {
-            for (final int level : levels) {
-                storage.log().onLevel(level);
-                storage.log().beginBatch();
-                Directories.append(storage.log(), level, 8);
-                Directories.append(storage.log(), level, 8);
-                storage.log().endBatch();
-            }
+    /** Runs the log with two batches. The stop waits for the log thread. */
+    private void run() {
+        Directories.use(dir, Directories.PACKED, storage -> {
+            Directories.appendBatchDurably(storage.log(), 1, 2, 8);
+            Directories.appendBatchDurably(storage.log(), 1, 2, 8);
         });
+    }
+
+    /** Replaces the new directory with a recorded one of level 2. */
+    private void takeOlderDirectory() throws IOException {
+        dir = dir.resolve("older");
+        try (InputStream archive = VersionGuardTest.class.getResourceAsStream("/level-2/directory")) {
+            DirectoryArchive.unpack(archive, dir);
+        }
+        assertSlots(UNMARKED);
     }
 
     private List<Integer> versionsOfEntryRecords() {
@@ -72,34 +72,43 @@ class VersionGuardTest {
     }
 
     @Test
-    void raisesAndStartsBelowTheLevelKeepTheOldForms() {
-        runAt(Levels.FIRST, Levels.MEMBERS);
-        runAt(Levels.MEMBERS, Levels.BATCHES - 1);
-        runAt(Levels.BATCHES - 1);
-        assertSlots(UNMARKED);
-        assertEquals(Collections.nCopies(10, 2), versionsOfEntryRecords());
-    }
-
-    @Test
-    void aLaterRaiseThatSkipsTheLevelMarksTheDirectory() {
-        runAt(Levels.FIRST, Levels.MEMBERS, Levels.BATCHES + 1);
+    void aNewDirectoryHasTheMark() {
         assertSlots(MARKED);
     }
 
     @Test
+    void aStartMarksBothSlotsAndKeepsAllElse() throws IOException {
+        takeOlderDirectory();
+        final VoteFile.Slot before = VoteFile.read(dir);
+        Directories.use(dir, storage -> {
+            assertSlots(MARKED);
+            assertEquals(before.identity(), storage.identity());
+            assertEquals(before.currentTerm(), storage.votes().currentTerm());
+            assertEquals(before.votedFor(), storage.votes().votedFor());
+        });
+        assertEquals(before.bootCounter() + 1, VoteFile.read(dir).bootCounter());
+    }
+
+    @Test
+    void openingTheVoteFileChangesNoByte() throws IOException {
+        takeOlderDirectory();
+        final byte[] before = Files.readAllBytes(VoteFile.path(dir));
+        VoteFile.open(dir, RealDisk.REAL).close();
+        assertArrayEquals(before, Files.readAllBytes(VoteFile.path(dir)));
+    }
+
+    @Test
     void everyRecordOfSeveralEntriesHasItsVersionInEveryRun() {
-        runAt(Levels.BATCHES, Levels.BATCHES + 1);
-        runAt(Levels.BATCHES + 1, Levels.BATCHES + 2);
+        run();
+        run();
         assertEquals(Collections.nCopies(4, 4), versionsOfEntryRecords());
     }
 
     @Test
     void theMarkOutlivesEveryChangeOfTheVoteFile() throws IOException {
-        Form.allowBatches(dir);
         final List<Consumer<VoteFile>> changes = List.of(votes -> votes.raiseBoot(0),
             votes -> votes.persist(votes.currentTerm() + 1, 1), VoteFile::distrust, votes -> votes.demote(0),
-            votes -> votes.promote(votes.currentTerm() + 1, 1), votes -> votes.noteDurableRecords(0),
-            VoteFile::allowBatches);
+            votes -> votes.promote(votes.currentTerm() + 1, 1), votes -> votes.noteDurableRecords(0));
         for (int run = 0; run < 3; run++) {
             try (VoteFile votes = VoteFile.open(dir, RealDisk.REAL)) {
                 for (final Consumer<VoteFile> change : changes) {
@@ -113,60 +122,11 @@ class VersionGuardTest {
     /** A rebuild writes the vote file before it moves the log aside, and may be cut short in between. */
     @Test
     void theMarkOutlivesRebuilds() {
-        runAt(Levels.BATCHES);
+        run();
         for (int rebuild = 0; rebuild < 2; rebuild++) {
             MmapStorage.prepareRebuild(dir, Directories.IDENTITY.clusterId(), Directories.IDENTITY.nodeId());
             assertSlots(MARKED);
         }
-    }
-
-    @Test
-    void theNewFormsWaitForTheForceOfBothSlots() throws IOException {
-        final StepDisk disk = new StepDisk();
-        try (VoteFile votes = VoteFile.open(dir, disk)) {
-            final LogLevel level = new LogLevel(votes);
-            final List<String> callsBefore = new ArrayList<>();
-            disk.look(call -> {
-                if (!level.isReached()) {
-                    callsBefore.add(call);
-                }
-            });
-            assertTrue(level.commit(Levels.BATCHES));
-            level.reach();
-            assertEquals(List.of("write vote", "force vote", "write vote", "force vote"), callsBefore);
-            assertFalse(level.commit(Levels.BATCHES + 1), "a second raise leaves the file alone");
-            assertTrue(level.isReached());
-        }
-    }
-
-    @Test
-    void theMarkKeepsAllElseOfTheSlot() throws IOException {
-        try (VoteFile votes = VoteFile.open(dir, RealDisk.REAL)) {
-            votes.raiseBoot(9);
-            votes.persist(7, 2);
-            votes.allowBatches();
-        }
-        final VoteFile.Slot slot = VoteFile.read(dir);
-        assertEquals(new VoteFile.Slot(slot.sequence(), 7, 2, Directories.IDENTITY, 1, 9, true), slot);
-    }
-
-    @Test
-    @Tag("system")
-    void aVoteDuringTheMarkIsKept() throws IOException, InterruptedException {
-        final StepDisk disk = new StepDisk();
-        try (VoteFile votes = VoteFile.open(dir, disk)) {
-            final Thread voter = Thread.ofPlatform().unstarted(() -> votes.persist(7, 2));
-            disk.look(call -> {
-                if (voter.getState() == Thread.State.NEW) {
-                    voter.start();
-                    Poll.await("the vote waits or ends", () -> voter.getState() != Thread.State.RUNNABLE);
-                }
-            });
-            votes.allowBatches();
-            assertTrue(voter.join(Poll.PATIENCE));
-        }
-        assertEquals(7, VoteFile.read(dir).currentTerm());
-        assertSlots(MARKED);
     }
 
     /** This program is the older one for the next version. */
@@ -181,7 +141,7 @@ class VersionGuardTest {
         Directories.overwrite(file, position, slot.array());
         final byte[] before = Files.readAllBytes(file);
         for (int start = 0; start < 2; start++) {
-            final String message = assertThrows(LogCorruptException.class, this::runAt).getMessage();
+            final String message = assertThrows(LogCorruptException.class, this::run).getMessage();
             assertTrue(message.startsWith("vote file of version 3"), message);
             assertArrayEquals(before, Files.readAllBytes(file));
             assertEquals(List.of(), Directories.segments(dir));

@@ -18,7 +18,6 @@ import io.balsa.mmap.MmapConfig;
 import io.balsa.raft.Outcome;
 import io.balsa.raft.RaftNode;
 import io.balsa.raft.spi.Durability;
-import io.balsa.raft.spi.Levels;
 import io.balsa.raft.spi.StateMachine;
 import org.agrona.DirectBuffer;
 import org.agrona.concurrent.UnsafeBuffer;
@@ -26,7 +25,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** A member tells its log the level, the size to expect, and who waits for a force. */
+/** A member tells its log the size to expect, and who waits for a force. */
 @Tag("system")
 final class LogUseTest {
     private static final int SEGMENT = 256 << 10;
@@ -76,7 +75,6 @@ final class LogUseTest {
     void aNewGroupPacksItsEntriesAndKeepsFreedSegments() {
         try (LocalGroup<RaftNode<Long>> group = start(Durability.FORCED, 4L * SEGMENT)) {
             final RaftNode<Long> node = group.leader();
-            Poll.await("the group packs its entries", () -> node.leadership().level() >= Levels.BATCHES);
             Poll.await("a freed segment is kept", () -> commit(node) > 0 && readyFiles() > 1);
             commit(node);
         }

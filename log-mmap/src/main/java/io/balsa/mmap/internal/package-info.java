@@ -46,8 +46,8 @@
  * it wakes.
  * <li>{@code forceBatch} ends the batch, runs {@code beforeWait} before it touches the disk, forces, and gives the work
  * back.
- * <li>The loop leaves a new segment and the level's mark to the log thread.
- * <li>The loop wakes the log thread for all that came meanwhile: entries, a level or a close.
+ * <li>The loop leaves a new segment to the log thread.
+ * <li>The loop wakes the log thread for all that came meanwhile: entries or a close.
  * <li>A failure on the loop ends the log, and the loop leaves a failed log alone.
  * <li>The log offers only a short batch, while most forces are quick. It lends the work only under forced
  * durability, and only that of a thread that it made itself.
@@ -55,11 +55,9 @@
  *
  * <h2>The guard against older versions ({@code version-guard.mutant})</h2>
  * <ol>
- * <li>Until {@code Levels.BATCHES} is committed, the directory keeps the old forms and reuses no file.
- * <li>Every raise to that level or beyond leads to the mark: version 2 in the vote file.
- * <li>Both slots hold the mark durably before the first use of a new form.
- * <li>The mark keeps term and vote, also those that another thread writes meanwhile.
- * <li>The mark outlives every vote, change of standing, start and raise, and a rebuild that can read a slot.
+ * <li>Both slots of the vote file hold the mark, version 2, durably before a start writes a record.
+ * <li>The mark is written as a new slot, with the same term and vote. A start that refuses the log writes none.
+ * <li>The mark outlives every vote, change of standing, start and rebuild.
  * <li>Every record of several entries has version 4. A program refuses a slot or a record of a version that it does not
  * know.
  * </ol>

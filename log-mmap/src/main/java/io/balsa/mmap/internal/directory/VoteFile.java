@@ -38,9 +38,9 @@ import io.balsa.raft.spi.VoteStore;
  * {@code standing}: 0 follower, 1 voter, 2 rebuilding, 3 vote lost, 4 joining. {@code durability}: 0 forced, 1 memory
  * quorum; a program that knows only the first one takes this for a standing that it does not know.
  *
- * <p>{@code version} is 2 once the log may have the forms of {@link io.balsa.raft.spi.Levels#BATCHES}, and 1 before.
- * The fields are the same. An older program reads this file first, and refuses the directory before it changes
- * anything.
+ * <p>{@code version} 2 is the <i>mark</i>: the log may have the forms of {@link io.balsa.raft.spi.Levels#BATCHES}. Every
+ * new slot has it. Version 1 has the same fields. A program that knows only that one reads this file first, and refuses
+ * the directory before it changes anything.
  */
 public final class VoteFile implements VoteStore, AutoCloseable {
     public static final int SLOT_DISTANCE = 4096;
@@ -50,17 +50,16 @@ public final class VoteFile implements VoteStore, AutoCloseable {
     private static final int FIRST_VERSION = 1;
     private static final int BATCHES_VERSION = 2;
 
-    /** What one slot says. */
+    /** What one slot says. It keeps {@code isMarked} as read, since {@link #open} must write the same bytes again. */
     public record Slot(long sequence, long currentTerm, int votedFor, Identity identity, long bootCounter,
-                       long durableRecords, boolean allowsBatches) {
+                       long durableRecords, boolean isMarked) {
         public Slot(long sequence, long currentTerm, int votedFor, Identity identity, long bootCounter,
                     long durableRecords) {
-            this(sequence, currentTerm, votedFor, identity, bootCounter, durableRecords, false);
+            this(sequence, currentTerm, votedFor, identity, bootCounter, durableRecords, true);
         }
 
         public Slot next(long newTerm, int newVotedFor, long newBootCounter, long newDurableRecords) {
-            return new Slot(sequence + 1, newTerm, newVotedFor, identity, newBootCounter, newDurableRecords,
-                allowsBatches);
+            return new Slot(sequence + 1, newTerm, newVotedFor, identity, newBootCounter, newDurableRecords);
         }
 
         /** A slot with other numbers is damaged, whatever its checksum says. */
@@ -71,7 +70,7 @@ public final class VoteFile implements VoteStore, AutoCloseable {
         /** The same with another standing. */
         public Slot with(Standing standing) {
             return new Slot(sequence, currentTerm, votedFor, identity.with(standing), bootCounter, durableRecords,
-                allowsBatches);
+                isMarked);
         }
     }
 
@@ -269,18 +268,12 @@ public final class VoteFile implements VoteStore, AutoCloseable {
         }
     }
 
-    /** Counts a new run, which finds {@code durableRecords} records in the log. */
+    /** Counts a new run, which finds {@code durableRecords} records in the log. Both slots have the mark afterwards. */
     public void raiseBoot(long durableRecords) {
         final Slot now = slot;
         store(now.next(now.currentTerm, now.votedFor, now.bootCounter + 1, durableRecords));
-    }
-
-    /** Shuts older programs out, in both slots. Called by the log thread, perhaps while another thread votes. */
-    public synchronized void allowBatches() {
-        for (int slots = 0; slots < 2; slots++) {
-            final Slot now = slot;
-            store(new Slot(now.sequence + 1, now.currentTerm, now.votedFor, now.identity, now.bootCounter,
-                now.durableRecords, true));
+        if (!now.isMarked) {
+            noteDurableRecords(durableRecords);
         }
     }
 
@@ -308,7 +301,7 @@ public final class VoteFile implements VoteStore, AutoCloseable {
 
     private static void write(FileChannel channel, ByteBuffer buffer, Slot slot, Disk disk) throws IOException {
         buffer.clear();
-        buffer.putInt(0).putInt(slot.allowsBatches ? BATCHES_VERSION : FIRST_VERSION).putLong(MAGIC)
+        buffer.putInt(0).putInt(slot.isMarked ? BATCHES_VERSION : FIRST_VERSION).putLong(MAGIC)
             .putLong(slot.sequence).putLong(slot.currentTerm)
             .putInt(slot.votedFor).putInt(slot.identity.nodeId()).putLong(slot.identity.clusterId())
             .putLong(slot.identity.storeId()).putLong(slot.bootCounter).putLong(slot.durableRecords)

@@ -7,7 +7,6 @@ import java.util.Optional;
 import io.balsa.mmap.MmapConfig;
 import io.balsa.mmap.internal.directory.FileWatch;
 import io.balsa.mmap.internal.directory.LogLength;
-import io.balsa.mmap.internal.directory.LogLevel;
 import io.balsa.mmap.internal.directory.VoteFile;
 import io.balsa.mmap.internal.disk.Disk;
 import io.balsa.mmap.internal.disk.SpareSpace;
@@ -75,7 +74,7 @@ public final class LogWiring {
             final LogFront front = new LogFront(recovered, snapshots::onLogBase);
             snapshots.retireFirst();
             return start(config, votes.identity(), group + "-" + votes.identity().nodeId(), runDirectory, recovered,
-                front, progress, length, new LogLevel(votes), watch, logThread, pools, disk, timing);
+                front, progress, length, watch, logThread, pools, disk, timing);
         } catch (IOException | RuntimeException | Error e) {
             length.close();
             if (countsInMemory) {
@@ -108,8 +107,8 @@ public final class LogWiring {
 
     private static MmapRaftLog start(MmapConfig config, Identity identity, String name, Path runDirectory,
                                      Recovered recovered, LogFront front, Progress progress, LogLength length,
-                                     LogLevel level, FileWatch watch, ThreadOptions logThread,
-                                     Optional<LogPools> pools, SpareSpace disk, LogTiming timing)
+                                     FileWatch watch, ThreadOptions logThread, Optional<LogPools> pools,
+                                     SpareSpace disk, LogTiming timing)
         throws IOException {
         final WriterIdle idle =
             new WriterIdle(progress, GuardedIdleStrategy.of(logThread, name + "-log"), timing.idleNanos());
@@ -121,7 +120,7 @@ public final class LogWiring {
         final DirectoryForces directories = new DirectoryForces(disk, progress);
         final ZeroedAhead zeros = new ZeroedAhead(disk, progress, config.segmentBytes(),
             disk.writesInPlace(runDirectory), timing.clock());
-        final SegmentReuse reuse = new SegmentReuse(runDirectory, firstSegment, config.segmentBytes(), level, disk);
+        final SegmentReuse reuse = new SegmentReuse(runDirectory, firstSegment, config.segmentBytes(), disk);
         final SegmentPreparer preparer = new SegmentPreparer(runDirectory, config.segmentBytes(), recovered, disk,
             zeros, length, directories, reuse, watch, new DescriptorShortage(runDirectory, progress, timing.clock()),
             progress, name + "-log-preparer", pools.map(LogPools::chores));
@@ -132,7 +131,7 @@ public final class LogWiring {
             disk.keep(runDirectory);
             journal = new Journal(runDirectory, firstSegment, config.segmentBytes(), disk);
             writer = new LogWriter(identity, runDirectory, config, TailGrowth.maxRecordLength(config), tail, progress,
-                journal, preparer, disk, zeros, length, directories, recovered, idle, level, pools.isPresent(),
+                journal, preparer, disk, zeros, length, directories, recovered, idle, pools.isPresent(),
                 timing.clock());
             writer.begin();
             final ColdReader coldReader =
@@ -144,9 +143,8 @@ public final class LogWiring {
             final MmapRaftLog log = new MmapRaftLog(config, recovered, front, tail, progress, writer, runner,
                 preparer, coldReader, identity.durability(), tailMemory(name, pools, progress));
             runner.start();
-            if (level.isReached()) { // the run before may have kept the front, for a reuse that never came
-                preparer.giveBackBefore(recovered.neededFrom());
-            }
+            // The run before may have kept the front, for a reuse that never came.
+            preparer.giveBackBefore(recovered.neededFrom());
             return log;
         } catch (IOException | RuntimeException | Error e) {
             try {

@@ -1,7 +1,6 @@
 package io.balsa.mmap.internal.log;
 
 import io.balsa.mmap.MmapConfig;
-import io.balsa.mmap.internal.directory.LogLevel;
 import io.balsa.mmap.internal.disk.ChronicleLibrary;
 import io.balsa.mmap.internal.recovery.Recovered;
 import io.balsa.mmap.internal.recovery.RecoveredConfigurations;
@@ -57,7 +56,6 @@ public final class MmapRaftLog implements RaftLog, MemoryBudget.Borrower {
     private final EntryPlaces places;
     private final HotEntries hot;
     private final ColdReader coldReader;
-    private final LogLevel level;
     private final ForcePause pause;
     private final SegmentTable segments;
     private final TermRuns recoveredTerms;
@@ -96,7 +94,6 @@ public final class MmapRaftLog implements RaftLog, MemoryBudget.Borrower {
         this.preparer = preparer;
         this.segmentRoom = new SegmentRoom(progress, preparer);
         this.coldReader = coldReader;
-        this.level = writer.level();
         this.pause = writer.pause();
         this.segments = recovered.segments();
         this.recoveredTerms = recovered.terms();
@@ -312,13 +309,6 @@ public final class MmapRaftLog implements RaftLog, MemoryBudget.Borrower {
         urgent = appended;
         if (!inBatch) {
             publishToWriter();
-        }
-    }
-
-    @Override
-    public void onLevel(int committed) {
-        if (level.commit(committed)) {
-            runner.onLevel();
         }
     }
 

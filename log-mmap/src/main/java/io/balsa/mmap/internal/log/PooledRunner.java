@@ -49,12 +49,6 @@ final class PooledRunner implements WriterRunner {
     }
 
     @Override
-    public void onLevel() {
-        wake();
-        unpark();
-    }
-
-    @Override
     public void onNoRoom() {
         preparer.wakeIfDue(System.nanoTime());
     }

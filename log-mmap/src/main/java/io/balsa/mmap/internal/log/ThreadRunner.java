@@ -63,11 +63,6 @@ final class ThreadRunner implements WriterRunner {
     }
 
     @Override
-    public void onLevel() {
-        unpark();
-    }
-
-    @Override
     public void onNoRoom() {
     }
 

@@ -20,9 +20,6 @@ interface WriterRunner {
     /** Makes the writer check again what it waits for. It does not schedule a pooled writer. Any thread may call it. */
     void unpark();
 
-    /** Makes the writer notice a new {@linkplain io.balsa.raft.spi.Levels level}, whether it is idle or waits. */
-    void onLevel();
-
     /** Notes that the log had no room for a command. */
     void onNoRoom();
 

@@ -9,7 +9,6 @@ import java.util.zip.CRC32C;
 
 import io.balsa.mmap.MmapConfig;
 import io.balsa.mmap.internal.directory.LogLength;
-import io.balsa.mmap.internal.directory.LogLevel;
 import io.balsa.mmap.internal.disk.Disk;
 import io.balsa.mmap.internal.recovery.Recovered;
 import io.balsa.mmap.internal.segment.IndexMap;
@@ -35,7 +34,6 @@ import io.balsa.raft.spi.Durability;
 import io.balsa.raft.spi.Durations;
 import io.balsa.raft.spi.RaftException;
 import io.balsa.raft.spi.Storage.Identity;
-import io.balsa.raft.spi.StorageException;
 import org.agrona.concurrent.UnsafeBuffer;
 
 /**
@@ -72,15 +70,11 @@ public final class LogWriter implements Runnable {
     private final WriterIdle idle;
     private final LongSupplier clock;
     private final ForcePause pause;
-    private final LogLevel level;
     /** The preallocated message for an {@code Error} that escapes the usual handling, as when the heap is full. */
     private final String lateFailure;
     private final StaleBytes stale;
     private final EntryPacker packer;
-    /**
-     * Whether each entry keeps a record of its own, even where the {@linkplain io.balsa.raft.spi.Levels level} allows
-     * packing.
-     */
+    /** Whether each entry keeps a record of its own. */
     private final boolean documentPerEntry;
     private final ForceMeter meter = new ForceMeter();
 
@@ -113,7 +107,7 @@ public final class LogWriter implements Runnable {
     public LogWriter(Identity identity, Path runDirectory, MmapConfig config, int maxRecordLength, Tail tail,
                      Progress progress, Journal journal, SegmentPreparer preparer, Disk disk, ZeroedAhead zeros,
                      LogLength length, DirectoryForces directories, Recovered recovered, WriterIdle idle,
-                     LogLevel level, boolean isPooled, LongSupplier clock) {
+                     boolean isPooled, LongSupplier clock) {
         this.identity = identity;
         this.runDirectory = runDirectory;
         this.segmentBytes = config.segmentBytes();
@@ -140,7 +134,6 @@ public final class LogWriter implements Runnable {
         this.clock = clock;
         this.pause = new ForcePause(progress,
             identity.durability() == Durability.MEMORY_QUORUM ? config.forcePause().toNanos() : 0, clock);
-        this.level = level;
         this.lateFailure = runDirectory + ": a write failed on a mapped page or for lack of "
             + "memory; nothing since counts as durable, stop this node and check the disk and the heap";
         this.packer = new EntryPacker(tail);
@@ -160,15 +153,9 @@ public final class LogWriter implements Runnable {
         return pause;
     }
 
-    public LogLevel level() {
-        return level;
-    }
-
-    /**
-     * Returns whether short entries are packed into shared records. Once true, it stays true. Any thread may call this.
-     */
+    /** Returns whether short entries are packed into shared records. Any thread may call this. */
     public boolean packs() {
-        return level.isReached() && !documentPerEntry;
+        return !documentPerEntry;
     }
 
     /** Returns how long the forces have taken. Any thread may call this. */
@@ -182,7 +169,7 @@ public final class LogWriter implements Runnable {
      */
     public long pendingForce() {
         final long durable = progress.durable();
-        final boolean hasWork = progress.appended() != durable || level.isDue();
+        final boolean hasWork = progress.appended() != durable;
         final boolean lacksRoom = shortage.holdsWriter() || (awaitsSegment && preparer.isRefused());
         return hasWork && !lacksRoom && !pause.isUnderWay() && !progress.poisoned() ? durable + 1 : 0;
     }
@@ -262,9 +249,7 @@ public final class LogWriter implements Runnable {
         while (!progress.poisoned()) {
             final boolean isClosing = progress.closing(); // read first, so that appended covers all earlier items
             final long appended = progress.appended();
-            if (level.isDue()) {
-                reachLevel();
-            } else if (isShrinkDue) {
+            if (isShrinkDue) {
                 isShrinkDue = false;
                 batch.shrink();
             } else if (written != appended) {
@@ -324,7 +309,7 @@ public final class LogWriter implements Runnable {
     private boolean writeAndGiveBack() {
         try {
             final long appended = progress.appended();
-            if (!progress.poisoned() && !level.isDue() && appended - written <= softEnd - batch.position()) {
+            if (!progress.poisoned() && appended - written <= softEnd - batch.position()) {
                 writeBatch(appended);
                 force();
             }
@@ -334,15 +319,7 @@ public final class LogWriter implements Runnable {
         final long reached = written;
         progress.giveBack();
         // A thread that published work while the writer was lent has woken nobody, so this one checks for such work.
-        return progress.appended() != reached || progress.closing() || progress.poisoned() || level.isDue();
-    }
-
-    private void reachLevel() {
-        try {
-            level.reach();
-        } catch (StorageException e) { // which names the vote file
-            progress.poison(e.getMessage(), e);
-        }
+        return progress.appended() != reached || progress.closing() || progress.poisoned();
     }
 
     /** Leaves the batch's force to the caller. It may block if the segment fills meanwhile. */

@@ -8,7 +8,6 @@ import java.nio.file.StandardOpenOption;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 
-import io.balsa.mmap.internal.directory.LogLevel;
 import io.balsa.mmap.internal.disk.Disk;
 import io.balsa.mmap.internal.disk.FileSpace;
 import io.balsa.mmap.internal.segment.SegmentFiles;
@@ -28,7 +27,6 @@ public final class SegmentReuse {
     private final long segmentBytes;
     /** Whether the file system overwrites in place, and is known to reserve the space of an allocated file. */
     private final boolean isSafeHere;
-    private final LogLevel level;
     private final Disk disk;
     private final ByteBuffer zeros = ByteBuffer.allocateDirect(SegmentSpace.PAGE);
     private final Set<Integer> ready = ConcurrentHashMap.newKeySet();
@@ -40,13 +38,11 @@ public final class SegmentReuse {
      *
      * @param firstSegment the first segment of this run; the files of former runs may have other sizes, or holes
      */
-    public SegmentReuse(Path runDirectory, int firstSegment, int segmentBytes, LogLevel level, Disk disk)
-        throws IOException {
+    public SegmentReuse(Path runDirectory, int firstSegment, int segmentBytes, Disk disk) throws IOException {
         this.runDirectory = runDirectory;
         this.firstSegment = firstSegment;
         this.segmentBytes = segmentBytes;
         this.isSafeHere = disk.writesInPlace(runDirectory) && FileSpace.isReservedOn(disk.fileSystem(runDirectory));
-        this.level = level;
         this.disk = disk;
     }
 
@@ -60,7 +56,7 @@ public final class SegmentReuse {
 
     /** Returns whether {@code segment} is eligible for reuse, regardless of space. */
     boolean appliesTo(int segment) {
-        return isSafeHere && budget > 0 && segment >= firstSegment && level.isReached();
+        return isSafeHere && budget > 0 && segment >= firstSegment;
     }
 
     /** Returns whether {@code segment} should be kept for reuse while the log's files take {@code logBytes} in all. */

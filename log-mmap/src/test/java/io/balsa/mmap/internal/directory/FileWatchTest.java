@@ -146,8 +146,8 @@ class FileWatchTest {
     @EnumSource(Form.class)
     @Tag("system")
     void segmentsThatTheLogBeginsFreesAndReusesAreNoLoss(Form form) {
-        final Path dir = form.formatted(temp.resolve("node"));
-        try (MmapStorage storage = MmapStorage.open(dir, Directories.SMALL.withWriter(form.writer()))) {
+        final Path dir = Directories.formatted(temp.resolve("node"));
+        try (MmapStorage storage = MmapStorage.open(dir, form.of(Directories.SMALL))) {
             final MmapRaftLog log = logOf(storage);
             log.expectBytes(4 << 20);
             for (int round = 1; round <= 60; round++) {

@@ -40,12 +40,12 @@ abstract class MmapLogContract extends RaftLogCompactionContract {
     @Override
     protected RaftLog open() {
         if (dir == null) {
-            dir = form.formatted(temp.resolve("node"));
+            dir = Directories.formatted(temp.resolve("node"));
         }
         if (storage != null) {
             storage.close();
         }
-        storage = Seams.open(dir, Directories.SMALL.withWriter(form.writer()), above(disk), isPooled);
+        storage = Seams.open(dir, form.of(Directories.SMALL), above(disk), isPooled);
         return storage.log();
     }
 

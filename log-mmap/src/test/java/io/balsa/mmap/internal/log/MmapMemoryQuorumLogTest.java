@@ -39,9 +39,9 @@ class MmapMemoryQuorumLogTest extends MemoryQuorumLogContract {
     protected RaftLog open() {
         if (dir == null) {
             dir = temp.resolve("node");
-            form.formatted(dir, Directories.IDENTITY.with(Durability.MEMORY_QUORUM));
+            Directories.formatted(dir, Directories.IDENTITY.with(Durability.MEMORY_QUORUM));
         }
-        opened.add(Seams.open(dir, Directories.SMALL.withWriter(form.writer()), disk, isPooled));
+        opened.add(Seams.open(dir, form.of(Directories.SMALL), disk, isPooled));
         return opened.getLast().log();
     }
 

@@ -52,8 +52,8 @@ class RandomLogTest {
     @CsvSource({"1, MAPPED", "2, MAPPED", "3, CALLS", "4, MAPPED_BATCHES", "5, MAPPED_BATCHES", "6, BATCHES_BY_CALLS"})
     void theLogHoldsWhatTheListHolds(long seed, Form form) {
         final Random random = new Random(seed);
-        dir = form.formatted(temp.resolve("node"));
-        config = Directories.SMALL.withWriter(form.writer());
+        dir = Directories.formatted(temp.resolve("node"));
+        config = form.of(Directories.SMALL);
         open();
         for (int step = 0; step < 2_500; step++) {
             final int choice = random.nextInt(1000);

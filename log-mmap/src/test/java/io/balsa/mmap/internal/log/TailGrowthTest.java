@@ -15,7 +15,6 @@ import java.util.concurrent.TimeUnit;
 
 import io.balsa.mmap.ChildJvm;
 import io.balsa.mmap.Directories;
-import io.balsa.mmap.Form;
 import io.balsa.mmap.MmapConfig;
 import io.balsa.mmap.MmapStorage;
 import io.balsa.mmap.Seams;
@@ -67,7 +66,7 @@ class TailGrowthTest {
     @Test
     @Tag("system")
     void oneBatchFillsAllRingsWhileTheDiskStalls() {
-        final Path dir = Form.MAPPED_BATCHES.formatted(temp.resolve("node"));
+        final Path dir = Directories.formatted(temp.resolve("node"));
         final MmapConfig config = new MmapConfig(16 << 20, 4 << 20);
         final StalledDisk disk = new StalledDisk();
         final long count;
@@ -103,7 +102,7 @@ class TailGrowthTest {
     @ValueSource(ints = {256 << 10, 1 << 20, 4 << 20})
     @Tag("system")
     void aBatchOfShortEntriesFitsOnceItsCommandsWereAdmitted(int tailBytes) {
-        final Path dir = Form.MAPPED_BATCHES.formatted(temp.resolve("node"));
+        final Path dir = Directories.formatted(temp.resolve("node"));
         final MmapConfig config = new MmapConfig(16 << 20, tailBytes);
         final StalledDisk disk = new StalledDisk();
         final long count;

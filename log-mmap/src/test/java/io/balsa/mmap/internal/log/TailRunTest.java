@@ -10,7 +10,6 @@ import java.util.Collections;
 import java.util.List;
 
 import io.balsa.mmap.Directories;
-import io.balsa.mmap.Form;
 import io.balsa.mmap.MmapStorage;
 import io.balsa.mmap.internal.segment.RecordEntries;
 import io.balsa.mmap.internal.tail.Tail;
@@ -33,7 +32,7 @@ class TailRunTest {
     private final TailRun run = new TailRun(tail);
 
     private MmapStorage open() {
-        return MmapStorage.open(Form.allowBatches(Directories.formatted(temp)), Directories.SMALL);
+        return MmapStorage.open(Directories.formatted(temp), Directories.PACKED);
     }
 
     /** Fills a run at a position with commands of one length, and returns their number. */

@@ -50,8 +50,8 @@ class BorrowedForceTest {
 
     @BeforeEach
     void open() {
-        dir = form.formatted(temp.resolve("node"));
-        storage = Seams.openOnClock(dir, Directories.SMALL.withWriter(form.writer()), disk, false, this::nowNs);
+        dir = Directories.formatted(temp.resolve("node"));
+        storage = Seams.openOnClock(dir, form.of(Directories.SMALL), disk, false, this::nowNs);
         log = storage.log();
         Directories.awaitNextSegment(log);
     }

@@ -83,7 +83,7 @@ class DescriptorShortageTest {
 
     private MmapStorage open(Form form, boolean isPooled) {
         final MmapStorage storage =
-            Seams.open(form.formatted(dir), Directories.SMALL.withWriter(form.writer()), disk, isPooled);
+            Seams.open(Directories.formatted(dir), form.of(Directories.SMALL), disk, isPooled);
         Directories.awaitNextSegment(storage.log());
         return storage;
     }

@@ -11,7 +11,6 @@ import java.util.function.Consumer;
 
 import io.balsa.harness.Poll;
 import io.balsa.mmap.Directories;
-import io.balsa.mmap.Form;
 import io.balsa.mmap.MmapConfig;
 import io.balsa.mmap.MmapStorage;
 import io.balsa.mmap.Seams;
@@ -30,7 +29,7 @@ import org.junit.jupiter.params.provider.EnumSource;
 /** Forces keep their distance where entries count in memory, unless something waits for one. */
 class ForcePauseTest {
     private static final int ROUNDS = 120;
-    private static final MmapConfig MAX_PAUSE = Directories.SMALL.withForcePause(Duration.ofSeconds(1));
+    private static final MmapConfig MAX_PAUSE = Directories.PACKED.withForcePause(Duration.ofSeconds(1));
 
     @TempDir(factory = MemoryDir.class)
     private Path temp;
@@ -61,7 +60,7 @@ class ForcePauseTest {
     }
 
     private Path formatted(Durability durability) {
-        return Form.MAPPED_BATCHES.formatted(temp.resolve("node"), Directories.IDENTITY.with(durability));
+        return Directories.formatted(temp.resolve("node"), Directories.IDENTITY.with(durability));
     }
 
     private static void awaitForced(RaftLog log, long index) {
@@ -72,7 +71,7 @@ class ForcePauseTest {
     @Tag("system")
     void forcesBeginAPauseApart() {
         final Duration pause = Duration.ofMillis(20);
-        final MmapConfig config = Directories.SMALL.withForcePause(pause);
+        final MmapConfig config = Directories.PACKED.withForcePause(pause);
         try (MmapStorage storage = MmapStorage.open(formatted(Durability.MEMORY_QUORUM), config)) {
             final long openedNs = System.nanoTime();
             for (int i = 0; i < 11; i++) {

@@ -14,15 +14,12 @@ import java.util.stream.Collectors;
 
 import io.balsa.harness.Poll;
 import io.balsa.mmap.Directories;
-import io.balsa.mmap.Form;
 import io.balsa.mmap.LogVerify;
 import io.balsa.mmap.MmapStorage;
 import io.balsa.mmap.Seams;
 import io.balsa.mmap.StepDisk;
-import io.balsa.mmap.internal.directory.LogLevel;
 import io.balsa.mmap.internal.tail.Progress;
 import io.balsa.raft.spi.Durability;
-import io.balsa.raft.spi.Levels;
 import io.balsa.raft.spi.RaftLog;
 import io.balsa.raft.spi.StorageException;
 import io.balsa.raft.spi.ThreadOptions;
@@ -45,8 +42,8 @@ class LentWriterTest {
     private Progress progress;
     private Thread logThread;
 
-    private void open(Form form) {
-        use(Seams.openOnStoppedClock(form.formatted(dir), Directories.SMALL, disk, false));
+    private void open() {
+        use(Seams.openOnStoppedClock(Directories.formatted(dir), Directories.PACKED, disk, false));
     }
 
     private void use(MmapStorage opened) {
@@ -100,7 +97,7 @@ class LentWriterTest {
 
     @Test
     void theLogThreadWritesNothingHoweverOftenItWakesDuringAForce() {
-        open(Form.MAPPED_BATCHES);
+        open();
         for (int force = 0; force < 3; force++) {
             Borrowing.force(log, LENGTH, () -> {
                 for (int wake = 0; wake < 3; wake++) {
@@ -113,7 +110,7 @@ class LentWriterTest {
 
     @Test
     void everyForceEndsItsBatchAndGivesTheWorkBack() {
-        open(Form.MAPPED_BATCHES);
+        open();
         for (int force = 0; force < 3; force++) {
             Borrowing.force(log, LENGTH, () -> {});
             final long published = progress.appended();
@@ -125,7 +122,7 @@ class LentWriterTest {
 
     @Test
     void whatIsAppendedDuringAnyForceBecomesDurable() {
-        open(Form.MAPPED_BATCHES);
+        open();
         for (int force = 0; force < 3; force++) {
             duringAForce(() -> Directories.append(log, 1, LENGTH));
             Directories.awaitPersisted(log, log.lastIndex());
@@ -133,16 +130,8 @@ class LentWriterTest {
     }
 
     @Test
-    void aLevelThatIsCommittedDuringAForceIsReached() {
-        open(Form.MAPPED);
-        Borrowing.force(log, LENGTH, () -> {});
-        duringAForce(() -> wakeLogThread(() -> log.onLevel(Levels.BATCHES)));
-        Poll.await("the level is reached", Directories.partOf(log, LogLevel.class)::isReached);
-    }
-
-    @Test
     void aCloseDuringAForceEnds() throws InterruptedException {
-        open(Form.MAPPED_BATCHES);
+        open();
         Borrowing.force(log, LENGTH, () -> {});
         final Thread closer = Thread.ofPlatform().daemon().unstarted(storage::close);
         duringAForce(() -> wakeLogThread(closer::start));
@@ -152,7 +141,7 @@ class LentWriterTest {
 
     @Test
     void theLoopLeavesEveryNewSegmentToTheLogThread() {
-        open(Form.MAPPED_BATCHES);
+        open();
         final List<String> calls = callsOfThisThread();
         while (Directories.segments(dir).size() < 3) {
             Directories.awaitNextSegment(log);
@@ -164,18 +153,8 @@ class LentWriterTest {
     }
 
     @Test
-    void theLoopLeavesTheMarkOfTheLevelToTheLogThread() {
-        open(Form.MAPPED);
-        final List<String> calls = callsOfThisThread();
-        Borrowing.force(log, LENGTH, () -> log.onLevel(Levels.BATCHES));
-        Directories.awaitPersisted(log, log.lastIndex());
-        assertEquals(List.of(), calls);
-        assertEquals(List.of(2, 2), Directories.versionsOfVoteSlots(dir));
-    }
-
-    @Test
     void theLoopWritesNothingToALogThatHasFailed() {
-        open(Form.MAPPED_BATCHES);
+        open();
         Borrowing.force(log, LENGTH, () -> {});
         final List<String> calls = callsOfThisThread();
         Borrowing.force(log, LENGTH, () -> progress.poison("planted", null));
@@ -185,14 +164,14 @@ class LentWriterTest {
 
     @Test
     void theWorkStaysWithALogThreadWhoseEntriesCountInMemory() {
-        Form.MAPPED_BATCHES.formatted(dir, Directories.IDENTITY.with(Durability.MEMORY_QUORUM));
-        use(MmapStorage.open(dir, Directories.SMALL));
+        Directories.formatted(dir, Directories.IDENTITY.with(Durability.MEMORY_QUORUM));
+        use(MmapStorage.open(dir, Directories.PACKED));
         assertNeverLent();
     }
 
     @Test
     void theWorkStaysWithALogThreadThatTheProgramChose() {
-        use(MmapStorage.open(Form.MAPPED_BATCHES.formatted(dir), Directories.SMALL, "chosen",
+        use(MmapStorage.open(Directories.formatted(dir), Directories.PACKED, "chosen",
             ThreadOptions.defaults().withFactory(Thread.ofPlatform().daemon().factory())));
         assertNeverLent();
     }

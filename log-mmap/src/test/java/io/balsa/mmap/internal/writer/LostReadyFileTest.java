@@ -12,7 +12,6 @@ import java.util.concurrent.CopyOnWriteArrayList;
 
 import io.balsa.harness.Poll;
 import io.balsa.mmap.Directories;
-import io.balsa.mmap.Form;
 import io.balsa.mmap.MmapStorage;
 import io.balsa.mmap.PlainDisk;
 import io.balsa.mmap.Seams;
@@ -39,7 +38,7 @@ class LostReadyFileTest {
     private volatile boolean isFull;
 
     private void open(String fileSystem) {
-        storage = Seams.open(Form.MAPPED_BATCHES.formatted(dir), Directories.SMALL, new PlainDisk() {
+        storage = Seams.open(Directories.formatted(dir), Directories.PACKED, new PlainDisk() {
             @Override
             public void preallocate(Path file, long bytes) throws IOException {
                 super.preallocate(file, bytes);
@@ -123,7 +122,7 @@ class LostReadyFileTest {
     @Test
     void aGapAmongTheFreedFilesIsClosed() throws IOException {
         open("ext4");
-        log.expectBytes(8L * Directories.SMALL.segmentBytes());
+        log.expectBytes(8L * Directories.PACKED.segmentBytes());
         fillUpTo(3);
         assertTrue(log.compact(log.lastIndex(), 0));
         Directories.pollUntil(log, "two freed files", () -> Files.exists(readyFile(6)));

@@ -15,7 +15,6 @@ import java.util.Set;
 import java.util.concurrent.atomic.AtomicInteger;
 
 import io.balsa.mmap.Directories;
-import io.balsa.mmap.Form;
 import io.balsa.mmap.MmapConfig;
 import io.balsa.mmap.MmapStorage;
 import io.balsa.mmap.PlainDisk;
@@ -71,7 +70,7 @@ class PagesAheadTest {
     }
 
     private MmapStorage open(int segmentBytes, PlainDisk disk, boolean isPooled) {
-        return Seams.open(Form.MAPPED_BATCHES.formatted(dir), new MmapConfig(segmentBytes, SEGMENT), disk, isPooled);
+        return Seams.open(Directories.formatted(dir), new MmapConfig(segmentBytes, SEGMENT), disk, isPooled);
     }
 
     private static void commitUntilLook(MmapStorage storage, int looks) {

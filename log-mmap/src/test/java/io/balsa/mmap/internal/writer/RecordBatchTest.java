@@ -34,7 +34,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 /** Entries that came in during a force, and go to the disk together. */
 @Tag("system")
 class RecordBatchTest {
-    private static final MmapConfig MAPPED = new MmapConfig(8 << 20, 8 << 20);
+    private static final MmapConfig MAPPED = new MmapConfig(8 << 20, 8 << 20).withDocumentPerEntry(true);
     private static final MmapConfig CALLS = MAPPED.withWriter(MmapConfig.Writer.CALLS);
     private static final String WRITE = "write ";
     private static final String FORCE = "force ";
@@ -166,7 +166,7 @@ class RecordBatchTest {
     @Tag("slow")
     void moreThanAMillionRecordsInOneSegment(MmapConfig.Writer writer) {
         final int count = 1_200_000;
-        final MmapConfig config = new MmapConfig(128 << 20, 16 << 20).withWriter(writer);
+        final MmapConfig config = new MmapConfig(128 << 20, 16 << 20).withDocumentPerEntry(true).withWriter(writer);
         try (MmapStorage storage = MmapStorage.open(dir, config)) {
             final RaftLog log = storage.log();
             final UnsafeBuffer nothing = new UnsafeBuffer(new byte[0]);

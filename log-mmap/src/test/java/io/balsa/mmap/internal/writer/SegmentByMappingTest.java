@@ -152,7 +152,8 @@ class SegmentByMappingTest {
     void shortRecordsLeaveFewPagesToUnmapAtTheSegmentsEnd() throws IOException {
         final Path mappings = Path.of("/proc/self/smaps");
         assumeTrue(Files.isReadable(mappings), "needs Linux");
-        try (MmapStorage storage = Seams.open(dir, new MmapConfig(8 << 20, 2 << 20), new PlainDisk())) {
+        final MmapConfig config = new MmapConfig(8 << 20, 2 << 20).withDocumentPerEntry(true);
+        try (MmapStorage storage = Seams.open(dir, config, new PlainDisk())) {
             for (int i = 0; i < 600; i++) {
                 Directories.appendDurably(storage.log(), 1, 1, PAGE);
             }
@@ -335,7 +336,8 @@ class SegmentByMappingTest {
                 }
             };
             // Below the size of segments that get zeros ahead, which would make the file longer again.
-            try (MmapStorage storage = Seams.open(dir, new MmapConfig(8 << 20, 1 << 20), disk)) {
+            final MmapConfig config = new MmapConfig(8 << 20, 1 << 20).withDocumentPerEntry(true);
+            try (MmapStorage storage = Seams.open(dir, config, disk)) {
                 final RaftLog log = storage.log();
                 while (log.lastIndex() < Integer.getInteger("entries")) {
                     Directories.awaitRoom(log, Long.BYTES);

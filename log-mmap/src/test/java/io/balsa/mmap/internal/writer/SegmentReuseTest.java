@@ -27,7 +27,6 @@ import java.util.zip.CRC32C;
 import io.balsa.harness.Poll;
 import io.balsa.mmap.Directories;
 import io.balsa.mmap.Directories.Place;
-import io.balsa.mmap.Form;
 import io.balsa.mmap.LogDump;
 import io.balsa.mmap.LogStats;
 import io.balsa.mmap.MmapConfig;
@@ -101,7 +100,7 @@ class SegmentReuseTest {
 
     @BeforeEach
     void format() {
-        dir = Form.MAPPED_BATCHES.formatted(temp.resolve("node"));
+        dir = Directories.formatted(temp.resolve("node"));
     }
 
     @AfterEach
@@ -253,12 +252,6 @@ class SegmentReuseTest {
         }));
         assertTrue(changed.getMessage().endsWith("run this again"), changed::getMessage);
         assertEquals(1, reused.get());
-    }
-
-    @Test
-    void nothingIsReusedBelowTheLevel() {
-        dir = Directories.formatted(temp.resolve("older"));
-        assertNothingIsReused(new CountingDisk());
     }
 
     @Test

@@ -307,7 +307,7 @@ class ZeroedAheadTest {
     @Tag("system")
     void aLogOverZerosReadsAsItWasWritten() throws IOException {
         final Path dir = Directories.formatted(temp.resolve("node"));
-        final MmapConfig config = new MmapConfig(SEGMENT, 8 << 20);
+        final MmapConfig config = new MmapConfig(SEGMENT, 8 << 20).withDocumentPerEntry(true);
         final int entries = 200_000;
         try (MmapStorage storage = Seams.open(dir, config, disk)) {
             for (int i = 1; i <= entries; i++) {
