@@ -84,7 +84,10 @@ public sealed interface Change {
         return new Cancel();
     }
 
-    /** Returns a change that raises the group to the newest {@linkplain Levels feature level}. */
+    /**
+     * Returns a change that raises the group to the newest {@linkplain Levels feature level}. A group reaches
+     * {@link Levels#FLOOR} without it, unless its members turn {@code noOpPerTerm} off.
+     */
     static Change upgrade() {
         return new Upgrade();
     }

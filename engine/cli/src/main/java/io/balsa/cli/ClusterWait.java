@@ -11,7 +11,7 @@ import io.balsa.raft.spi.Levels;
 /** Waits for the cluster of {@code --join}, on behalf of an empty directory. */
 public final class ClusterWait {
     private static final Duration PAUSE = Duration.ofSeconds(1);
-    /** A new cluster stays at level 1 until its last founder has started; an old one stays until it is upgraded. */
+    /** A cluster stays at level 1 until its last founder has started. */
     private static final int POLLS_AT_LEVEL_1 = 30;
 
     private ClusterWait() {

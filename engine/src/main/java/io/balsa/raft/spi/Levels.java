@@ -26,8 +26,6 @@ public final class Levels {
     public static final int PIPELINED_SCRIPTS = 4;
     /** Entries of the store that count their work as they do it, and name the memory that they may take. */
     public static final int COUNTED_WORK = 4;
-    /** Changes of members that a follower passes on. Nothing is stored, so the leader only has to know this level. */
-    public static final int FORWARDED_CHANGES = 4;
     /** Connections to the store's leader that the clients of another node share. */
     public static final int SHARED_FORWARDING = 4;
     /** State hashes that carry their version. */
@@ -40,13 +38,8 @@ public final class Levels {
     public static final int FEED = 5;
     /** Priorities and the lease's length in the membership. */
     public static final int LEADER_POLICY = 5;
-    /**
-     * Log records that hold several entries each, and segment files that are used again. A leader that knows this level
-     * also accepts several forwarded entries in one frame.
-     */
+    /** Log records that hold several entries each, segment files that are used again, and short headers of sessions. */
     public static final int BATCHES = 6;
-    /** Commands of sessions whose header takes only the bytes that its numbers need. */
-    public static final int SHORT_HEADERS = 6;
     /**
      * MapReduce jobs that follow Hadoop's rules for commands and packed files, and workers that name their level when
      * they claim a task.
@@ -56,19 +49,14 @@ public final class Levels {
     public static final int CLOSED_SESSIONS = 8;
     /** The random id of a group's founding, which positions of the feed carry. */
     public static final int FOUNDING = 8;
-    /**
-     * Members that answer a submitted command from any log entry with the same command id, so that the leader need not
-     * append a duplicate. Nothing is stored, so the submitting member only has to know this level.
-     */
-    public static final int JOINED_COPIES = 8;
     /** Consecutive commands of a session that share one header in the log. */
     public static final int RUNS = 9;
     /** A {@linkplain Versioned version} above 0 in the membership, which only members that declare it are sent. */
     public static final int VERSIONS = 9;
 
     /**
-     * The level to which an older group rises by itself, and whose forms a member writes at every level. A level above
-     * it takes {@code Change.upgrade()}.
+     * The level to which an older group rises by itself. A member writes the forms up to it at any level, unless a
+     * replay reads them by the level. A level above it takes {@code Change.upgrade()}.
      */
     public static final int FLOOR = 9;
 

@@ -9,8 +9,7 @@ import org.jspecify.annotations.NullMarked;
  *
  * <p>The time of a command is what {@link #now} says when it is applied. Timers are part of the replicated state: the
  * state machine fires the due ones in {@link #onTime}, in an order of its choice, and returns the next deadline from
- * {@link #wakeAt}. A group that an older program has founded knows no time before it is upgraded
- * ({@code Change.upgrade}).
+ * {@link #wakeAt}. A group knows no time while it is at {@linkplain Levels#FIRST level 1}.
  *
  * <p>The time is the greatest that the wall clocks of a majority have reached. It stands still while they are behind it
  * or unknown, and then leaps: see {@link #onLag}. A state machine that grants leases asks for a time that does neither,

@@ -141,17 +141,4 @@ class ForwardedChangesTest {
         assertEquals(Role.LEADER, group.agent(1).status().role());
         assertInstanceOf(ChangeOutcome.NotLeader.class, await(group.agent(1).change(Change.remove(9))));
     }
-
-    @Test
-    void anOlderLeaderIsSentNothing() {
-        final AgentGroup older = new AgentGroup(3, 1024, 1024, 64 << 10, id -> new Ledger(0));
-        for (int id = 1; id <= 3; id++) {
-            final int level = id == 1 ? Levels.FORWARDED_CHANGES - 1 : Levels.newest();
-            older.restarts(id, new Ledger(0), storage -> storage.reopenedAtLevel(level));
-        }
-        older.elect(1);
-        final CompletableFuture<ChangeOutcome> outcome = older.agent(2).change(Change.remove(3));
-        older.cycle();
-        assertEquals(new ChangeOutcome.NotLeader(1), outcome.getNow(null));
-    }
 }

@@ -256,12 +256,6 @@ class OverloadTest {
     }
 
     @Test
-    void anOlderMemberGetsAnEntryOfItsOwn() {
-        start(Levels.JOINED_COPIES - 1);
-        assertEquals(2, entriesOfACommandAndItsCopies());
-    }
-
-    @Test
     void equalBytesUnderAnotherIdAreNoCopy() {
         start(Levels.newest());
         final long session = await(group.agent(1).openSession(PATIENT)).orElseThrow();

@@ -67,10 +67,9 @@ class SubmitTest {
         group.runsFor(200);
     }
 
-    /** Founds the group with programs that know these levels, so it rises to the lowest. */
-    private void foundWith(int... levels) {
+    /** Founds the group with storages of this level. */
+    private void foundAt(int level) {
         for (int id = 1; id <= 3; id++) {
-            final int level = levels[id - 1];
             group.restarts(id, machine(id), storage -> storage.foundedToday().reopenedAtLevel(level));
         }
         group.elect(1);
@@ -271,41 +270,36 @@ class SubmitTest {
         burst.forEach(outcome -> await(outcome).orElseThrow());
     }
 
-    @Test
-    void headersStayLongUntilTheirLevelIsCommitted() {
-        foundWith(Levels.SHORT_HEADERS, Levels.SHORT_HEADERS, Levels.SHORT_HEADERS - 1);
-        assertEquals(Levels.SHORT_HEADERS - 1, group.agent(2).leadership().level());
+    @ParameterizedTest
+    @ValueSource(ints = {Levels.SESSIONS, Levels.FLOOR})
+    void headersAreShortAtEveryLevel(int level) {
+        foundAt(level);
         final CommandId id = new CommandId(openSession(), 1);
-        assertEquals(ExactlyOnce.HEADER_BYTES, headerBytes(group.agent(2).submit(COMMAND, LONG)));
-        final CompletableFuture<SubmitOutcome<Long>> named = group.agent(2).submit(id, COMMAND, LONG);
-        assertEquals(ExactlyOnce.HEADER_BYTES, headerBytes(named));
-
-        group.restarts(3, machine(3), storage -> storage.reopenedAtLevel(Levels.newest()));
-        group.runsFor(200);
-        assertInstanceOf(ChangeOutcome.Done.class, await(group.agent(1).change(Change.upgrade())));
-        group.runsFor(200);
-        assertEquals(named.join(), await(group.agent(2).submit(id, COMMAND, LONG)), "both forms name one command");
         assertEquals(11, headerBytes(group.agent(2).submit(COMMAND, LONG)));
-        assertEquals(20, headerBytes(group.agent(2).submit(new CommandId(id.session(), 2), COMMAND, LONG)));
+        assertEquals(20, headerBytes(group.agent(2).submit(id, COMMAND, LONG)));
         group.restarts(3, machine(3));
-        assertApplied(4);
+        assertApplied(2);
+    }
+
+    @Test
+    void bothFormsOfTheHeaderNameOneCommand() {
+        startAtLevel2();
+        final CommandId id = new CommandId(openSession(), 1);
+        deliver(frameOf(SessionEntry.command(1, 3, id, COMMAND)));
+        assertApplied(1);
+        await(group.agent(2).submit(id, COMMAND, LONG)).orElseThrow();
+        assertApplied(1);
     }
 
     @Test
     void aBurstSharesAFrame() {
-        foundWith(Levels.BATCHES, Levels.BATCHES, Levels.BATCHES - 1);
+        foundAt(Levels.FLOOR);
         assertEquals(1, framesOfABurst());
     }
 
     @Test
-    void anOlderLeaderGetsAFrameForEachEntry() {
-        foundWith(Levels.BATCHES - 1, Levels.BATCHES, Levels.BATCHES);
-        assertEquals(100, framesOfABurst());
-    }
-
-    @Test
     void anEntryInPartsKeepsItsPlaceAmongShortOnes() {
-        foundWith(Levels.BATCHES, Levels.BATCHES, Levels.BATCHES);
+        foundAt(Levels.FLOOR);
         final long first = ((Applied<Long>) submit(2, LONG)).index() + 1;
         final List<CompletableFuture<SubmitOutcome<Long>>> outcomes =
             Stream.of(1, MAX_COMMAND - ExactlyOnce.HEADER_BYTES, 1)
@@ -316,7 +310,7 @@ class SubmitTest {
 
     @Test
     void aRefusedFrameIsOfferedAgainAndTheEntriesBehindItStayUnsent() {
-        foundWith(Levels.BATCHES, Levels.BATCHES, Levels.BATCHES);
+        foundAt(Levels.FLOOR);
         submit(2, LONG).orElseThrow();
         final long before = group.log(1).lastIndex();
         group.network.port(2).appendAnswer[0] = Transport.BACK_PRESSURED;
@@ -334,7 +328,7 @@ class SubmitTest {
 
     @Test
     void aRefusalFindsTheCallerOfAShortHeader() {
-        foundWith(Levels.SHORT_HEADERS, Levels.SHORT_HEADERS, Levels.SHORT_HEADERS);
+        foundAt(Levels.FLOOR);
         group.logs.forEach(log -> log.memoryBytes = 1_000);
         final CompletableFuture<SubmitOutcome<Long>> tooLong = group.agent(2).submit(new byte[2_000], LONG);
         final CompletableFuture<SubmitOutcome<Long>> later = group.agent(2).submit(COMMAND, LONG);
@@ -345,7 +339,7 @@ class SubmitTest {
 
     @Test
     void aMalformedRunIsDroppedWholeAndAChangedOneStopsNoMember() {
-        foundWith(Levels.BATCHES, Levels.BATCHES, Levels.BATCHES);
+        foundAt(Levels.FLOOR);
         final String entry = "0c000000" + "07" + "0900000000000000" + "0100" + "2a";
         final byte[] frame = runOf(entry + entry);
         assertEquals("20001200bd020300", HexFormat.of().formatHex(frame, 0, MessageHeaderEncoder.ENCODED_LENGTH));
@@ -363,16 +357,7 @@ class SubmitTest {
         assertApplied(1);
     }
 
-    @Test
-    void aShortHeaderThatComesBeforeItsLevelIsNotAppended() {
-        foundWith(Levels.SHORT_HEADERS, Levels.SHORT_HEADERS, Levels.SHORT_HEADERS - 1);
-        final RaftStatus before = group.agent(1).status();
-        deliver(runOf("0c000000" + "07" + "0900000000000000" + "0100" + "2a"));
-        assertEquals(before.framesDropped(), group.agent(1).status().framesDropped(), "the frame is sound");
-        assertEquals(before.lastIndex(), group.log(1).lastIndex());
-    }
-
-    /** From node 2 to node 1, in the runs that {@link #foundWith} starts. */
+    /** From node 2 to node 1, in the runs that {@link #foundAt} starts. */
     private static byte[] runOf(String entries) {
         final byte[] bytes = HexFormat.of().parseHex(entries);
         final UnsafeBuffer buffer = new UnsafeBuffer(new byte[256]);
@@ -434,7 +419,7 @@ class SubmitTest {
 
     /** Node 3 sends a run that takes three frames, and the others apply it while that node is cut off. */
     private List<CompletableFuture<SubmitOutcome<Long>>> runAppliedBehindItsBack(Duration timeout) {
-        foundWith(Levels.newest(), Levels.newest(), Levels.newest());
+        foundAt(Levels.FLOOR);
         submit(3, LONG).orElseThrow();
         final List<CompletableFuture<SubmitOutcome<Long>>> run =
             Stream.generate(() -> group.agent(3).submit(new byte[3_000], timeout)).limit(RUN).toList();
@@ -580,7 +565,7 @@ class SubmitTest {
 
     @Test
     void aNewLeaderAsksForNoUpgradeBeforeItsFirstCommit() {
-        foundWith(Levels.newest(), Levels.newest(), Levels.newest());
+        foundAt(Levels.FLOOR);
         final CommandId id = new CommandId(openSession(), 1);
         group.restarts(1, machine(1));
         group.winsElection(1);

@@ -424,7 +424,8 @@ public final class Changes {
             return;
         }
         if (one.change.isPolicy()) {
-            refuseIf(newest.level() < Levels.LEADER_POLICY, ForwardedChanges.NEEDS_UPGRADE);
+            refuseIf(newest.level() < Levels.LEADER_POLICY, "a lease and priorities need level " + Levels.LEADER_POLICY
+                + ": start the newest program on all nodes, then run `member upgrade` or ask for Change.upgrade()");
             final Members wanted = new Members(one.change.from(newest.membership()));
             refuseIf(one.change.kind() == ChangeKind.LEASE && wanted.leaseNs() > electionTimeout.toNanos(),
                 "a lease of " + wanted.membership().lease().toMillis() + " ms would delay elections; choose at most the"

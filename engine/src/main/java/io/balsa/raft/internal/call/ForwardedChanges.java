@@ -13,7 +13,6 @@ import io.balsa.raft.internal.peer.Outbox;
 import io.balsa.raft.internal.peer.PartAssembly;
 import io.balsa.raft.shared.Bounds;
 import io.balsa.raft.shared.ChangeRefusals;
-import io.balsa.raft.spi.Levels;
 import io.balsa.raft.spi.Membership;
 import io.balsa.raft.spi.RaftException;
 import io.balsa.raft.spi.RaftLog;
@@ -29,9 +28,6 @@ import io.balsa.raft.wire.ChangeVerdict;
  * {@linkplain Changes#turn() turn}, and otherwise reports that turn.
  */
 public final class ForwardedChanges {
-    static final String NEEDS_UPGRADE = "a lease and priorities need level " + Levels.LEADER_POLICY
-        + ": start the newest program on all nodes, then run `member upgrade` or ask for Change.upgrade()";
-
     private final RaftCore core;
     private final Links links;
     private final Credentials credentials;
@@ -69,11 +65,8 @@ public final class ForwardedChanges {
     /** Queues a change for the next {@code poll}, or completes {@code outcome} at once if it cannot be forwarded. */
     void ask(ChangeFields fields, CompletableFuture<ChangeOutcome> outcome) {
         final int row = leaderRow();
-        if (row < 0 || !links.isKnown(row) || credentials.speaks(row) < Levels.FORWARDED_CHANGES
-            || core.belonging().isOut()) {
+        if (row < 0 || !links.isKnown(row) || core.belonging().isOut()) {
             outcome.complete(new ChangeOutcome.NotLeader(core.leaderId()));
-        } else if (fields.isPolicy() && credentials.speaks(row) < Levels.LEADER_POLICY) {
-            outcome.complete(new ChangeOutcome.Refused(NEEDS_UPGRADE));
         } else if (fields.isRaise() && credentials.versions().of(row).range().newest() == 0) {
             outcome.complete(
                 new ChangeOutcome.Refused(ChangeRefusals.ofUndeclaredLeader(core.leaderId(), fields.member())));

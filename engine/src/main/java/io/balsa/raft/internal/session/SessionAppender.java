@@ -48,7 +48,7 @@ final class SessionAppender {
         return note(write(entry.buffer(), offset, length), entry);
     }
 
-    /** Appends a bare command with this header, and returns its index. {@code Levels.SHORT_HEADERS} is committed. */
+    /** Appends a bare command with this header, and returns its index. */
     long append(SessionEntry header, byte[] command) {
         final int end = COMMAND_HEADER + command.length;
         final UnsafeBuffer entry = command.length <= MAX_SHORT_BYTES ? scratch : new UnsafeBuffer(new byte[end]);

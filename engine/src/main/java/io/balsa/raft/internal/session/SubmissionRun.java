@@ -19,15 +19,13 @@ final class SubmissionRun {
     private static final int GROWTH = 8;
 
     /**
-     * Holds what the entries of a run have in common.
+     * Holds what the entries of a run have in common. A repetition has the same bytes, since a leader may join the
+     * parts of two copies.
      *
-     * @param origin names this start of the member; in a short header of its own session, it is that session
-     * @param isShort whether the committed level allowed short headers. A repetition has the same bytes, since a leader
-     *     may join the parts of two copies
+     * @param origin names this start of the member; for a command of its own session, it is that session
      * @param stream the stream of this member that takes the answers, or null
      */
-    record Header(byte operation, long origin, long session, long firstUnanswered, boolean isShort,
-                  OrderedStream<?> stream) {
+    record Header(byte operation, long origin, long session, long firstUnanswered, OrderedStream<?> stream) {
     }
 
     final Header header;
@@ -148,7 +146,7 @@ final class SubmissionRun {
         return header.stream == null ? members[place].isOver() : members[place].ticket != firstTicket + place;
     }
 
-    /** Returns the ticket in the entry at {@code place}. In a short header of the own session, that is the sequence. */
+    /** Returns the ticket in the entry at {@code place}. For a command of the own session, that is the sequence. */
     long entryTicket(int place) {
         return (header.origin == header.session ? firstSequence : firstTicket) + place;
     }
@@ -164,10 +162,6 @@ final class SubmissionRun {
             return SessionEntry.COMMAND_HEADER;
         }
         final CommandId id = new CommandId(header.session, firstSequence + place, header.firstUnanswered);
-        if (!header.isShort) {
-            SessionEntry.writeHeader(entry, header.operation, header.origin, entryTicket(place), id);
-            return 0;
-        }
         return header.origin == header.session ? SessionEntry.writeOwnSessionHeader(entry, id)
             : SessionEntry.writeCompactHeader(entry, header.operation, header.origin, entryTicket(place), id);
     }

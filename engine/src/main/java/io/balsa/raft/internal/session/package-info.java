@@ -8,12 +8,11 @@
  * entries had no effect.
  *
  * <p>An applied entry answers every submission with its session and sequence, at each member. So the leader drops a
- * copy while {@code UnappliedCommands} has its original, unless the copy's member is too old for that, or has
+ * copy while {@code UnappliedCommands} has its original, unless the copy's member has
  * reported that it applied the original. A member whose report came too late sends the copy again, as after a loss.
  *
- * <p>A follower sends the entries of a cycle in one frame, an {@code EntryRun}, where its leader knows level 6. Nothing
- * of that frame is stored, so the group's level may be lower. {@code SessionEntry} has the stored headers. The
- * leader's {@code SessionAppender} writes one header for a run of commands; {@code LastHeader} has the invariant.
+ * <p>A follower sends the entries of a cycle in one frame, an {@code EntryRun}. {@code SessionEntry} has the stored
+ * headers. The leader's {@code SessionAppender} writes one header for a run of commands; {@code LastHeader} has the invariant.
  *
  * <p>The leader tells a follower whose callers wait of the commit at once, with its next entries or in an empty
  * AppendEntries behind them.

@@ -49,8 +49,7 @@ public class MemberAccess<R extends @Nullable Object> {
     /**
      * Submits consecutive commands of a remote {@code StreamAgent} once, and leaves retries to that agent. A command is
      * applied only if its sequence is the session's first unanswered one, or the command before it is applied.
-     * Otherwise its outcome is {@code Unknown(TIMEOUT)} without waiting for {@code timeout}. A group of an older
-     * version needs an {@linkplain Change#upgrade upgrade} first.
+     * Otherwise its outcome is {@code Unknown(TIMEOUT)} without waiting for {@code timeout}.
      *
      * @param first the id of the first command; the others have the sequences that follow
      * @param batch receives the replies, and may waive the order

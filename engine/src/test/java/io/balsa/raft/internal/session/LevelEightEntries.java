@@ -40,8 +40,7 @@ final class LevelEightEntries {
         final List<String> lines = new ArrayList<>(List.of(hex));
         for (final EntryRun run = new EntryRun(bytes, bytes.length); !run.isEmpty(); run.removeFirst()) {
             final SessionEntry entry = new SessionEntry(run.bytes(), run.firstOffset(), run.firstLength());
-            lines.add("level " + SessionEntry.levelOf(run.bytes(), run.firstOffset()) + " origin " + entry.origin()
-                + " ticket " + entry.ticket() + " " + content(entry, bytes));
+            lines.add("origin " + entry.origin() + " ticket " + entry.ticket() + " " + content(entry, bytes));
         }
         return lines;
     }

@@ -19,7 +19,7 @@ import org.junit.jupiter.api.Test;
 class PendingRunsTest {
     private static final long SESSION = 7;
     private static final SubmissionRun.Header HEADER =
-        new SubmissionRun.Header(SessionEntry.COMMAND, 9, SESSION, 1, true, null);
+        new SubmissionRun.Header(SessionEntry.COMMAND, 9, SESSION, 1, null);
 
     private final PendingRuns pending = new PendingRuns();
 

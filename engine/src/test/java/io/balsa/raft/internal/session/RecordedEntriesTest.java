@@ -13,7 +13,8 @@ import org.junit.jupiter.api.Test;
 final class RecordedEntriesTest {
     @Test
     void theyAreWrittenAndReadAsBefore() throws IOException {
-        final List<String> recorded = Files.readAllLines(Path.of("src/test/resources/5df88623/entries.txt"));
+        final List<String> recorded = Files.readAllLines(Path.of("src/test/resources/5df88623/entries.txt")).stream()
+            .map(line -> line.replaceFirst("^level \\d ", "")).toList(); // that commit's rule for leaders, and no field
         assertEquals(recorded, LevelEightEntries.read(recorded.getFirst()), "read");
         assertEquals(recorded, LevelEightEntries.written(), "written");
     }
