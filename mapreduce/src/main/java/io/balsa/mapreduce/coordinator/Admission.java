@@ -9,7 +9,6 @@ import io.balsa.mapreduce.internal.JobSpec;
 import io.balsa.mapreduce.task.CounterLimit;
 import io.balsa.mapreduce.wire.Answer;
 import io.balsa.mapreduce.wire.AttemptId;
-import io.balsa.mapreduce.wire.LowLevel;
 import io.balsa.mapreduce.wire.Request;
 import io.balsa.mapreduce.wire.Request.Submit;
 import io.balsa.raft.spi.Levels;
@@ -66,21 +65,13 @@ final class Admission {
         if (jobs.find(submit.job()).isPresent() || proposed.containsKey(submit.job())) {
             return Optional.empty();
         }
-        final int level = replica.level();
-        if (submit.spec().plan().isPresent() && level < Levels.PACKED_JOBS) {
-            final boolean isRising = level == Levels.FIRST && replica.mayRise();
-            return Optional.of((isRising ? LowLevel.RISING : LowLevel.STAYING).refusal());
-        }
-        if (submit.spec().followsHadoop() && level < Levels.HADOOP_RULES) {
-            return Optional.of(LowLevel.FORMER_RULES.refusal());
-        }
         final long needed = bytes(submit, submit.maps());
         final long free = free(jobs);
         if (needed > free) {
             return Optional.of(new Answer.Refused("its " + submit.maps() + " maps and " + submit.reduces()
                 + " reduces need " + Math.ceilDiv(needed, MIB) + " MiB of the coordinator's heap, which has "
                 + Math.max(0, free / MIB) + " of " + budget / MIB + " MiB left for jobs; "
-                + cure(needed, level, jobs) + "give fewer reduces, or a larger heap"));
+                + cure(needed, jobs) + "give fewer reduces, or a larger heap"));
         }
         proposed.put(submit.job(), needed);
         return Optional.empty();
@@ -120,10 +111,7 @@ final class Admission {
     }
 
     /** Waiting helps only where ended jobs are forgotten, and those may keep an eighth of the budget. */
-    private String cure(long needed, int level, Jobs jobs) {
-        if (level < Levels.PACKED_JOBS) {
-            return "ended jobs keep their room below level " + Levels.PACKED_JOBS + ", so run 'mr member upgrade', ";
-        }
+    private String cure(long needed, Jobs jobs) {
         return needed <= budget - Math.min(endedBytes(jobs), budget / 8) ? "wait for other jobs, " : "";
     }
 

@@ -38,7 +38,6 @@ import io.balsa.raft.shared.Cleanup;
 import io.balsa.raft.shared.GuardedLogger;
 import io.balsa.raft.shared.ThreadGuard;
 import io.balsa.raft.shared.Threads;
-import io.balsa.raft.spi.Levels;
 import io.balsa.raft.spi.TransportException;
 import org.agrona.concurrent.NanoClock;
 
@@ -282,9 +281,9 @@ public final class Coordinator implements Coordination, AutoCloseable {
     }
 
     /**
-     * Logs a failure in place of a result, which groups of every level can do. It names no worker, so the task is tried
-     * again at once and the job ends soon. The worker must keep its files, since another copy of the result may yet
-     * find room; they are removed with the job.
+     * Logs a failure in place of a result. It names no worker, so the task is tried again at once and the job ends
+     * soon. The worker must keep its files, since another copy of the result may yet find room; they are removed with
+     * the job.
      */
     private void fail(AttemptId id, String why, Consumer<Answer> then) {
         final String task = (id.kind() == TaskKind.MAP ? "map " : "reduce ") + id.task();
@@ -337,8 +336,7 @@ public final class Coordinator implements Coordination, AutoCloseable {
 
     /** Nothing to hand out leaves nothing in the log: an idle worker asks several times a second. */
     private void claim(ParkedClaim parkedClaim) {
-        final Request.Claim claim = replica.level() >= Levels.HADOOP_RULES ? parkedClaim.claim
-            : new Request.Claim(parkedClaim.claim.claimant(), parkedClaim.claim.number());
+        final Request.Claim claim = parkedClaim.claim;
         final Jobs jobs = replica.jobs();
         if (endsWithJobs && jobs.haveEnded()) {
             parkedClaim.then.accept(new Answer.Nothing(0, true));
@@ -530,7 +528,7 @@ public final class Coordinator implements Coordination, AutoCloseable {
 
     /** Drops the oldest job that is cleaned up, by when its client has heard of its end. */
     private void forget(Jobs jobs) {
-        if (replica.level() < Levels.PACKED_JOBS || endsWithJobs || !admission.isCrowdedByEnded(jobs)) {
+        if (endsWithJobs || !admission.isCrowdedByEnded(jobs)) {
             return;
         }
         final Optional<JobState> oldest =

@@ -41,10 +41,10 @@ import org.pcollections.TreePVector;
  *   task:   issued, voided, failures, avoid, running (number, worker, slot, claim), result
  *   result: 0, or 1, attempt, sums, and runs (bytes, crc) or outputs (name, temporary, bytes)
  * </pre>
- * Format 2 has the same fields. It is written only while some job has a plan, which takes level 3: such a job has no
+ * Format 2 has the same fields. It is written only while some job has a plan: such a job has no
  * splits, and its plan tells the number of its maps and their runs.
  *
- * <p>Format 3 is written only while some job follows Hadoop's rules, which takes level 7. It has the name of a counter
+ * <p>Format 3 is written only while some job follows Hadoop's rules. It has the name of a counter
  * once for each job: a counter begins with the number of its name, in the order of first use, and only a new number is
  * followed by the text.
  */

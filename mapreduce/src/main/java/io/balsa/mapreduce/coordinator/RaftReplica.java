@@ -12,8 +12,6 @@ import io.balsa.raft.RaftNode;
 import io.balsa.raft.RaftStatus;
 import io.balsa.raft.ReadCompletion;
 import io.balsa.raft.Reading;
-import io.balsa.raft.shared.member.NodeAccess;
-import io.balsa.raft.spi.Levels;
 import org.agrona.concurrent.UnsafeBuffer;
 
 /** State on a Raft group: what was answered survives the loss of a minority, and of all processes. */
@@ -24,7 +22,6 @@ final class RaftReplica implements Replica {
     private final JobStateMachine machine;
     private volatile boolean alone;
     private volatile boolean standsAside;
-    private volatile boolean mayRise = true;
     private volatile Leadership leadership = new Leadership(false, 0, "");
     /** The last term of its own in which this replica has applied all that was committed before. */
     private volatile long caughtUpIn;
@@ -45,9 +42,6 @@ final class RaftReplica implements Replica {
         final boolean leads = status.failure().isEmpty() && status.leaderId() == status.nodeId();
         if (leads && caughtUpIn != status.term() && askedIn != status.term()) {
             catchUp(status.term());
-        }
-        if (leads && level() == Levels.FIRST) {
-            mayRise = NodeAccess.of(node).mayRise();
         }
         leadership = new Leadership(leads && caughtUpIn == status.term(), status.term(),
             status.removed() ? "" : address(status, status.leaderId())); // a removed one hears of no other leader
@@ -120,16 +114,6 @@ final class RaftReplica implements Replica {
     @Override
     public Leadership leadership() {
         return leadership;
-    }
-
-    @Override
-    public int level() {
-        return node.leadership().level();
-    }
-
-    @Override
-    public boolean mayRise() {
-        return mayRise;
     }
 
     @Override

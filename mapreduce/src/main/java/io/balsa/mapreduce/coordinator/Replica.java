@@ -4,7 +4,6 @@ import java.util.function.Consumer;
 
 import io.balsa.mapreduce.wire.Answer;
 import io.balsa.mapreduce.wire.Request;
-import io.balsa.raft.spi.Levels;
 
 /** The replicated state beside a {@link Coordinator}. Any thread may call it; no call waits. */
 interface Replica extends AutoCloseable {
@@ -21,16 +20,6 @@ interface Replica extends AutoCloseable {
 
     /** As of a moment ago. */
     Leadership leadership();
-
-    /** Returns the highest of the {@link Levels} that is known to be committed. */
-    default int level() {
-        return Levels.newest();
-    }
-
-    /** Tells whether a group at level 1 may leave it by itself, as of a moment ago. */
-    default boolean mayRise() {
-        return false;
-    }
 
     /** Whether there is no other replica that could serve in its place. */
     boolean isAlone();

@@ -21,7 +21,7 @@ import io.balsa.raft.shared.GuardedLogger;
  * <p>Workers take turns: a task is due at the live workers on which it has failed least often. The state machine would
  * give an idle task to any worker. So the leader holds the failure back, and the attempt runs on in the state. When a
  * worker asks at which the task is due, the leader logs a {@link Request.ClaimBackup}, which names the task, and then
- * the failure. Meanwhile the first worker serves other tasks and jobs. These entries exist at every level.
+ * the failure. Meanwhile the first worker serves other tasks and jobs.
  *
  * <ul>
  * <li>A held failure dies with its leader. The attempt's lease then runs out, which costs the task no attempt.

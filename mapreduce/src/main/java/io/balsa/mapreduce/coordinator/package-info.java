@@ -13,8 +13,8 @@
  * nor do claims that find no task: a task costs two entries, its claim and its report.
  *
  * <p>Payload stays out of the log. It holds the names, lengths and checksums of files; those are on a file system that
- * all processes see. From level 3 on so is the list of a job's inputs, and a job's state is linear in its maps plus its
- * reduces. Below that level, and in the lab, it holds a run for each map and reduce.
+ * all processes see. So is the list of a job's inputs, and a job's state is linear in its maps plus its
+ * reduces. Without such a plan, and in the lab, it holds a run for each map and reduce.
  *
  * <h2>Reasons</h2>
  * <ul>
@@ -25,7 +25,7 @@
  * <li>The leader also weighs each result ({@code Reports}), and logs a failure in place of one that has no room. That
  * needs no new entry, so it guards groups of every level and jobs of every version.
  * <li>The leader keeps a failed task for another live worker ({@code Retries}), also without a new entry.
- * <li>From level 7 on a logged claim has its worker's level, so all replicas pass over the same jobs for it.
+ * <li>A logged claim has its worker's level, so all replicas pass over the same jobs for it.
  * <li>Every request is idempotent, so there are no sessions. Submitters draw job ids, slots number their claims, and
  * reports name their attempt. A late copy of a claim gets no task, since no worker would run it.
  * <li>A claim without a task waits at the leader, so reduces start as soon as the last map ends.

@@ -19,7 +19,7 @@
  * <li>A line belongs to the split in which it begins. Input is read by calls, so a truncated file is an error instead
  * of a fatal signal.
  * <li>A map writes one file, whose index lets each reduce check its part against the map's one checksum. Jobs of the
- * lab and of groups below level 3 have a file for each map and reduce.
+ * lab and those without a plan have a file for each map and reduce.
  * <li>Runs are not forced. Checksums expose a lost run, and its map runs again.
  * <li>A job in memory fails when it does not fit. Spilling would hide the wrong estimate behind a slow job.
  * </ul>

@@ -20,7 +20,7 @@ import io.balsa.raft.shared.Trees;
  *   workDir/job-(job)-submitted/plan-(checksum)           which map reads what
  *   workDir/job-(job)-submitted/(anything else)           copies of jars, side files and pipes
  *   workDir/job-(job)/map-(map).(attempt)                 a map's runs, with an index
- *   workDir/job-(job)/mr-(map)-(reduce).(attempt)         a single run: in the lab, on Spark and below level 3
+ *   workDir/job-(job)/mr-(map)-(reduce).(attempt)         a single run: in the lab, on Spark and without a plan
  *   workDir/job-(job)/(anything else).(attempt)           a task's own temporary files
  *   outDir/.(output).(job)-(attempt)                      an output that is not published yet
  *   outDir/mr-out-(reduce)                                a published output

@@ -9,7 +9,7 @@ import java.util.Optional;
  * @param file  an absolute path, or a URI
  * @param from  the first byte
  * @param to    behind the last byte; of a file that is read whole the length it had when the job was submitted
- * @param stamp what the file must still be; empty in jobs of groups below level 3
+ * @param stamp what the file must still be; empty in jobs without a plan
  */
 public record Split(String file, long from, long to, Optional<FileStamp> stamp) {
     /** Makes a split without a stamp. */
@@ -21,7 +21,7 @@ public record Split(String file, long from, long to, Optional<FileStamp> stamp) 
         return to - from;
     }
 
-    /** Returns this split as groups below level 3 store it. */
+    /** Returns this split as a job without a plan lists it. */
     public Split withoutStamp() {
         return new Split(file, from, to);
     }

@@ -10,7 +10,7 @@ import io.balsa.mapreduce.internal.JobSpec;
 import io.balsa.mapreduce.task.InputSize;
 
 /**
- * A job's specification as bytes, from level 3 on behind its {@link StoredPlan}. Only who runs the job or names its
+ * A job's specification as bytes, behind its {@link StoredPlan} if it has one. Only who runs the job or names its
  * files looks inside the specification: the replicated state stays readable where a later version writes it otherwise.
  * <pre>
  *   100  maps (4 bytes)  length (8)  checksum (4)  indexed (1)  files (4)  bytes (8)  specification       big-endian

@@ -51,7 +51,7 @@ public final class JobClient {
                 ask(new Request.Look(id)); // any answer will do: nothing is written for a service that is not there
             }
             sent = true;
-            new Submission(id, plan, folder, this::ask).send(coordination.timeout());
+            new Submission(id, plan, folder, this::ask).send(!coordination.timeout().isZero());
             refused = false;
         } catch (CoordinatorUnavailable e) {
             if (!sent) {

@@ -34,7 +34,7 @@ public sealed interface Request {
             return spec.isIndexed() || isMapOnly() ? 1 : reduces;
         }
 
-        /** Tells whether the maps write the outputs. Only a job with a plan, so of level 3, can ask for that. */
+        /** Tells whether the maps write the outputs. Only a job with a plan can ask for that. */
         public boolean isMapOnly() {
             return reduces == 0 && spec.plan().isPresent();
         }
@@ -50,9 +50,9 @@ public sealed interface Request {
     record Claim(Claimant claimant, long number, int level) implements Command {
         public static final int UNSAID = 0;
 
-        /** Makes a claim as a log below level 7 holds it. */
+        /** Makes a claim of a worker that runs this program. */
         public Claim(Claimant claimant, long number) {
-            this(claimant, number, UNSAID);
+            this(claimant, number, Levels.newest());
         }
 
         /** Tells whether the worker may get tasks of jobs that {@link EncodedSpec#followsHadoop}. */
@@ -139,7 +139,7 @@ public sealed interface Request {
     record Published(long job, String failure) implements Internal {
     }
 
-    /** A job that has ended makes room for others. From level 3 on. */
+    /** A job that has ended makes room for others. */
     record Forget(long job) implements Internal {
     }
 
@@ -166,5 +166,4 @@ public sealed interface Request {
             return byWorker != 0 ? byWorker : Integer.compare(slot, other.slot);
         }
     }
-
 }

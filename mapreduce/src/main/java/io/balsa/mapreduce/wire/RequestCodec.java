@@ -153,14 +153,9 @@ public final class RequestCodec {
         return new Request.Submit(job, reduces, maxAttempts, flags, splits, new EncodedSpec(spec));
     }
 
-    /** Earlier versions pass over the end of a longer block, and a claim without a level keeps their bytes. */
     private static int claim(Request.Claim claim, ExpandableArrayBuffer buffer, MessageHeaderEncoder header) {
-        new ClaimEncoder().wrapAndApplyHeader(buffer, 0, header).worker(claim.claimant().worker())
-            .slot(claim.claimant().slot()).number(claim.number()).level((short) claim.level());
-        final int length =
-            claim.level() == Request.Claim.UNSAID ? ClaimEncoder.levelEncodingOffset() : ClaimEncoder.BLOCK_LENGTH;
-        header.blockLength(length);
-        return length;
+        return new ClaimEncoder().wrapAndApplyHeader(buffer, 0, header).worker(claim.claimant().worker())
+            .slot(claim.claimant().slot()).number(claim.number()).level((short) claim.level()).encodedLength();
     }
 
     private static int mapDone(Request.MapDone done, ExpandableArrayBuffer buffer, MessageHeaderEncoder header) {

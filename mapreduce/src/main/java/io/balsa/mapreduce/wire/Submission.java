@@ -1,12 +1,9 @@
 package io.balsa.mapreduce.wire;
 
 import java.io.IOException;
-import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.concurrent.TimeUnit;
-import java.util.concurrent.locks.LockSupport;
 import java.util.function.Function;
 
 import io.balsa.mapreduce.InvalidJobException;
@@ -24,12 +21,6 @@ import io.balsa.raft.spi.RaftLog;
 
 /** Hands one job to the coordinators: with a stored plan, or with a list of splits where that cannot be. */
 final class Submission {
-    /**
-     * Timeout of a job that can do without level 3. Coordinators answer {@link LowLevel#RISING} for as long as a
-     * founder is absent.
-     */
-    private static final Duration SHORT_TIMEOUT = Duration.ofSeconds(5);
-    private static final long PAUSE_NS = TimeUnit.MILLISECONDS.toNanos(100);
     /** What a list in a message can count. */
     private static final int MAX_RUNS = 65_534;
     /** Longer lists of splits fit no entry of a coordinator's log. */
@@ -52,10 +43,10 @@ final class Submission {
     /**
      * Returns once the job is accepted.
      *
-     * @param timeout how long a service may take to reach its level; zero for a coordinator in this process
+     * @param service false for a coordinator in this process
      * @throws InvalidJobException if it is refused
      */
-    void send(Duration timeout) {
+    void send(boolean service) {
         if (plan.maps().size() > StoredPlan.MAX_MAPS) {
             throw new InvalidJobException("job " + spec.name() + " would have " + plan.maps().size() + " maps, and "
                 + StoredPlan.MAX_MAPS + " can be; "
@@ -65,53 +56,25 @@ final class Submission {
             throw new InvalidJobException("job " + spec.name() + " asks for " + spec.reduces()
                 + " reduces; with --lab give 1 to " + MAX_RUNS);
         }
-        final boolean service = !timeout.isZero();
-        final String need = needOfLevelThree(plan.splits());
         final Optional<String> unwritable = service ? folder.make() : Optional.empty();
         if (unwritable.isPresent()) {
-            sendListed(spec, need, unwritable.get() + "; choose a --work in which both it and the workers can");
+            sendListed(unwritable.get() + "; choose a --work in which both it and the workers can");
             return;
         }
         final JobSpec frozen = FrozenFiles.freeze(spec, id);
-        final StoredPlan stored = store(service);
-        final Duration longest = need.isEmpty() && SHORT_TIMEOUT.compareTo(timeout) < 0 ? SHORT_TIMEOUT : timeout;
-        final Answer first = askWhileRising(planned(frozen, stored), longest);
-        final boolean formerRules = LowLevel.FORMER_RULES.isSaidBy(first);
-        final String below = LowLevel.FORMER_RULES.refusal().message();
-        if (formerRules) {
-            requireNo(spec.needOfHadoopRules(), below);
-        }
-        final Answer answer =
-            formerRules ? askWhileRising(planned(frozen.withoutHadoopRules(), stored), longest) : first;
-        if (!LowLevel.RISING.isSaidBy(answer) && !LowLevel.STAYING.isSaidBy(answer)) {
-            requireAccepted(answer);
-            if (formerRules) {
-                Warnings.log(List.of("job " + spec.name() + " runs by the former rules, so its output may differ from "
-                    + "Hadoop's, since " + below));
-            }
-            return;
-        }
-        final LowLevel low = LowLevel.RISING.isSaidBy(answer) ? LowLevel.RISING : LowLevel.STAYING;
-        sendListed(frozen, need, low.refusal().message());
-    }
-
-    private Request planned(JobSpec job, StoredPlan stored) {
-        return submit(List.of(), EncodedSpec.of(withFirstInput(job), stored));
-    }
-
-    private void requireNo(String need, String why) {
-        if (!need.isEmpty()) {
-            throw new InvalidJobException("job " + spec.name() + " " + need + ", but " + why);
-        }
+        requireAccepted(ask(submit(List.of(), EncodedSpec.of(withFirstInput(frozen), store(service)))));
     }
 
     /** @param why a clause that says why the job has no plan, and what to do */
-    private void sendListed(JobSpec job, String need, String why) {
-        requireNo(need, why);
+    private void sendListed(String why) {
+        final String need = needOfPlan();
+        if (!need.isEmpty()) {
+            throw new InvalidJobException("job " + spec.name() + " " + need + ", but " + why);
+        }
         final List<Split> splits = plan.splits();
         final Request.Submit listed = submit(splits.stream().map(Split::withoutStamp).toList(),
-            EncodedSpec.of(job.withoutHadoopRules().withMarksInWords(false)
-                .withCopies(HeldJars.originalsOf(job.jars()), Map.of())));
+            EncodedSpec.of(spec.withoutHadoopRules().withMarksInWords(false)
+                .withCopies(HeldJars.originalsOf(spec.jars()), Map.of())));
         if (listed.spec().bytes().length > MAX_BYTES || RequestCodec.encode(listed).length > MAX_BYTES) {
             throw new InvalidJobException("job " + spec.name() + " " + tooMany(splits) + ", but " + why);
         }
@@ -119,8 +82,8 @@ final class Submission {
         Warnings.log(List.of("job " + spec.name() + " cannot notice changes to its input, since " + why));
     }
 
-    /** Returns a clause that says why the job cannot run below level 3; empty if it may. */
-    private String needOfLevelThree(List<Split> splits) {
+    /** Returns a clause that says why the job cannot run from a list of splits; empty if it may. */
+    private String needOfPlan() {
         if (!spec.needOfHadoopRules().isEmpty()) {
             return spec.needOfHadoopRules();
         }
@@ -130,7 +93,7 @@ final class Submission {
         if (spec.reduces() > MAX_RUNS) {
             return "has more than " + MAX_RUNS + " reduces";
         }
-        return splits.size() > StoredPlan.MAX_MAPS ? tooMany(splits) : "";
+        return plan.splits().size() > StoredPlan.MAX_MAPS ? tooMany(plan.splits()) : "";
     }
 
     private static String tooMany(List<Split> splits) {
@@ -161,19 +124,6 @@ final class Submission {
     private Request.Submit submit(List<Split> splits, EncodedSpec encoded) {
         return new Request.Submit(id, spec.reduces(), spec.maxAttempts(), new JobFlags(spec.lab(), spec.backups()),
             splits, encoded);
-    }
-
-    private Answer askWhileRising(Request submit, Duration longest) {
-        final long deadlineNs = System.nanoTime() + longest.toNanos();
-        Answer answer = ask(submit);
-        while (LowLevel.RISING.isSaidBy(answer) && deadlineNs - System.nanoTime() > 0) {
-            LockSupport.parkNanos(this, PAUSE_NS);
-            if (Thread.currentThread().isInterrupted()) {
-                throw new InvalidJobException("told to stop while job " + spec.name() + " waited for its coordinators");
-            }
-            answer = ask(submit);
-        }
-        return answer;
     }
 
     /** A copy may have been refused and a later one accepted: then the job is found. */

@@ -30,7 +30,6 @@ import io.balsa.mapreduce.wire.Request.Claimant;
 import io.balsa.mapreduce.wire.RequestCodec;
 import io.balsa.mapreduce.wire.TaskKind;
 import io.balsa.raft.shared.FileFailures;
-import io.balsa.raft.spi.Levels;
 
 /** Takes one task after the other, on a thread of its own. */
 final class Slot {
@@ -58,7 +57,7 @@ final class Slot {
     boolean run() throws InterruptedException {
         boolean own = true;
         while (own && worker.takesTasks()) {
-            switch (ask(new Request.Claim(claimant, number, Levels.newest()))) {
+            switch (ask(new Request.Claim(claimant, number))) {
                 case Answer.RunMap map -> {
                     number++;
                     final JobSpec spec = map.spec().decode();

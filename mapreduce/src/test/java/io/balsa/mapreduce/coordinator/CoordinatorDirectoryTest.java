@@ -17,10 +17,8 @@ import java.util.TreeMap;
 
 import io.balsa.aeron.AeronConfig;
 import io.balsa.harness.Poll;
-import io.balsa.mapreduce.InvalidJobException;
 import io.balsa.mapreduce.Job;
 import io.balsa.mapreduce.wire.JobClient;
-import io.balsa.mapreduce.wire.LowLevel;
 import io.balsa.mapreduce.wire.RemoteCoordination;
 import io.balsa.mmap.MmapStorage;
 import io.balsa.node.BalsaNode;
@@ -51,11 +49,11 @@ final class CoordinatorDirectoryTest {
 
     @ParameterizedTest
     @ValueSource(strings = {"f1143fa", "98f7ee6", "fcb8a450"})
-    void anOlderDirectoryMovesAndIsUpgradedWithItsClusterId(String commit) throws IOException {
+    void anOlderDirectoryMovesAndRisesWithItsClusterId(String commit) throws IOException {
         final String clusterId = unpack(commit);
         try (CoordinatorNode node = start(RECORDED, Optional.of(raft), OptionalLong.empty());
              RemoteCoordination remote = connect(node)) {
-            assertEquals(Levels.newest(), remote.group().apply(Change.upgrade()).level());
+            Poll.await("the group rises", () -> remote.group().list().level() == Levels.FLOOR);
             remote.group().apply(Change.move(0, raft));
         }
         try (CoordinatorNode node = start(Map.of(), Optional.empty(), OptionalLong.empty());
@@ -75,21 +73,21 @@ final class CoordinatorDirectoryTest {
         try (CoordinatorNode node =
             start(Map.of(0, raft), Optional.empty(), OptionalLong.of(Long.parseUnsignedLong(clusterId, 16)));
              RemoteCoordination remote = connect(node)) {
-            assertEquals(Levels.FIRST, remote.group().list().level());
+            assertEquals(clusterId, remote.group().list().clusterId());
         }
     }
 
     @Test
-    void anOldGroupAtLevelOneAsksASubmitterForTheUpgrade() throws IOException {
+    void anOldGroupAtLevelOneTakesAJobOfCommandsWithoutAnOperator() throws IOException {
         unpack("f1143fa");
         try (CoordinatorNode node = start(RECORDED, Optional.of(raft), OptionalLong.empty());
              RemoteCoordination remote = connect(node)) {
             final Path input = Files.writeString(dir.resolve("input"), "word");
             final Job job = Job.named("cat").mapperCommand("cat").reducerCommand("cat").input(input.toString())
                 .output(dir.resolve("output"));
-            final String why =
-                assertThrows(InvalidJobException.class, () -> new JobClient(remote).submit(7, job.spec())).getMessage();
-            assertTrue(why.endsWith(LowLevel.STAYING.refusal().message()), why);
+            final JobClient client = new JobClient(remote);
+            client.submit(7, job.spec().withHadoopRules("has key fields"));
+            assertEquals("cat", client.look(7).name());
         }
     }
 

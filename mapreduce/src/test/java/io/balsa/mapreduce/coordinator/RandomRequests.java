@@ -1,5 +1,6 @@
 package io.balsa.mapreduce.coordinator;
 
+import java.util.Arrays;
 import java.util.Collections;
 import java.util.random.RandomGenerator;
 
@@ -23,9 +24,18 @@ final class RandomRequests {
     static byte[] draw(RandomGenerator random, long number, int maxLength) {
         // Jobs come one after the other, and reports are mostly about the newest ones.
         final long job = 1 + Math.max(0, number / 200 - random.nextInt(2));
-        final byte[] request = RequestCodec.encode(request(random, number, job));
+        final Request.Command command = request(random, number, job);
+        final byte[] request =
+            command instanceof Request.Claim claim ? withoutLevel(claim) : RequestCodec.encode(command);
         return request.length <= maxLength ? request
             : RequestCodec.encode(new Request.Expire(new AttemptId(job, TaskKind.MAP, 0, 1)));
+    }
+
+    /** Returns a claim as old logs hold it, whose block ends before the level. */
+    private static byte[] withoutLevel(Request.Claim claim) {
+        final byte[] bytes = RequestCodec.encode(claim);
+        bytes[0]--; // the length of the block
+        return Arrays.copyOf(bytes, bytes.length - 1);
     }
 
     /** Short, since commands may be: nobody looks inside a specification here. */

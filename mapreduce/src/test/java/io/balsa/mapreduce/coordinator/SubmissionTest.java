@@ -18,13 +18,11 @@ import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
-import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.jar.JarOutputStream;
 import java.util.jar.Manifest;
-import java.util.logging.Logger;
 
 import io.balsa.harness.Poll;
 import io.balsa.mapreduce.InvalidJobException;
@@ -33,7 +31,6 @@ import io.balsa.mapreduce.Texts;
 import io.balsa.mapreduce.code.HeldJars;
 import io.balsa.mapreduce.data.JobFolder;
 import io.balsa.mapreduce.data.SubmittedFolder;
-import io.balsa.mapreduce.data.Warnings;
 import io.balsa.mapreduce.internal.JobSpec;
 import io.balsa.mapreduce.samples.WordCount;
 import io.balsa.mapreduce.task.InputSize;
@@ -48,7 +45,6 @@ import io.balsa.mapreduce.wire.EncodedSpec;
 import io.balsa.mapreduce.wire.JobClient;
 import io.balsa.mapreduce.wire.Request;
 import io.balsa.mapreduce.wire.RequestCodec;
-import io.balsa.raft.shared.GuardedLogger;
 import io.balsa.raft.spi.Levels;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
@@ -165,31 +161,34 @@ final class SubmissionTest {
     }
 
     @Test
-    void levelTwoTakesJobsInTheOldFormatAndRefusesTheOthers() throws IOException {
-        group.level = Levels.MEMBERS;
-        final Request.Submit old = submit(1, job(2000));
-        assertTrue(old.spec().plan().isEmpty());
-        assertEquals(new Split(dir + "/in/a", 7, 8), old.splits().get(7));
-        assertEquals(new InputSize(1, FILES), client(this::ask, Duration.ZERO).look(1).input());
+    void aJobWithoutAPlanHasTheLimitsOfAList() throws IOException {
+        final Path work = dir.resolve("in/a/work");
+        final JobClient client = client(this::ask, Poll.PATIENCE);
+        client.submit(1, job(2000).work(work).spec());
+        final Request.Submit listed = group.jobs().find(1).orElseThrow().submit();
+        assertTrue(listed.spec().plan().isEmpty());
+        assertEquals(new Split(dir + "/in/a", 7, 8), listed.splits().get(7));
+        assertEquals(new InputSize(1, FILES), client.look(1).input());
 
-        assertRefused("so run 'mr member upgrade', give fewer reduces", 2, job(2000));
-        assertRefused("mr member upgrade", 2, job(JobSpec.MAX_REDUCES));
-        assertRefused("mr member upgrade", 2, job(1).file(dir + "/in/a"));
+        assertRefusedAsList("give fewer reduces", job(2000));
+        assertRefusedAsList("has more than 65534 reduces, but ", job(JobSpec.MAX_REDUCES));
         Files.writeString(dir.resolve("in/a"), "x".repeat(60_000));
-        assertRefused("60000 splits, too many for one entry of the log, but the coordinators are below", 2, job(1));
+        assertRefusedAsList("60000 splits, too many for one entry of the log, but ", job(1));
+    }
 
-        ask(new Request.Cancel(1));
-        coordinator.tick();
-        nowNs.addAndGet(TimeUnit.SECONDS.toNanos(21));
-        coordinator.tick();
-        assertTrue(group.jobs().find(1).isPresent(), "forgetting is an entry of level 3");
+    private void assertRefusedAsList(String why, Job job) {
+        final JobSpec spec = job.work(dir.resolve("in/a/work")).spec();
+        final String message = assertThrows(InvalidJobException.class,
+            () -> client(this::ask, Poll.PATIENCE).submit(2, spec)).getMessage();
+        assertTrue(message.contains(why) && message.lines().count() == 1, message);
     }
 
     @Test
-    void onlyJobsThatNoOlderWorkerRunsKeepMarksInWords() {
+    void onlyJobsWithAPlanKeepMarksInWords() {
         assertEquals("true", submit(1, job(1)).spec().decode().options().get(JobSpec.MARKS_IN_WORDS));
-        group.level = Levels.MEMBERS;
-        assertEquals("false", submit(2, job(1)).spec().decode().options().get(JobSpec.MARKS_IN_WORDS));
+        client(this::ask, Poll.PATIENCE).submit(2, job(1).work(dir.resolve("in/a/work")).spec());
+        assertEquals("false",
+            group.jobs().find(2).orElseThrow().submit().spec().decode().options().get(JobSpec.MARKS_IN_WORDS));
     }
 
     @Test
@@ -261,96 +260,32 @@ final class SubmissionTest {
         assertTrue(Files.notExists(dir.resolve("out")));
     }
 
-    @Test
-    void aSubmissionToANewGroupWaitsForItsLevel() {
-        group.level = Levels.FIRST;
-        assertRefused("until all their founders have met", JOB, job(1).file(dir + "/in/a"));
-        final AtomicInteger asked = new AtomicInteger();
-        client(request -> {
-            group.level = asked.incrementAndGet() < 4 ? Levels.FIRST : Levels.PACKED_JOBS;
-            return ask(request);
-        }, Poll.PATIENCE).submit(JOB, job(1).spec());
-        assertTrue(group.jobs().find(JOB).orElseThrow().submit().spec().isIndexed());
-    }
-
-    /** Submits a job of a command, and returns the warnings. */
-    private List<String> submitCommand(long id, String need, Function<Request, Answer> service) {
-        final JobSpec spec =
-            Job.named("cat").mapperCommand("cat").reducerCommand("cat").input(dir + "/in").output(dir.resolve("out"))
-                .spec().withHadoopRules(need);
-        final List<String> warnings = new ArrayList<>();
-        final Logger logger = Logger.getLogger(Warnings.class.getName());
-        GuardedLogger.flush();
-        logger.setFilter(said -> !warnings.add(said.getMessage()));
-        try {
-            client(service, Poll.PATIENCE).submit(id, spec);
-            GuardedLogger.flush();
-        } finally {
-            logger.setFilter(null);
-        }
-        return warnings;
-    }
-
     private boolean followsHadoop(long id) {
         final EncodedSpec stored = group.jobs().find(id).orElseThrow().submit().spec();
         assertEquals(stored.decode().followsHadoop(), stored.followsHadoop());
         return stored.followsHadoop();
     }
 
-    private void assertFormerRules(Function<Request, Answer> service) throws IOException {
-        final String refusal =
-            assertThrows(InvalidJobException.class, () -> submitCommand(1, "has key fields", service)).getMessage();
-        assertEquals("job cat has key fields, but the coordinators are below level 7; upgrade their programs and the "
-            + "workers, then run 'mr member upgrade'", refusal);
-        assertEquals(Jobs.NONE, group.jobs());
-        assertEquals(List.of(), Texts.allFiles(dir.resolve("out")));
-
-        final List<String> warnings = submitCommand(2, "", service);
-        assertTrue(warnings.size() == 1 && warnings.getFirst().contains("mr member upgrade"), warnings::toString);
-        assertFalse(followsHadoop(2));
-    }
-
     @Test
-    void levelSixTakesAJobUnderTheFormerRulesUnlessItNeedsHadoops() throws IOException {
-        group.level = Levels.HADOOP_RULES - 1;
-        assertFormerRules(this::ask);
-        group.level = Levels.HADOOP_RULES;
-        assertEquals(List.of(), submitCommand(3, "has key fields", this::ask));
-        assertTrue(followsHadoop(3));
-    }
-
-    @Test
-    void aJobOfCommandsWaitsForANewGroupAndKeepsHadoopsRules() {
-        final AtomicInteger asked = new AtomicInteger();
-        assertEquals(List.of(), submitCommand(JOB, "", request -> {
-            group.level = asked.incrementAndGet() < 4 ? Levels.FIRST : Levels.HADOOP_RULES;
-            return ask(request);
-        }));
-        assertTrue(followsHadoop(JOB));
-    }
-
-    @Test
-    void belowLevelThreeNoJobFollowsHadoopsRules() {
-        group.level = Levels.MEMBERS;
+    void onlyAJobWithAPlanFollowsHadoopsRules() {
         final JobClient client = client(this::ask, Poll.PATIENCE);
-        client.submit(1, job(1).spec().withHadoopRules(""));
+        client.submit(3, job(1).spec().withHadoopRules("has key fields"));
+        assertTrue(followsHadoop(3));
+        final JobSpec listed = job(1).work(dir.resolve("in/a/work")).spec();
+        client.submit(1, listed.withHadoopRules(""));
         assertFalse(followsHadoop(1));
         final String message = assertThrows(InvalidJobException.class,
-            () -> client.submit(2, job(1).spec().withHadoopRules("reads LZ4"))).getMessage();
-        assertTrue(message.contains("reads LZ4, but the coordinators are below level 3"), message);
-        assertInstanceOf(Answer.Refused.class, ask(new Request.Submit(3, 1, 1, Play.RENEWED, List.of(),
+            () -> client.submit(2, listed.withHadoopRules("reads LZ4"))).getMessage();
+        assertTrue(message.contains("reads LZ4, but "), message);
+        assertInstanceOf(Answer.Refused.class, ask(new Request.Submit(4, 1, 1, Play.RENEWED, List.of(),
             EncodedSpec.of(Play.spec(1, false).withHadoopRules("")))));
     }
 
     @Test
-    void aClaimIsLoggedWithItsLevelOnlyFromLevelSevenOn() {
+    void aClaimIsLoggedWithItsLevel() {
         submit(JOB, job(1));
-        for (final int level : List.of(Levels.HADOOP_RULES - 1, Levels.HADOOP_RULES)) {
-            group.level = level;
-            ask(new Request.Claim(Play.worker(1), level, Levels.HADOOP_RULES));
-            assertEquals(level == Levels.HADOOP_RULES ? level : Request.Claim.UNSAID,
-                ((Request.Claim) group.last).level());
-        }
+        ask(new Request.Claim(Play.worker(1), 1));
+        assertEquals(Levels.newest(), ((Request.Claim) group.last).level());
     }
 
     @Test
@@ -362,11 +297,10 @@ final class SubmissionTest {
         assertTrue(RequestCodec.encode(submit(JOB, job)).length < 1000);
     }
 
-    /** A replica at a level that the test sets. */
+    /** A replica whose commands the test can hold back. */
     private static final class Group implements Replica {
         private final SingleReplica replica = new SingleReplica();
         private final List<Runnable> held = new ArrayList<>();
-        private volatile int level = Levels.PACKED_JOBS;
         private volatile boolean holds;
         private volatile Request.Command last;
 
@@ -388,16 +322,6 @@ final class SubmissionTest {
         @Override
         public Leadership leadership() {
             return replica.leadership();
-        }
-
-        @Override
-        public int level() {
-            return level;
-        }
-
-        @Override
-        public boolean mayRise() {
-            return true;
         }
 
         @Override

@@ -41,7 +41,7 @@ final class JobMessages {
         final Map<String, Request> requests = new LinkedHashMap<>();
         requests.put("submit", new Request.Submit(JOB, 41, 42, new JobFlags(true, false),
             List.of(new Split("/in/größe", 43, 44), new Split("", 45, 46)), SPEC));
-        requests.put("claim", new Request.Claim(CLAIMANT, 51));
+        requests.put("claim", new Request.Claim(CLAIMANT, 51, Request.Claim.UNSAID));
         requests.put("claim-backup", new Request.ClaimBackup(CLAIMANT, 52, JOB, TaskKind.REDUCE, 53));
         requests.put("map-done", new Request.MapDone(MAP, List.of(new Run(12, 22, 23), new Run(12, 25, -26)),
             new Sums(61, 62, 63, List.of("line 1: bad", "line 2"), COUNTERS)));
@@ -93,10 +93,6 @@ final class JobMessages {
             List.of("a warning"), "at one\nat two", new InputSize(56, 57)))));
         answers.put("seen-with-workers",
             new Answer.Seen(List.of(), Optional.of(List.of(new WorkerStatus("12@host", 13, 14, 15)))));
-        // Clients compare the texts of these refusals.
-        answers.put("refused-rising", LowLevel.RISING.refusal());
-        answers.put("refused-staying", LowLevel.STAYING.refusal());
-        answers.put("refused-former-rules", LowLevel.FORMER_RULES.refusal());
         return answers;
     }
 
