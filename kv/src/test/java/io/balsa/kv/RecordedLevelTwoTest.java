@@ -3,6 +3,7 @@ package io.balsa.kv;
 import static org.junit.jupiter.api.Assertions.assertDoesNotThrow;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import java.io.IOException;
 import java.io.InputStream;
@@ -12,11 +13,9 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeSet;
-import java.util.function.Predicate;
 
 import io.balsa.harness.Poll;
 import io.balsa.kv.server.RespSocket;
-import io.balsa.raft.Change;
 import io.balsa.raft.spi.Levels;
 import io.balsa.raft.spi.Membership;
 import io.balsa.raft.testkit.internal.DirectoryArchive;
@@ -35,6 +34,8 @@ import org.junit.jupiter.params.provider.CsvSource;
 @Tag("system")
 class RecordedLevelTwoTest {
     private static final Path NAMES = Path.of("src/test/resources/89ba38e8/names.txt");
+    /** The deadline that the recorded keys were given. */
+    private static final long EXPIRY = 7_258_118_400_000L;
 
     @Parameter(0)
     private String commit;
@@ -68,17 +69,27 @@ class RecordedLevelTwoTest {
     }
 
     @Test
-    void anUpgradedGroupGivesTheSameRepliesAfterARestart() throws IOException {
+    void aGroupThatHasRisenByItselfGivesTheSameRepliesAfterARestart() throws IOException {
         try (LevelTwoGroup group = new LevelTwoGroup(3)) {
             group.start(dir, false);
-            Poll.await("all nodes answer, so the group is upgraded", () -> isUpgraded(group));
-            assertReplies(group, 1, RecordedLevelTwoTest::survivesTheRaise);
+            final long before;
+            try (RespSocket client = group.client(1)) {
+                assertEquals("+OK", client.ask("SET", "dated", "now", "PXAT", "" + EXPIRY));
+                before = (Long) client.ask("PEXPIRETIME", "log:string");
+                assertEquals(Levels.FLOOR, group.admin().list().level());
+            }
 
             group.nodes.forEach(KvNode::close);
             group.nodes.clear();
             group.start(dir, false);
-            assertReplies(group, 2, RecordedLevelTwoTest::survivesTheRaise);
-            assertEquals(Levels.newest(), group.nodes.get(2).status().members().membership().level());
+            try (RespSocket client = group.client(2)) {
+                assertEquals(1L, client.ask("EXISTS", "dated"));
+                assertEquals(EXPIRY, client.ask("PEXPIRETIME", "dated"));
+                assertEquals(1L, client.ask("DEL", "dated"));
+                final long after = (Long) client.ask("PEXPIRETIME", "log:string");
+                assertEquals(hasOldExpiries(), after > before, "only a lifetime stands still while all nodes are down");
+            }
+            assertReplies(group, 2);
         }
     }
 
@@ -89,14 +100,6 @@ class RecordedLevelTwoTest {
             group.start(dir.resolve("restored"), false);
             assertReplies(group, 0);
             assertWritesMore(group);
-        }
-    }
-
-    private static boolean isUpgraded(LevelTwoGroup group) {
-        try {
-            return group.admin().apply(Change.upgrade()).level() == Levels.newest();
-        } catch (KvException.Refused aNodeIsSilent) {
-            return false;
         }
     }
 
@@ -111,27 +114,28 @@ class RecordedLevelTwoTest {
                 assertEquals("9-10", client.ask("XADD", "snapshot:emptied", "9-*", "a", "b"), "behind its last id");
             }
         }
-        assertEquals(level, group.nodes.getFirst().status().members().membership().level(), "the level stays");
+        assertEquals(Levels.FLOOR, group.admin().list().level());
+    }
+
+    /** Tells whether the recorded deadlines are stored as lifetimes. */
+    private boolean hasOldExpiries() {
+        return level < Levels.MONOTONIC_TIME;
     }
 
     private void assertReplies(LevelTwoGroup group, int node) throws IOException {
-        assertReplies(group, node, line -> true);
-    }
-
-    /** At the raise to level 4 each key keeps the time that it has left, so the date of its expiry can move. */
-    private static boolean survivesTheRaise(String line) {
-        return !line.startsWith("PEXPIRETIME ");
-    }
-
-    private void assertReplies(LevelTwoGroup group, int node, Predicate<String> which) throws IOException {
-        final List<String> lines =
-            Files.readAllLines(recorded("level-" + level + "-replies.txt")).stream().filter(which).toList();
+        final List<String> lines = Files.readAllLines(recorded("level-" + level + "-replies.txt"));
         assertFalse(lines.isEmpty());
         try (RespSocket client = group.client(node)) {
             assertEquals("+OK", client.ask("READONLY"));
             for (final String line : lines) {
                 final String request = line.split("\t")[0];
-                assertEquals(line, request + "\t" + client.ask(request.split(" ")));
+                final Object reply = client.ask(request.split(" "));
+                if (hasOldExpiries() && request.startsWith("PEXPIRETIME ")) {
+                    // The raise keeps the time that is left at the raise, and not that left at the recording.
+                    assertTrue(Math.abs((Long) reply - EXPIRY) < Poll.PATIENCE.toMillis(), request + ": " + reply);
+                } else {
+                    assertEquals(line, request + "\t" + reply);
+                }
             }
         }
     }

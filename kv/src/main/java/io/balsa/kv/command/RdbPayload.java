@@ -39,11 +39,6 @@ public final class RdbPayload {
             || payload[0] == RdbReader.HASH_EXPIRING_VALKEY;
     }
 
-    /** Tells by its first byte whether a payload holds a stream. */
-    public static boolean hasStream(byte[] payload) {
-        return payload.length > 0 && RdbReader.STREAMS.contains((int) payload[0]);
-    }
-
     /** Writes a value in the plain encoding of its type. */
     static byte[] write(Value value, Work work) {
         final ByteArrayOutputStream out = new ByteArrayOutputStream();

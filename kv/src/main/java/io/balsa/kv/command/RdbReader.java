@@ -42,7 +42,8 @@ final class RdbReader {
     static final int HASH_EXPIRING_VALKEY = 22;
     static final int HASH_EXPIRING = 24;
     static final int HASH_EXPIRING_LISTPACK = 25;
-    static final Set<Integer> STREAMS = Set.of(STREAM, STREAM_WITH_COUNTERS, STREAM_WITH_ACTIVE_TIMES, 26, 27);
+    private static final Set<Integer> STREAMS =
+        Set.of(STREAM, STREAM_WITH_COUNTERS, STREAM_WITH_ACTIVE_TIMES, 26, 27);
     /** Precedes a number of 64 bits. */
     static final int LONG_NUMBER = 0x81;
     /** The first id, the highest deleted id, and how many entries were ever added. No command here shows them. */

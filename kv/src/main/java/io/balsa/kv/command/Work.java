@@ -67,8 +67,8 @@ public final class Work {
     }
 
     /** Returns a meter for a script. It sets no limit on the size of the replies to the script's calls. */
-    public static Work ofScriptRun(long maxSteps, long maxBytes) {
-        return new Work(maxSteps, maxBytes, Long.MAX_VALUE, bytes -> true);
+    public static Work ofScriptRun(long maxBytes) {
+        return new Work(STEPS, maxBytes, Long.MAX_VALUE, bytes -> true);
     }
 
     /**

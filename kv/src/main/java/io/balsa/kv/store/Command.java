@@ -75,10 +75,10 @@ public record Command(OpCode op, List<byte[]> arguments, long number) {
     }
 
     /**
-     * Returns this command with a memory allowance of {@code bytes}, which needs {@link Levels#COUNTED_WORK}. The
-     * command then counts its work, and fails if the memory that it needs besides the state exceeds the allowance. The
-     * members' heaps differ, so the leader puts the allowance into the entry, as whole KiB (at least 1) in the upper
-     * half of {@code number}. A command of level 1 other than GET, MGET, DEL and MSET is returned unchanged.
+     * Returns this command with a memory allowance of {@code bytes}. The command then counts its work, and fails if the
+     * memory that it needs besides the state exceeds the allowance. The members' heaps differ, so the leader puts the
+     * allowance into the entry, as whole KiB (at least 1) in the upper half of {@code number}. A command of level 1
+     * other than GET, MGET, DEL and MSET is returned unchanged.
      */
     public Command allowing(long bytes) {
         final long kibibytes = Math.clamp(bytes >> 10, 1, Integer.MAX_VALUE);

@@ -12,7 +12,6 @@ import java.util.OptionalLong;
 import io.balsa.kv.data.KvReply;
 import io.balsa.kv.data.Limits;
 import io.balsa.kv.wire.OpCode;
-import io.balsa.raft.spi.Levels;
 
 /**
  * Holds what a {@link ScriptRun} has read, written and answered. A member executes the writes if what was read still
@@ -36,7 +35,7 @@ import io.balsa.raft.spi.Levels;
  * @param writes        the commands to execute, each as its words
  * @param dateAhead     the {@link Moment#dateAhead} of the run; absent while the store has no date
  * @param predicted     keys that entries under way had changed, and that must hold the value that the script saw; none
- *                      below {@link Levels#PIPELINED_SCRIPTS}
+ *                      while the store has no date
  */
 public record Effects(List<KeyRevision> watched, List<KeyRevision> read, long storeRevision, long written, long time,
                       long latest, List<List<byte[]>> writes, KvReply reply, OptionalLong dateAhead,

@@ -32,8 +32,8 @@ sealed class Execution permits ScriptRun {
     private final Draft draft;
     private final UnaryOperator<KvReply> asKept;
     /**
-     * Whether the draft's {@link Work} counts steps. Entries below the feature level {@code COUNTED_WORK} estimate
-     * their steps from value sizes instead.
+     * Whether the draft's {@link Work} counts steps. Entries without an allowance, as in old logs, estimate their
+     * steps from value sizes instead.
      */
     private boolean countsSteps;
     private long estimatedSteps;
@@ -48,13 +48,10 @@ sealed class Execution permits ScriptRun {
         this.asKept = asKept;
     }
 
-    /**
-     * Charges later commands to {@code work}. {@code stepsToo} says that {@code work} counts their steps as well as
-     * their memory. Without it, this class estimates the steps from value sizes.
-     */
-    final void bound(Work work, boolean stepsToo) {
+    /** Charges the steps and the memory of later commands to {@code work}. */
+    final void bound(Work work) {
         draft.countIn(work);
-        countsSteps = stepsToo;
+        countsSteps = true;
     }
 
     /**
@@ -66,7 +63,7 @@ sealed class Execution permits ScriptRun {
         if (command.allowance() > 0) {
             // A single write has no step limit: it scans at most one value, and must succeed on the longest.
             final boolean isOneWrite = command.op() == OpCode.CALL && !command.isRead();
-            bound(Work.ofEntry(isOneWrite ? Long.MAX_VALUE : Work.STEPS, command.allowance()), true);
+            bound(Work.ofEntry(isOneWrite ? Long.MAX_VALUE : Work.STEPS, command.allowance()));
         }
         final Draft.Savepoint start = draft.savepoint();
         try {

@@ -4,7 +4,6 @@ import java.util.Arrays;
 import java.util.List;
 import java.util.Set;
 import java.util.TreeSet;
-import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.LongPredicate;
 
 import io.balsa.kv.command.CommandSpec;
@@ -106,53 +105,8 @@ public final class Footprint {
      */
     public static KvReply tryOut(KvView view, Command command, long allowance, LongPredicate memory) {
         final Execution execution = new Execution(Draft.scratch(view, 0));
-        execution.bound(Work.ofTryOut(allowance, memory), true);
+        execution.bound(Work.ofTryOut(allowance, memory));
         return execution.run(command);
-    }
-
-    /**
-     * Tells whether {@code command} needs more than {@code allowance} bytes in addition to the state, for a group whose
-     * entries cannot carry an allowance yet. A dry run decides if {@link #mayExceed} holds; otherwise the answer is
-     * false.
-     */
-    public static boolean exceeds(KvView view, Command command, long allowance) {
-        if (!mayExceed(view, command, allowance)) {
-            return false;
-        }
-        final AtomicLong left = new AtomicLong(allowance);
-        final Draft draft = Draft.scratch(view, 0);
-        draft.countIn(Work.ofRead(Long.MAX_VALUE, bytes -> left.addAndGet(-bytes) >= 0));
-        new Execution(draft).run(command);
-        return left.get() < 0;
-    }
-
-    /**
-     * Tells whether {@link #exceeds} needs a dry run of {@code command}. Only a transaction, DEL, MSET or a CALL
-     * without {@code Needs.MEMORY} may need one: if it draws random elements, or its values and arguments may exceed
-     * the allowance. Each argument counts as {@code ELEMENT_BYTES}, whatever its length.
-     */
-    public static boolean mayExceed(KvView view, Command command, long allowance) {
-        final boolean mayCopy = command.op() == OpCode.TRANSACTION || command.op() == OpCode.DEL
-            || command.op() == OpCode.MSET || (command.op() == OpCode.CALL && !command.needs(Needs.MEMORY));
-        return mayCopy && (mayDrawRandomly(command)
-            || namedBytes(view, command) + (long) ELEMENT_BYTES * command.arguments().size() > allowance);
-    }
-
-    /**
-     * Sums {@code unpackedBytes} over all arguments that are existing keys. A repeated key counts again, but the stored
-     * bytes count only up to the size of the state.
-     */
-    private static long namedBytes(KvView view, Command command) {
-        long stored = 0;
-        long unpacking = 0;
-        for (final byte[] word : command.arguments()) {
-            final Item item = view.item(word);
-            if (item != null) {
-                stored += item.value().heapBytes();
-                unpacking += unpackedBytes(item) - item.value().heapBytes();
-            }
-        }
-        return Math.min(stored, view.heapBytes()) + unpacking;
     }
 
     /** Returns the bytes that the value of {@code key} takes once it is copied into a reply, or 0 if it has none. */

@@ -54,7 +54,6 @@ public final class KvStateMachine implements StateMachine<KvReply>, Timed {
     private int entryBytes;
     /** The date of the time entry that is being applied, or 0 below the level that has dates. */
     private long toldDate;
-    private volatile boolean timeLags;
     /** Remembers the latest removed keys, so that WATCH notices a key that came and went. */
     private Removals removals = new Removals();
     private volatile KvView view = KvView.EMPTY;
@@ -150,17 +149,6 @@ public final class KvStateMachine implements StateMachine<KvReply>, Timed {
     @Override
     public boolean countsLifetimes() {
         return true;
-    }
-
-    /** Records the answer that {@code timeLags} gives from now on. */
-    @Override
-    public void onLag(boolean lags) {
-        timeLags = lags;
-    }
-
-    /** Tells whether the cluster time lags, so that a TTL proposed now could expire early. For any thread. */
-    public boolean timeLags() {
-        return timeLags;
     }
 
     /**

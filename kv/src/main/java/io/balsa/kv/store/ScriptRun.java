@@ -10,13 +10,11 @@ import io.balsa.kv.command.CommandException;
 import io.balsa.kv.command.CommandSpec;
 import io.balsa.kv.command.CommandTable;
 import io.balsa.kv.command.Keyspace;
-import io.balsa.kv.command.RdbPayload;
 import io.balsa.kv.command.Work;
 import io.balsa.kv.data.KvReply;
 import io.balsa.kv.data.Limits;
 import io.balsa.kv.script.ScriptHost;
 import io.balsa.kv.wire.OpCode;
-import io.balsa.raft.spi.Levels;
 
 /**
  * Runs a command at the leader, on a view, to learn its {@link Effects}. Scripts run this way, so that no other member
@@ -26,12 +24,6 @@ import io.balsa.raft.spi.Levels;
 public final class ScriptRun extends Execution {
     private static final KvReply.Failure TOO_MUCH = KvReply.Failure.error("the writes and the reply must fit one log "
         + "entry of " + Limits.COMMAND_BYTES + " bytes; nothing was changed. Do less in one script or transaction");
-    /**
-     * The reply to a RESTORE of a stream below {@code Levels.STREAMS}. The log gets only the writes that succeeded, so
-     * no logged RESTORE below that level holds a stream.
-     */
-    private static final KvReply.Failure NO_STREAMS_YET = KvReply.Failure.error("Bad data format: streams need level "
-        + Levels.STREAMS + "; run 'balsa member upgrade' when all nodes are up and run this program");
 
     /**
      * Bounds one run.
@@ -122,9 +114,8 @@ public final class ScriptRun extends Execution {
         this.draft = draft;
         this.scripts = scripts;
         this.bounds = bounds;
-        final boolean counts = bounds.level >= Levels.COUNTED_WORK;
         final long allowance = HeapShare.allowance(view.heapBytes(), bounds.room);
-        bound(Work.ofScriptRun(counts ? Work.STEPS : Long.MAX_VALUE, allowance), counts);
+        bound(Work.ofScriptRun(allowance));
     }
 
     /**
@@ -172,7 +163,7 @@ public final class ScriptRun extends Execution {
      *
      * @throws TooEarlyException when there are such changes, and the run has listed keys, has read too many keys or too
      *                           many bytes of predicted strings, or has read an {@code undecidedKey}; also for any
-     *                           predicted key while the group is below {@code Levels.PIPELINED_SCRIPTS} or has no date
+     *                           predicted key while the state has no date
      */
     private List<KeyContent> predicted() {
         if (!state.hasChanges()) {
@@ -183,7 +174,7 @@ public final class ScriptRun extends Execution {
             throw new TooEarlyException(null);
         }
         final List<KeyContent> predicted = draft.predicted();
-        final boolean mayPredict = bounds.level >= Levels.PIPELINED_SCRIPTS && view.moment().hasDate();
+        final boolean mayPredict = view.moment().hasDate();
         final byte[] awaited = mayPredict || predicted.isEmpty() ? draft.undecidedKey() : predicted.getFirst().key();
         if (awaited != null) {
             throw new TooEarlyException(awaited);
@@ -223,9 +214,6 @@ public final class ScriptRun extends Execution {
         final CommandSpec spec = CommandTable.find(name);
         if (spec.level() > bounds.level) {
             throw new LevelException(spec);
-        }
-        if (bounds.level < Levels.STREAMS && name.startsWith("RESTORE") && RdbPayload.hasStream(words.get(3))) {
-            return NO_STREAMS_YET;
         }
         final int eventsBefore = draft.events().size();
         final KvReply reply = super.call(name, words);

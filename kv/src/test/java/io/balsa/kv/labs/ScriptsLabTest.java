@@ -19,7 +19,6 @@ import io.balsa.kv.store.Command;
 import io.balsa.kv.store.Commands;
 import io.balsa.kv.store.KeyRevision;
 import io.balsa.kv.store.Transaction;
-import io.balsa.raft.spi.Levels;
 import io.balsa.raft.testkit.SimLab;
 import io.balsa.raft.testkit.linearizability.LinearizabilityChecker;
 import io.balsa.raft.testkit.linearizability.Model;
@@ -109,19 +108,13 @@ class ScriptsLabTest {
 
     @Test
     void historiesAreLinearizable() {
-        play(1, Levels.PIPELINED_SCRIPTS);
+        play(1);
     }
 
     @Test
     @Tag("slow")
     void soAreThoseOfMoreSeeds() {
-        IntStream.rangeClosed(2, 3).forEach(seed -> play(seed, Levels.PIPELINED_SCRIPTS));
-    }
-
-    @Test
-    @Tag("slow")
-    void soAreThoseOfAGroupBelowTheLevel() {
-        play(4, Levels.STORE_TYPES);
+        IntStream.rangeClosed(2, 4).forEach(ScriptsLabTest::play);
     }
 
     @Test
@@ -151,8 +144,7 @@ class ScriptsLabTest {
     @Tag("soak")
     @Timeout(3_600)
     void soak() {
-        IntStream.range(100, 100 + Integer.getInteger("seeds", 200))
-            .forEach(seed -> play(seed, seed % 4 == 0 ? Levels.STORE_TYPES : Levels.PIPELINED_SCRIPTS));
+        IntStream.range(100, 100 + Integer.getInteger("seeds", 200)).forEach(ScriptsLabTest::play);
     }
 
     private static SimLab.Options options() {
@@ -160,9 +152,8 @@ class ScriptsLabTest {
             .snapshotEveryBytes(20_000).limitMs(600_000).build();
     }
 
-    private static void play(int seed, int level) {
+    private static void play(int seed) {
         try (SimStore store = new SimStore(options(), seed, false)) {
-            store.stayAt(level);
             play(store);
         } catch (RuntimeException | AssertionError broken) {
             throw new AssertionError("seed " + seed + ": " + broken.getMessage(), broken);

@@ -37,6 +37,7 @@ import io.balsa.kv.data.ValueType;
 import io.balsa.kv.resp.HostPort;
 import io.balsa.kv.resp.RespWriter;
 import io.balsa.kv.store.Command;
+import io.balsa.kv.store.Commands;
 import io.balsa.kv.store.HeapShare;
 import io.balsa.kv.store.KvStateMachine;
 import io.balsa.kv.store.KvView;
@@ -44,6 +45,7 @@ import io.balsa.kv.store.Sessions;
 import io.balsa.raft.spi.Levels;
 import io.balsa.raft.spi.StateMachine;
 import io.balsa.raft.spi.StorageException;
+import org.agrona.DirectBuffer;
 
 /**
  * Fills a store with one value, and sends it every command of the table. It runs in a JVM of its own with a small heap,
@@ -430,13 +432,15 @@ final class FullStore {
 
     /** The entry has no bound on its memory, so only sharing keeps the node alive. */
     private void removeAtBothEndsAsAnOlderEntry() throws IOException {
-        cluster.level = Levels.STORE_TYPES;
         assertEquals(":1", client.ask(List.of("DEL", LARGE)));
         full = null;
         client.ask(List.of("LPUSH", HUGE, "twice"));
         client.ask(List.of("RPUSH", HUGE, "twice"));
-        assertEquals(":2", client.ask(List.of("LREM", HUGE, "0", "twice")));
-        cluster.level = Levels.newest();
+        final long session = Long.parseLong(client.ask(List.of("BALSA.OPEN")).substring(1));
+        cluster.awaitIdle();
+        final DirectBuffer entry =
+            Commands.execute(session, 1, 0, Command.call(RandomWords.bytes(List.of("LREM", HUGE, "0", "twice"))));
+        assertEquals(new KvReply.Int(2), machine.apply(cluster.applied(), 1, entry, 0, entry.capacity()));
     }
 
     private void putBack() throws Exception {

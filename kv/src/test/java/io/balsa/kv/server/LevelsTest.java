@@ -106,11 +106,10 @@ class LevelsTest extends AtLevel2 {
     }
 
     @Test
-    void aGroupThatStaysAtLevelOneNamesBothWaysOut() throws IOException {
+    void aGroupThatStaysAtLevelOneAsksForItsFounders() throws IOException {
         try (FakeNodes founders = new FakeNodes(3, Poll.NEVER); RespSocket client = founders.client(1)) {
-            assertEquals("-ERR this command needs level 2, and the group is at level 1; not executed. If the group is "
-                + "new, start all its founders; otherwise run 'balsa member upgrade' when all nodes are up and run "
-                + "this program", say(client, "SET k v EX 10"));
+            assertEquals("-ERR this command needs level 2, and the group is at level 1; not executed. Start all its "
+                + "founders with this program", say(client, "SET k v EX 10"));
         }
     }
 }

@@ -204,22 +204,7 @@ final class PipelinedScriptsTest extends AtLevel2 {
     }
 
     @Test
-    void aGroupBelowTheLevelGetsNoEntryThatBuildsOnAnother() throws IOException {
-        cluster.level = Levels.PIPELINED_SCRIPTS - 1;
-        cluster.shutGate();
-        final RespSocket first = propose(0, "EVAL", ADD, "0");
-        final int before = cluster.offered.get();
-        final RespSocket second = sendAndLetRun(ADD);
-        cluster.openGate();
-        assertEquals(List.of(1L, 2L), List.of(first.read(), second.read()));
-        assertEquals(before + 1, cluster.offered.get());
-        assertEquals(2, runs.get(), "the second script ran again on the committed state");
-    }
-
-    @ParameterizedTest
-    @ValueSource(ints = {Levels.STORE_TYPES, Levels.PIPELINED_SCRIPTS})
-    void noClientIsRefusedBesidePlainWritersOfItsKey(int level) throws Exception {
-        cluster.level = level;
+    void noClientIsRefusedBesidePlainWritersOfItsKey() throws Exception {
         final List<Callable<Object>> work = IntStream.range(0, 16).<Callable<Object>>mapToObj(id -> () -> {
             try (RespSocket client = nodes.client(id % 2)) {
                 for (int i = 0; i < 25; i++) {

@@ -130,13 +130,6 @@ final class SharedCommitsTest extends AtLevel2 {
             "RPUSH other " + LONG.substring(10_000) + "; " + repeat(10, "RPOPLPUSH active k; LREM k 1 none")));
     }
 
-    @Test
-    void aGroupThatDoesNotCountWorkCommitsEachSearch() throws IOException {
-        cluster.level = Levels.COUNTED_WORK - 1;
-        assertEquals(Collections.nCopies(6, 1), run(leader, repeat(3, "LREM active 1 #") + "; "
-            + repeat(3, "HSET user seen #; HGETALL user")));
-    }
-
     @ParameterizedTest
     @CsvSource({"false, APPEND s y", "true, APPEND s y", "false, SETRANGE s 5 y", "true, SETRANGE s 5 y",
         "false, MULTI; APPEND s y; EXEC"})

@@ -128,21 +128,6 @@ final class SharedForwardingTest extends ForwardingTest {
     }
 
     @Test
-    void aGroupBelowTheLevelGivesEachRoundItsOwnConnection() throws IOException {
-        try (CuttingProxy path = connect()) {
-            cluster.level = Levels.SHARED_FORWARDING - 1;
-            final int before = cluster.offered.get();
-            cluster.shutGate();
-            for (final RespSocket client : clients) {
-                client.add("INCR", "k").send();
-            }
-            cluster.awaitOffered(before + CLIENTS);
-            cluster.openGate();
-            assertEquals(CLIENTS, path.accepted.availablePermits());
-        }
-    }
-
-    @Test
     void eachClientStaysItsUser() throws IOException {
         try (GuardedNodes guarded = new GuardedNodes(GuardedNodes.keyed(GuardedNodes.CHEAP))) {
             guarded.cluster.level = Levels.SHARED_FORWARDING;

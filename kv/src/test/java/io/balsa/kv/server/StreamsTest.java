@@ -122,13 +122,12 @@ final class StreamsTest extends AtLevel2 {
     }
 
     @Test
-    void noStreamEntersAGroupBelowItsLevel() throws IOException {
+    void noCommandOfStreamsEntersAGroupBelowItsLevel() throws IOException {
         say(leader, "XADD s 1-1 a b");
         cluster.level = Levels.PACKED_JOBS;
         for (final RespSocket client : List.of(leader, follower)) {
             assertBegins("-ERR this command needs level 4", say(client, "XADD new * a b"));
             assertBegins("-ERR this command needs level 4", say(client, "XREAD BLOCK 0 STREAMS new $"));
-            assertBegins("-ERR Bad data format: streams need level 4", client.ask("EVAL", RESTORE, "0"));
         }
         assertEquals("1", say(leader, "DBSIZE"));
     }

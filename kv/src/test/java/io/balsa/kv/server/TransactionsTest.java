@@ -1,6 +1,7 @@
 package io.balsa.kv.server;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import java.io.IOException;
 import java.util.List;
@@ -8,6 +9,7 @@ import java.util.stream.IntStream;
 
 import io.balsa.harness.Poll;
 import io.balsa.kv.data.Limits;
+import io.balsa.kv.store.Footprint;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
@@ -88,19 +90,21 @@ final class TransactionsTest extends AtLevel2 {
     }
 
     @ParameterizedTest
-    @ValueSource(strings = {"APPEND text x", "LPOS list v", "SRANDMEMBER set -999999"})
+    @ValueSource(strings = {"APPEND text x", "LPOS list absent"})
     void theWorkOfOneEntryIsBounded(String costly) throws IOException {
-        say(leader, "SETRANGE text 999999 v; SADD set v; RPUSH list" + " v".repeat(20_000));
-        assertBegins("-EXECABORT Transaction discarded because of: the commands would search",
-            say(follower, "MULTI; SET a 1; " + (costly + "; ").repeat(1_000) + "EXEC"));
+        say(leader, "SETRANGE text 999999 v; RPUSH list" + " v".repeat(20_000));
+        final String reply = say(follower, "MULTI; SET a 1; " + (costly + "; ").repeat(1_000) + "EXEC");
+        assertTrue(reply.startsWith("-EXECABORT") && reply.contains("; nothing was changed"), reply);
         assertEquals("0", say(follower, "EXISTS a"));
     }
 
     @Test
     void longReadsStayOutOfTheLogAndBeforeTheWriteBehindThem() throws IOException {
+        final String large = "v".repeat(Footprint.SMALL_BYTES);
+        leader.ask("HSET", "h", "f", large);
         final long before = cluster.applied();
         leader.add("HGETALL", "h").add("HGETALL", "h").add("HSET", "h", "f", "v").add("HGETALL", "h").send();
-        assertEquals("[[], [], 1, [f, v]]", leader.read(4).toString());
+        assertEquals("[[f, " + large + "], [f, " + large + "], 0, [f, v]]", leader.read(4).toString());
         assertEquals(before + 1, cluster.applied());
     }
 

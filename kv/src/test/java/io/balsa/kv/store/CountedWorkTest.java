@@ -1,7 +1,7 @@
 package io.balsa.kv.store;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
-import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertInstanceOf;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import java.io.ByteArrayInputStream;
@@ -29,6 +29,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Entries with the mark of counted work, beside those without. */
 final class CountedWorkTest {
@@ -59,6 +60,16 @@ final class CountedWorkTest {
         assertEquals(new KvReply.Int(39_500), execute(call("LLEN queue")));
     }
 
+    @ParameterizedTest
+    @ValueSource(strings = {"APPEND text x", "LPOS list v", "SRANDMEMBER set -999999"})
+    void anEntryWithoutTheMarkIsBoundedByAnEstimate(String costly) {
+        List.of("SETRANGE text 999999 v", "SADD set v", "RPUSH list" + " v".repeat(20_000))
+            .forEach(line -> execute(call(line)));
+        final List<String> lines = new ArrayList<>(List.of("SET a 1"));
+        lines.addAll(Collections.nCopies(1_000, costly));
+        assertRefused("the commands would search", transaction(lines));
+    }
+
     @Test
     @Tag("slow")
     void thePatternsOfAMarkedEntryShareItsSteps() {
@@ -77,21 +88,37 @@ final class CountedWorkTest {
         assertEquals(new KvReply.Int(4_000), execute(call("LREM queue 0 x")));
     }
 
+    /** A group stays at level 1, and so without a time, while a founder is down. */
     @Test
-    void belowTheLevelSuchACommandIsFoundBeforeTheLog() {
-        execute(call("RPUSH queue" + (" x " + "i".repeat(40)).repeat(5_000)));
-        assertTrue(Footprint.exceeds(machine.view(), call("LREM queue 0 x"), 64 << 10));
-        assertFalse(Footprint.exceeds(machine.view(), call("LREM queue 100 x"), 64 << 10));
+    void aStateWithoutATimeTakesAllowancesAndKeyHoldersAndKeepsItsFormat() throws IOException {
+        final KvStateMachine founder = new KvStateMachine();
+        final CommandEncoder encoder = new CommandEncoder();
+        encoder.actFor(Caller.KEY_HOLDER);
+        final int opening = encoder.open();
+        founder.apply(SESSION, 1, encoder.buffer(), 0, opening);
+        final Command fill =
+            new Command(OpCode.MSET, RandomWords.bytes(IntStream.range(0, 2_000).mapToObj(i -> "key" + i).toList()));
+        final List<KvReply> replies = new ArrayList<>();
+        for (final Command command : List.of(fill.allowing(16 << 10), fill.allowing(AMPLE))) {
+            final int length = encoder.execute(SESSION, ++sequence, 0, command);
+            replies.add(founder.apply(SESSION + sequence, 1, encoder.buffer(), 0, length));
+        }
+        assertTrue(assertInstanceOf(KvReply.Failure.class, replies.getFirst()).message().contains("16 KiB"));
+        assertEquals(1_000, founder.view().map().size());
+
+        final ByteArrayOutputStream snapshot = new ByteArrayOutputStream();
+        founder.freeze().orElseThrow().writeTo(snapshot);
+        assertEquals(1, snapshot.toByteArray()["BKV".length()]);
+        final KvStateMachine restored = new KvStateMachine();
+        restored.restore(new ByteArrayInputStream(snapshot.toByteArray()));
+        assertEquals(founder.stateHash(), restored.stateHash());
     }
 
     @Test
-    void belowTheLevelALongReplyAboutASmallValueIsFoundToo() {
-        execute(call("RPUSH queue" + " x".repeat(5_000)));
+    void aLongReplyAboutASmallValueExceedsTheAllowanceToo() {
         execute(call("SADD one 1"));
-        for (final String line : List.of("LRANGE queue 0 -1", "srandmember one -5000")) {
-            assertTrue(Footprint.exceeds(machine.view(), transaction(List.of("DEL x", line)), 64 << 10), line);
-        }
-        assertFalse(Footprint.exceeds(machine.view(), transaction(List.of("SRANDMEMBER one -5")), 64 << 10));
+        assertRefused("64 KiB", transaction(List.of("DEL x", "srandmember one -5000")).allowing(64 << 10));
+        assertInstanceOf(KvReply.Many.class, execute(transaction(List.of("SRANDMEMBER one -5")).allowing(64 << 10)));
     }
 
     @Test
@@ -165,7 +192,6 @@ final class CountedWorkTest {
         assertRefused("16 KiB", fill.allowing(16 << 10));
         execute(fill);
         assertRefused("16 KiB", new Command(OpCode.DEL, keys).allowing(16 << 10));
-        assertTrue(Footprint.exceeds(machine.view(), new Command(OpCode.DEL, keys), 16 << 10));
         assertEquals(new KvReply.Int(1_000), execute(new Command(OpCode.DEL, keys).allowing(1 << 20)));
     }
 

@@ -6,7 +6,6 @@ import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
-import java.util.function.BooleanSupplier;
 
 import io.balsa.kv.command.CommandSpec;
 import io.balsa.kv.command.CommandSpec.Trait;
@@ -33,8 +32,6 @@ final class BatchWork {
     /** The total length of the strings that a batch may rewrite before it is full. */
     private static final long MAX_REWRITTEN_BYTES = 8L * Limits.VALUE_BYTES;
 
-    /** Tells whether the group's entries bound their own work and memory. Until they do, no command is cheap. */
-    private final BooleanSupplier countsWork;
     /** The most bytes that the slots before {@code nextWrite} add, by key. */
     private final Map<byte[], Long> added = new TreeMap<>(Arrays::compareUnsigned);
     /** The lists from which those slots move items to other lists. */
@@ -48,10 +45,6 @@ final class BatchWork {
     private int efforts;
     private long rewrittenBytes;
     private boolean isFull;
-
-    BatchWork(BooleanSupplier countsWork) {
-        this.countsWork = countsWork;
-    }
 
     /** Forgets the batch and its keys. */
     void clear() {
@@ -83,8 +76,7 @@ final class BatchWork {
             final Slot slot = slots.get(next);
             final Command command = slot.call instanceof Call.Update(Command update) ? update
                 : slot.call instanceof Call.Point(Command point) ? point : null;
-            if (command != null && command.needs(Needs.EFFORT) && ++efforts < MAX_EFFORTS
-                && countsWork.getAsBoolean()) {
+            if (command != null && command.needs(Needs.EFFORT) && ++efforts < MAX_EFFORTS) {
                 noteWrites(slots);
                 slot.isCheap = isCheap(command, view);
                 final long shown = slot.isCheap ? shownBytes(command, view) : 0;

@@ -50,7 +50,7 @@ final class RequestBatch {
     private final Subscriber subscriber;
     private final ReplyRoom room;
     private final ExpectedReplies expected = new ExpectedReplies();
-    private final BatchWork work;
+    private final BatchWork work = new BatchWork();
     private final RequestReader requests;
     private final OpenTransaction transaction;
     /** The raw requests of the batch, whose memory stays reserved until they are answered. */
@@ -87,7 +87,6 @@ final class RequestBatch {
         this.conversation = conversation;
         this.permissions = permissions;
         this.writer = writer;
-        this.work = new BatchWork(shared.router()::countsWork);
         this.requests = new RequestReader(memory);
         this.transaction = new OpenTransaction(memory, shared.router()::hasScript);
     }

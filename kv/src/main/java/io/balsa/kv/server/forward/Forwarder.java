@@ -16,7 +16,6 @@ import io.balsa.kv.server.route.Slot;
 import io.balsa.kv.store.Caller;
 import io.balsa.kv.store.KvStateMachine;
 import io.balsa.raft.Leadership;
-import io.balsa.raft.spi.Levels;
 
 /** Opens routes to a leader in another process, for one connection or shared by many. For any thread. */
 public final class Forwarder {
@@ -74,14 +73,11 @@ public final class Forwarder {
 
     /**
      * Returns a route that forwards {@code slots} together with other clients' calls. Returns null if no leader is
-     * known, the group's level is too low, the batch is too large, or an unanswered call is neither a cheap update nor
-     * a cheap point read. Does not block. The caller still has to submit the calls and flush: {@code slots} are only
-     * inspected here.
+     * known, the batch is too large, or an unanswered call is neither a cheap update nor a cheap point read. Does not
+     * block. The caller still has to submit the calls and flush: {@code slots} are only inspected here.
      */
     public Route shared(List<Slot> slots, Caller caller, long deadlineNs) {
-        final Leadership known = replica.leadership();
-        if (known.level() < Levels.SHARED_FORWARDING || !known.hasLeader()
-            || !SharedRoute.takes(slots, machine.view())) {
+        if (!replica.leadership().hasLeader() || !SharedRoute.takes(slots, machine.view())) {
             return null;
         }
         final Route route = new SharedRoute(batcher, replies, deadlineNs);

@@ -23,8 +23,6 @@
  * <li>Where the replies turn out longer, the sender drops those of reads, and the client's own connection repeats the
  * reads. Replies of writes count against a budget until they are written; beyond it, the session is asked for them
  * again.
- * <li>Below level 4 every batch takes its own connection, since an older leader would commit the sessions of one
- * connection one after the other.
  * </ul>
  *
  * <h2>A change of leader</h2>

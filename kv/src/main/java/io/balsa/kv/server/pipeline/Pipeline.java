@@ -581,10 +581,6 @@ public final class Pipeline {
             if (!slot.mayFollow(lastWrite)) {
                 return;
             }
-            if (isLocal && lastWrite != null && slot.call instanceof Call.Update && slot.endsBatch()
-                && !router.countsWork()) {
-                return; // its memory is judged by the state that the writes before it leave
-            }
             lastWrite = slot.isHarmless() ? lastWrite : slot;
             slot.runsElsewhere |= !isLocal && slot.runsAtLeader();
             slot.attempt = switch (slot.call) {

@@ -125,22 +125,13 @@ public final class Router {
     }
 
     /**
-     * Tells whether the group's {@linkplain Levels level} lets entries bound their own memory. Below that level, a
-     * write on large values gets a dry run before it is proposed.
-     */
-    public boolean countsWork() {
-        return replica.leadership().level() >= Levels.COUNTED_WORK;
-    }
-
-    /**
      * Reserves memory in {@code room} for the replies to the logged commands from slot {@code first} on, and tells
      * whether it succeeded. It skips answered slots, and waits for memory if {@code room} lets this thread block. The
      * amount is the sum of their {@code expectedBytes}, plus the reply of a dry run if {@code Footprint.mayAnswerMuch}
      * holds for a command. Only the last such command gets a dry run. It ends its batch, unless another client has
      * enlarged its values since the batch was collected; {@code ReplyRoom.watch} bounds the replies in that case.
      *
-     * @param mayTakeTime whether this thread may do a dry run; if not, a command that needs one yields false.
-     *     That includes the dry run before a proposal; see {@code countsWork}
+     * @param mayTakeTime whether this thread may do a dry run; if not, a command that needs one yields false
      */
     boolean tryReserveReplies(List<Slot> slots, int first, ReplyRoom room, boolean mayTakeTime) {
         long bytes = 0;
@@ -152,8 +143,7 @@ public final class Router {
                 if (Footprint.mayAnswerMuch(machine.view(), command)) {
                     dryRun = memory -> Footprint.tryOut(machine.view(), command, gate.allowance(), memory);
                 }
-                if (!mayTakeTime && (dryRun != null
-                    || (!countsWork() && Footprint.mayExceed(machine.view(), command, gate.allowance())))) {
+                if (!mayTakeTime && dryRun != null) {
                     return false;
                 }
             }

@@ -155,8 +155,8 @@ public final class LevelGate {
         }
         return !isDefinite ? explain(NOT_YET) : KvReply.Failure.error(what + ErrorWords.NEEDS_LEVEL + needed
             + ", and the group is at level " + level + "; not executed. "
-            + (level == Levels.FIRST ? "If the group is new, start all its founders; otherwise run" : "Run")
-            + " 'balsa member upgrade' when all nodes are up and run this program");
+            + (level == Levels.FIRST ? "Start all its founders with this program"
+                : "Run 'balsa member upgrade' when all nodes are up and run this program"));
     }
 
     /** Returns {@code failure}, or in the place of UNAVAILABLE the founders for which this new cluster waits. */

@@ -12,16 +12,13 @@ import io.balsa.kv.server.Replica;
 import io.balsa.kv.store.Caller;
 import io.balsa.kv.store.Command;
 import io.balsa.kv.store.CommandEncoder;
-import io.balsa.kv.store.Footprint;
 import io.balsa.kv.store.KvStateMachine;
 import io.balsa.kv.store.KvView;
-import io.balsa.kv.store.Lifetimes;
 import io.balsa.kv.store.Right;
 import io.balsa.kv.store.Users;
 import io.balsa.raft.Completion;
 import io.balsa.raft.Outcome;
 import io.balsa.raft.Reading;
-import io.balsa.raft.spi.Levels;
 
 /**
  * Hands calls to the replica in this process. A round consists of the calls up to the next {@code close}. A command's
@@ -30,11 +27,6 @@ import io.balsa.raft.spi.Levels;
 public final class LocalRoute implements Route {
     public static final KvReply.Failure UNCONFIRMED = new KvReply.Failure(KvReply.Code.UNAVAILABLE,
         "this node could not learn from a leader who has access; not executed. Try later, or with the cluster key");
-    /** This refusal is retried, since a new leader learns the members' clocks within a moment. */
-    private static final Result TIME_LAGS = new Result.Refused(Lifetimes.TIME_LAGS, true);
-    private static final Result TOO_MUCH_AT_ONCE = Result.Refused.of(KvReply.Code.OOM, "this needs more memory than "
-        + "the heap has for one request; not executed. Do less at a time, delete keys, or give the nodes more heap",
-        false);
 
     private final Replica replica;
     private final KvStateMachine machine;
@@ -67,37 +59,22 @@ public final class LocalRoute implements Route {
         this.usersAreConfirmed = usersAreConfirmed;
     }
 
-    /**
-     * Sets the caller of later calls. Until the users are first changed, a holder of the cluster key is logged as
-     * anonymous, so that programs of level 1 can read the log.
-     */
     @Override
     public void actFor(Caller next) {
         caller = next;
-        encoder.actFor(next.holdsKey() && machine.users().isInitial() ? Caller.ANONYMOUS : next);
+        encoder.actFor(next);
     }
 
     /**
      * Proposes {@code command} with its memory allowance, and reserves its growth at {@code gate}. If
-     * {@code checksAdmission} holds, it refuses a command for which the store is too full, or which would start a TTL
-     * while the cluster time lags. Below {@code COUNTED_WORK} it also refuses a command that exceeds the allowance, and
-     * may execute a dry run on this thread to find that out.
+     * {@code checksAdmission} holds, it refuses a command for which the store is too full.
      */
     @Override
     public Attempt submit(long client, long sequence, long acknowledged, Command command) {
-        if (ttlCouldEndEarly(command)) {
-            final Write refused = new Write(gate, 0, false);
-            refused.complete(TIME_LAGS);
-            return refused;
-        }
-        if (replica.leadership().level() < Levels.COUNTED_WORK
-            && Footprint.exceeds(machine.view(), command, gate.allowance())) {
-            return new Unsent(TOO_MUCH_AT_ONCE);
-        }
         final long growth = gate.admit(command);
         // On the socket loop the refusal is provisional: the pipeline retries on a thread that may block.
         if (growth == GrowthGate.REFUSED && checksAdmission()) {
-            final Write refused = new Write(gate, 0, false);
+            final Write refused = new Write(gate, 0);
             refused.complete(new Result.Refused(gate.refusal(), isNonBlocking()));
             return refused;
         }
@@ -106,36 +83,22 @@ public final class LocalRoute implements Route {
 
     /**
      * Proposes the {@code effects} of a script run, which has measured that they add {@code growth} bytes to the state.
-     * It refuses them if the store lacks that room, or if {@code ttlCouldEndEarly} holds for them.
+     * It refuses them if the store lacks that room.
      */
     public Attempt submit(long client, long sequence, long acknowledged, Command effects, long growth) {
-        if (ttlCouldEndEarly(effects)) {
-            return new Unsent(TIME_LAGS);
-        }
         return growth == 0 || gate.tryReserve(growth)
             ? offer(encoder.execute(client, sequence, acknowledged, withAllowance(effects)), growth)
             : new Unsent(new Result.Refused(gate.refusal(), false));
     }
 
-    /**
-     * Returns {@code command} as it is logged: with the current memory allowance, if the group's
-     * {@linkplain io.balsa.raft.spi.Levels level} supports that.
-     */
+    /** Returns {@code command} as it is logged: with the current memory allowance. */
     public Command withAllowance(Command command) {
-        return replica.leadership().level() >= Levels.COUNTED_WORK ? command.allowing(gate.allowance()) : command;
+        return command.allowing(gate.allowance());
     }
 
     /**
-     * Tells whether to refuse {@code command} because it starts a TTL that a lagging cluster time could cut short. The
-     * result is false unless {@code checksAdmission} holds.
-     */
-    private boolean ttlCouldEndEarly(Command command) {
-        return machine.timeLags() && checksAdmission() && Lifetimes.areStartedBy(command);
-    }
-
-    /**
-     * Tells whether this route refuses writes for a full store or a lagging time. A follower's blocking route leaves
-     * that to the leader. A non-blocking route always checks, since its refusals are retried.
+     * Tells whether this route refuses writes for a full store. A follower's blocking route leaves that to the leader.
+     * A non-blocking route always checks, since its refusals are retried.
      */
     private boolean checksAdmission() {
         return isNonBlocking() || replica.leadership().leads();
@@ -172,7 +135,7 @@ public final class LocalRoute implements Route {
 
     /** Proposes the first {@code length} bytes of the encoder's buffer, for which {@code growth} bytes are reserved. */
     private Attempt offer(int length, long growth) {
-        final Write write = new Write(gate, growth, caller.holdsKey());
+        final Write write = new Write(gate, growth);
         write.onOffered(replica.offer(encoder.buffer(), 0, length, write));
         return write;
     }
@@ -246,17 +209,11 @@ public final class LocalRoute implements Route {
     private static final class Write extends ReplicaCall implements Completion<KvReply> {
         private final GrowthGate gate;
         private final long growth;
-        /**
-         * Whether an access error is retried. A key holder may have been logged as anonymous before this member had
-         * applied the users; the retry names the caller.
-         */
-        private final boolean mayRetry;
 
         /** Holds the growth that {@code gate} admitted until the write is settled. */
-        Write(GrowthGate gate, long growth, boolean mayRetry) {
+        Write(GrowthGate gate, long growth) {
             this.gate = gate;
             this.growth = growth;
-            this.mayRetry = mayRetry;
         }
 
         /** Releases the reserved {@code growth} and publishes the outcome. It must be called only once. */
@@ -272,7 +229,7 @@ public final class LocalRoute implements Route {
             // A command that its caller may not run has used no number of its session.
             complete(reply instanceof KvReply.Failure failure
                 && (failure.code() == KvReply.Code.NOAUTH || failure.code() == KvReply.Code.NOPERM)
-                    ? new Result.Refused(failure, mayRetry) : new Result.Answered(reply));
+                    ? new Result.Refused(failure, false) : new Result.Answered(reply));
         }
 
         @Override

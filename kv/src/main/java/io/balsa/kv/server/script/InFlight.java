@@ -167,11 +167,10 @@ final class InFlight {
      * once as many entries were applied as are in flight, so on average an entry is executed here at most twice. No
      * entry is executed on a state that has no time yet. A result of null sets {@code isUnreliable}.
      *
-     * @param isEager   whether to rebuild the state after every applied entry
      * @param allowance the bytes that the speculative state may keep in addition to the applied one
      * @return the state, or null if it exceeds {@code allowance}
      */
-    SpeculativeState speculate(boolean isEager, long allowance) {
+    SpeculativeState speculate(long allowance) {
         final ArrayDeque<Command> newer = new ArrayDeque<>();
         SpeculativeState built = state;
         synchronized (this) {
@@ -181,7 +180,7 @@ final class InFlight {
             if (entries.isEmpty()) {
                 built = beginAt(lastSerial, now);
             } else if (built == null || last.serial > speculatedSerial
-                || last.serial - baseSerial >= (isEager ? 1 : entries.size())) {
+                || last.serial - baseSerial >= entries.size()) {
                 built = beginAt(last.serial, now.written() == last.view.written() ? now : last.view);
             }
             final Iterator<Entry> backwards = entries.descendingIterator();

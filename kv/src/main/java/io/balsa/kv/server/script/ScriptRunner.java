@@ -19,7 +19,6 @@ import io.balsa.kv.store.Effects;
 import io.balsa.kv.store.KvStateMachine;
 import io.balsa.kv.store.ScriptRun;
 import io.balsa.kv.store.SpeculativeState;
-import io.balsa.raft.spi.Levels;
 
 /**
  * Runs scripts one at a time, on the {@link SpeculativeState} that the uncommitted entries will produce, and
@@ -204,7 +203,7 @@ public final class ScriptRunner {
     /** Returns the attempt of the script's entry, or its refusal; null when it has to wait for those under way. */
     private Attempt propose(QueuedWrite script) {
         final int level = levels.level();
-        SpeculativeState state = speculate(level);
+        SpeculativeState state = inFlight.speculate(gate.allowance());
         if (state == null) {
             return awaitAll(script);
         }
@@ -232,7 +231,7 @@ public final class ScriptRunner {
                         return attempt;
                     }
                     isOvertaken = true;
-                    state = speculate(level);
+                    state = inFlight.speculate(gate.allowance());
                     if (state == null) {
                         return awaitAll(script);
                     }
@@ -248,10 +247,6 @@ public final class ScriptRunner {
         } catch (ScriptRun.LevelException e) {
             return state.hasChanges() ? awaitAll(script) : new AwaitedLevel(levels, e);
         }
-    }
-
-    private SpeculativeState speculate(int level) {
-        return inFlight.speculate(level < Levels.PIPELINED_SCRIPTS, gate.allowance());
     }
 
     private static boolean lacksRoom(Attempt attempt) {

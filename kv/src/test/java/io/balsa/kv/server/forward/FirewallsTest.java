@@ -80,13 +80,13 @@ class FirewallsTest {
         nodes.cluster.shutGate();
         while (clients.size() < count) {
             clients.add(nodes.client(1));
-            clients.getLast().add("GET", "k").send();
+            clients.getLast().add("KEYS", "*").send(); // it shares no connection
         }
         path.accepted.acquire(count);
         nodes.cluster.openGate();
         for (final RespSocket client : clients) {
             try (client) {
-                assertEquals("absent", client.read());
+                assertEquals(List.of(), client.read());
             }
         }
     }

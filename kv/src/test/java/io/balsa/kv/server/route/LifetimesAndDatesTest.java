@@ -1,8 +1,6 @@
 package io.balsa.kv.server.route;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
-import static org.junit.jupiter.api.Assertions.assertFalse;
-import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import java.io.ByteArrayInputStream;
 import java.io.ByteArrayOutputStream;
@@ -15,13 +13,11 @@ import io.balsa.kv.command.RandomWords;
 import io.balsa.kv.data.KvReply;
 import io.balsa.kv.script.Scripts;
 import io.balsa.kv.server.AtLevel2;
-import io.balsa.kv.server.route.Route.Result;
 import io.balsa.kv.store.Command;
 import io.balsa.kv.store.CommandEncoder;
 import io.balsa.kv.store.Effects;
 import io.balsa.kv.store.KvSnapshot;
 import io.balsa.kv.store.KvStateMachine;
-import io.balsa.kv.store.Lifetimes;
 import io.balsa.kv.store.ScriptRun;
 import io.balsa.kv.store.Sessions;
 import io.balsa.raft.spi.Levels;
@@ -126,20 +122,13 @@ final class LifetimesAndDatesTest extends AtLevel2 {
     }
 
     @Test
-    void aLeaderWhoseTimeLagsRefusesLifetimesAlone() throws IOException {
-        final KvStateMachine leading = cluster.machines.get(0);
-        leading.onLag(true);
-        final LocalRoute route = new LocalRoute(cluster.member(0), leading, new GrowthGate(leading));
-        assertEquals(new Result.Refused(Lifetimes.TIME_LAGS, true),
-            route.submit(1, 1, 0, call("SET", "lock", "me", "NX", "px", "9")).await(System.nanoTime()));
-        assertEquals("[+OK, +OK]", say(follower, "MULTI; SET px ex; SET dated v PXAT " + 2 * START + "; EXEC"));
-
-        for (final String line : List.of("SETEX k 1 v", "PSETEX k 1 v", "EXPIRE k 1", "BALSA.IF k 1 PEXPIRE k 1",
-            "GETEX k EX 1", "RESTORE k 5 payload")) {
-            assertTrue(Lifetimes.areStartedBy(call(line.split(" "))), line);
-        }
-        for (final String line : List.of("EXPIREAT k 1", "GETEX ex", "RESTORE k 0 payload", "RESTORE k 5 p ABSTTL")) {
-            assertFalse(Lifetimes.areStartedBy(call(line.split(" "))), line);
-        }
+    void aDeadlineFromBeforeTheFirstDateKeepsItsTimeLeftAsALifetime() throws IOException {
+        say(leader, "SET old v PXAT " + (START + 5_000));
+        cluster.tellTime(START + 1, START + 1);
+        say(leader, "SET new v PXAT " + (START + 5_000));
+        assertEquals("[4999, 4999]", say(follower, "MULTI; PTTL old; PTTL new; EXEC"));
+        cluster.tellTime(START + 2, START + HOUR); // as after a stop of all nodes
+        assertEquals("[[old], 4998, " + (START + HOUR + 4_998) + "]",
+            say(follower, "MULTI; KEYS *; PTTL old; PEXPIRETIME old; EXEC"));
     }
 }

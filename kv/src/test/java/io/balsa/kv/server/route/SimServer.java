@@ -32,7 +32,6 @@ final class SimServer implements Replica, ScriptRunner.Driver {
     private final SimLab<KvReply> lab;
     private final int server;
     private final KvStateMachine machine;
-    private final int highestLevel;
     private final BooleanSupplier lives;
     private final ScriptRunner runner;
     /** By session: the number that it sent last, and how often. It stands for the count of a {@link Pipeline}. */
@@ -44,11 +43,10 @@ final class SimServer implements Replica, ScriptRunner.Driver {
     private record Repeats(long sequence, int count) {
     }
 
-    SimServer(SimLab<KvReply> lab, int server, KvStateMachine machine, int highestLevel, BooleanSupplier lives) {
+    SimServer(SimLab<KvReply> lab, int server, KvStateMachine machine, BooleanSupplier lives) {
         this.lab = lab;
         this.server = server;
         this.machine = machine;
-        this.highestLevel = highestLevel;
         this.lives = lives;
         runner = new ScriptRunner(machine, local(), new GrowthGate(machine), new LevelGate(this, machine),
             new ScriptCalls()::execute, this);
@@ -120,8 +118,7 @@ final class SimServer implements Replica, ScriptRunner.Driver {
     @Override
     public Leadership leadership() {
         final RaftStatus status = status();
-        return new Leadership(server, status.term(), status.leaderId(), "",
-            Math.min(highestLevel, status.members().membership().level()));
+        return new Leadership(server, status.term(), status.leaderId(), "", status.members().membership().level());
     }
 
     @Override

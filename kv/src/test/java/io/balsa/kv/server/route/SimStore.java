@@ -39,7 +39,6 @@ public final class SimStore implements AutoCloseable {
     private final KvStateMachine[] machines;
     private final List<Set<RemoteCall>> underWay = new ArrayList<>();
     private final SimServer[] servers;
-    private int highestLevel = Integer.MAX_VALUE;
     private long calls;
     private long operations;
 
@@ -77,15 +76,10 @@ public final class SimStore implements AutoCloseable {
         return machines[server];
     }
 
-    /** Has the servers propose only what a group at this level knows. Called before the first request. */
-    public void stayAt(int level) {
-        highestLevel = level;
-    }
-
     private SimServer server(int server) {
         if (servers[server] == null) {
             final KvStateMachine machine = machines[server];
-            servers[server] = new SimServer(lab, server, machine, highestLevel,
+            servers[server] = new SimServer(lab, server, machine,
                 () -> lab.isUp(server) && machine.equals(machines[server]));
         }
         return servers[server];
