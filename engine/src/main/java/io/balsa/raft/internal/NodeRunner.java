@@ -352,12 +352,10 @@ public abstract class NodeRunner<R extends @Nullable Object> {
     /**
      * Returns the bytes to log for a command. An oversized command skips the guard, so that it is rejected later as
      * {@code TOO_LARGE}. The guard throws if it refuses the command.
-     *
-     * @param minLevel the feature level that the group is certain to have when the command is logged
      */
-    public final byte[] admit(@Nullable CommandGuard guard, byte[] command, int minLevel) {
+    public final byte[] admit(@Nullable CommandGuard guard, byte[] command) {
         return guard == null || command.length > parts.config.maxCommandBytes() ? command
-            : guard.admit(command.clone(), Math.max(minLevel, parts.leadership.get().level()));
+            : guard.admit(command.clone());
     }
 
     /** Hands a submission to the loop, and returns it. */

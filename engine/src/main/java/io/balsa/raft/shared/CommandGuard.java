@@ -13,10 +13,8 @@ public interface CommandGuard {
      * Checks a command on the caller's thread. Many threads may call it at once. It must not read a mutable state.
      *
      * @param command a copy of the caller's bytes
-     * @param level   the group has at least this {@linkplain io.balsa.raft.spi.Levels feature level} when the command
-     *     is logged
-     * @return the bytes to log: {@code command}, or the same command in a form that suits the level
+     * @return the bytes to log: {@code command}, or the same command in a form that all members can read
      * @throws IllegalArgumentException to refuse it, in one line that says what to do
      */
-    byte[] admit(byte[] command, int level);
+    byte[] admit(byte[] command);
 }

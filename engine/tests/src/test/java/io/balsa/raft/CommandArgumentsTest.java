@@ -86,7 +86,7 @@ class CommandArgumentsTest {
     void theCallsOfANodeCopy(boolean hasGuard) throws InterruptedException {
         try (RaftNode<Long> plain = RaftNode.start(RaftConfig.builder(1, List.of(1)).maxCommandBytes(256).build(),
             new MemoryStorage(1, new RingLog(256, 512)).foundedToday(), new Loopback(1, 1 << 12).port(1), machine())) {
-            final RaftNode<Long> node = hasGuard ? NodeAccess.of(plain).guardedBy((command, level) -> {
+            final RaftNode<Long> node = hasGuard ? NodeAccess.of(plain).guardedBy(command -> {
                 command[0]++;
                 return command;
             }) : plain;

@@ -60,7 +60,7 @@ class FloorTest {
         runs(Levels.FLOOR, 1, 2);
         group.elect(1);
         final CompletableFuture<Optional<SubmitOutcome.Reason>> feed =
-            group.parts(2).levels.ask(Levels.FEED, LONG.toNanos(), false);
+            group.parts(2).levels.ask(Levels.FEED, LONG.toNanos());
         final CompletableFuture<SubmitOutcome<Long>> closed = group.agent(2).closeSession(session, LONG);
         group.runsFor(timeoutMs);
         group.stops(3);

@@ -48,12 +48,8 @@ class LevelWaitsTest {
         group.runsFor(timeoutMs);
     }
 
-    private CompletableFuture<Optional<Reason>> ask(int id, Duration timeout, boolean awaitsFounders) {
-        return group.parts(id).levels.ask(Levels.FEED, timeout.toNanos(), awaitsFounders);
-    }
-
-    private boolean mayRise(int id) {
-        return await(group.parts(id).levels.askWhetherRising());
+    private CompletableFuture<Optional<Reason>> ask(int id, Duration timeout) {
+        return group.parts(id).levels.ask(Levels.FEED, timeout.toNanos());
     }
 
     private <T> T await(CompletableFuture<T> outcome) {
@@ -65,9 +61,9 @@ class LevelWaitsTest {
     void aNewGroupRefusesNoWaitWhileItRaisesItsLevel() {
         restartAll(MemoryStorage::foundedToday);
         for (int id = 1; id <= 3; id++) {
-            final CompletableFuture<Optional<Reason>> waiting = ask(id, LONG, false);
+            final CompletableFuture<Optional<Reason>> waiting = ask(id, LONG);
             while (!waiting.isDone()) {
-                final Optional<Reason> now = await(ask(id, Duration.ZERO, false));
+                final Optional<Reason> now = await(ask(id, Duration.ZERO));
                 assertTrue(now.equals(OPEN) || now.equals(REACHED), now::toString);
             }
             assertEquals(REACHED, waiting.join());
@@ -82,7 +78,7 @@ class LevelWaitsTest {
         group.runsUntil(() -> group.agent(1).status().members().membership().level() > Levels.FIRST, "the entry");
         group.network.cut(1, 2);
         group.network.cut(1, 3);
-        assertEquals(OPEN, await(ask(1, BRIEF, false)));
+        assertEquals(OPEN, await(ask(1, BRIEF)));
         assertTrue(group.agent(1).leadership().leads());
     }
 
@@ -90,38 +86,22 @@ class LevelWaitsTest {
     void anAbsentFounderDelaysOnlyTheFirstRefusal() {
         foundWithoutNode2();
         final long startMs = group.elapsedMs();
-        assertEquals(BELOW, await(ask(3, BRIEF, false)), "a caller whose time is over learns what is likely");
-        assertEquals(BELOW, await(ask(3, LONG, false)));
+        assertEquals(BELOW, await(ask(3, BRIEF)), "a caller whose time is over learns what is likely");
+        assertEquals(BELOW, await(ask(3, LONG)));
         assertEquals(10, (group.elapsedMs() - startMs + timeoutMs / 2) / timeoutMs, "election timeouts");
-        final CompletableFuture<Optional<Reason>> later = ask(3, LONG, false);
+        final CompletableFuture<Optional<Reason>> later = ask(3, LONG);
         group.cycle();
         assertEquals(BELOW, later.getNow(null));
     }
 
     @Test
-    void aCallerThatAwaitsFoundersIsServedWhenTheLastOneComes() {
+    void aCallerIsServedIfTheLastFounderComesInTime() {
         foundWithoutNode2();
-        final CompletableFuture<Optional<Reason>> answer = ask(3, LONG, true);
-        group.runsFor(20 * timeoutMs);
+        final CompletableFuture<Optional<Reason>> answer = ask(3, LONG);
+        group.runsFor(2 * timeoutMs);
         assertFalse(answer.isDone());
         group.network.heal();
         assertEquals(REACHED, await(answer));
-    }
-
-    @Test
-    void aNewGroupMayRiseWhileAFounderIsAbsentAndUntilItHasRisen() {
-        foundWithoutNode2();
-        final int leader = group.agent(3).leadership().leaderId();
-        assertTrue(mayRise(leader));
-        group.runsFor(20 * timeoutMs);
-        assertTrue(mayRise(leader));
-        group.network.heal();
-        final CompletableFuture<Optional<Reason>> risen = ask(leader, LONG, true);
-        while (!risen.isDone()) {
-            assertTrue(mayRise(leader));
-        }
-        assertEquals(REACHED, risen.join());
-        assertTrue(mayRise(leader), "the caller may have read level 1 just before");
     }
 
     @Test
@@ -129,8 +109,7 @@ class LevelWaitsTest {
         restartAll(MemoryStorage::foundedToday);
         group.restarts(2, new Ledger(0), storage -> storage.reopenedAtLevel(Levels.FIRST));
         group.elect(1);
-        group.runsFor(timeoutMs);
-        assertFalse(mayRise(1));
+        assertEquals(BELOW, await(ask(1, LONG)));
     }
 
     @Test
@@ -140,17 +119,17 @@ class LevelWaitsTest {
         group.runsUntil(() -> group.log(1).firstIndex() > 2, "the log has lost its front");
         group.restarts(3, new Ledger(0), storage -> storage.wipedAs(Storage.Standing.FOLLOWER));
         group.offLoop(3).hold();
-        assertEquals(OPEN, await(ask(3, Duration.ofMillis(20 * timeoutMs), false)));
+        assertEquals(OPEN, await(ask(3, Duration.ofMillis(20 * timeoutMs))));
         assertTrue(group.agent(3).leadership().hasLeader());
         group.offLoop(3).release();
-        assertEquals(REACHED, await(ask(3, LONG, false)));
+        assertEquals(REACHED, await(ask(3, LONG)));
     }
 
     @Test
     void aboveLevelOneOnlyAReadJustifiesARefusal() {
         upgradeTo(Levels.FEED - 1);
-        assertEquals(BELOW, await(ask(1, BRIEF, true)));
-        assertEquals(BELOW, await(ask(3, BRIEF, true)));
+        assertEquals(BELOW, await(ask(1, BRIEF)));
+        assertEquals(BELOW, await(ask(3, BRIEF)));
 
         restartAll(storage -> storage.reopenedAtLevel(Levels.FEED));
         group.elect(1);
@@ -158,18 +137,18 @@ class LevelWaitsTest {
         group.network.cut(1, 3);
         assertInstanceOf(ChangeOutcome.Done.class, await(group.agent(1).change(Change.upgrade())));
         assertEquals(Levels.FEED - 1, group.agent(3).leadership().level());
-        final CompletableFuture<Optional<Reason>> answer = ask(3, LONG, false);
-        assertEquals(OPEN, await(ask(3, Duration.ofMillis(5 * timeoutMs), false)));
+        final CompletableFuture<Optional<Reason>> answer = ask(3, LONG);
+        assertEquals(OPEN, await(ask(3, Duration.ofMillis(5 * timeoutMs))));
         group.network.heal();
         assertEquals(REACHED, await(answer));
     }
 
     @Test
     void aStopAnswersWaitingAndLaterCallers() {
-        final CompletableFuture<Optional<Reason>> answer = ask(1, LONG, false);
+        final CompletableFuture<Optional<Reason>> answer = ask(1, LONG);
         group.cycle();
         group.agent(1).close();
         assertEquals(Optional.of(Reason.STOPPED), answer.getNow(null));
-        assertEquals(Optional.of(Reason.STOPPED), ask(1, LONG, false).getNow(null));
+        assertEquals(Optional.of(Reason.STOPPED), ask(1, LONG).getNow(null));
     }
 }

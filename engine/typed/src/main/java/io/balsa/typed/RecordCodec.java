@@ -13,7 +13,6 @@ import java.util.stream.Stream;
 import com.fasterxml.jackson.databind.JavaType;
 import com.fasterxml.jackson.databind.type.TypeFactory;
 import io.balsa.raft.spi.Codec;
-import io.balsa.raft.spi.Levels;
 import io.balsa.raft.spi.MachineCodecs;
 import io.balsa.raft.spi.RaftException;
 import io.balsa.typed.internal.codec.Cbor;
@@ -59,11 +58,10 @@ import org.jspecify.annotations.Nullable;
  * unused. It refuses the others: a member that skipped part of a command would diverge. A null in place of an optional
  * comes back as an empty one. {@link Since} keeps an addition unused until all members know it.
  *
- * <p>There are two forms, which the first byte tells apart. A {@link TypedNode} writes the exact form from
- * {@link Levels#EXACT_RECORDS} on. The former form, which lower levels use, is Jackson's, with all annotations in
- * force. {@link #encode} knows no level: it writes the former form wherever that brings the value back equal, and the
- * exact one otherwise. A value whose annotations undo what its constructor changes keeps the former form at every
- * level.
+ * <p>There are two forms, which the first byte tells apart. A {@link TypedNode} and {@link #exact()} write the exact
+ * form. The former form is Jackson's, with all annotations in force. {@link #encode} writes it wherever that brings the
+ * value back equal, since programs may store or hash those bytes, and the exact one otherwise. A value whose
+ * annotations undo what its constructor changes always takes the former form.
  *
  * <p>The exact form reaches a record by reflection at first. After 100,000 uses, a task of the common
  * {@link java.util.concurrent.ForkJoinPool} compiles it to method handles, with the same bytes and checks.
@@ -90,8 +88,7 @@ public final class RecordCodec<T> implements Codec<T> {
         private static final long serialVersionUID = 1L;
 
         NeedsExactForm(String loss, @Nullable Throwable cause) {
-            super(loss + " in the form that a group below level " + Levels.EXACT_RECORDS + " stores; run this version"
-                + " on all members and ask for Change.upgrade()", cause);
+            super(loss + " in Jackson's form", cause);
         }
     }
 
@@ -155,8 +152,8 @@ public final class RecordCodec<T> implements Codec<T> {
 
     /**
      * Returns a codec that writes the exact form, which is the faster one, and reads both. It suits messages, such as
-     * those of a remote client, and the commands of a group from {@link Levels#EXACT_RECORDS} on. A value that only its
-     * Jackson annotations preserve is still written in the former form.
+     * those of a remote client, and commands. A value that only its Jackson annotations preserve is still written in
+     * the former form.
      */
     public Codec<T> exact() {
         return Codec.of(this::encodeExact, this::decode, this::decodeStrictly);
@@ -245,11 +242,6 @@ public final class RecordCodec<T> implements Codec<T> {
         }
     }
 
-    /** Returns descriptions of the components whose values the former form may lose; empty if there are none. */
-    List<String> doubts() {
-        return types.doubts();
-    }
-
     /** Encodes {@code value} in the exact form, or in the former form if only its Jackson annotations preserve it. */
     byte[] encodeExact(T value) {
         return encodeExact(value, new CborOutput());
@@ -274,8 +266,9 @@ public final class RecordCodec<T> implements Codec<T> {
     }
 
     /**
-     * Encodes {@code value} in the former form. A type with Jackson annotations, or with {@code doubts()}, is always
-     * verified by decoding. A value that the exact form refuses too throws a plain {@code IllegalArgumentException}.
+     * Encodes {@code value} in the former form. A type with Jackson annotations, or one that this form may lose, is
+     * always verified by decoding. A value that the exact form refuses too throws a plain
+     * {@code IllegalArgumentException}.
      *
      * @param readsBack whether to verify the bytes by decoding them, even if the declared types are known to be
      *     lossless
@@ -293,7 +286,7 @@ public final class RecordCodec<T> implements Codec<T> {
             try { // the program's own deserializer may need the computed properties
                 return encodeBy(plainFormer(), value, true);
             } catch (NeedsExactForm again) {
-                check(value, true); // an upgrade is no advice for what the exact form refuses too
+                check(value, true); // NeedsExactForm would be wrong for what the exact form refuses too
                 throw loss;
             }
         }
@@ -340,19 +333,6 @@ public final class RecordCodec<T> implements Codec<T> {
             writeExact(value, new CborOutput(stream, STREAM_BUFFER_BYTES));
         } catch (UncheckedIOException e) {
             throw e.getCause();
-        }
-    }
-
-    /**
-     * Writes the former form, or throws {@link NeedsExactForm} before the first byte. A value that neither form stores
-     * throws a plain {@code IllegalArgumentException}.
-     */
-    void writeFormer(T value, OutputStream stream) throws IOException {
-        if (formerMayLoseValues) {
-            stream.write(encodeFormer(value, true));
-        } else { // without reading back, a large state needs no heap for its bytes
-            check(value, true);
-            former().write(value, stream);
         }
     }
 

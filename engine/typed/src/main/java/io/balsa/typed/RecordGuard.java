@@ -1,7 +1,6 @@
 package io.balsa.typed;
 
 import io.balsa.raft.shared.CommandGuard;
-import io.balsa.raft.spi.Levels;
 import io.balsa.typed.internal.codec.CborItems;
 import io.balsa.typed.internal.codec.StoredNames;
 
@@ -11,8 +10,8 @@ import io.balsa.typed.internal.codec.StoredNames;
  */
 final class RecordGuard<C> implements CommandGuard {
     /**
-     * Commands in the former form that nest deeper than this are re-encoded, if the level allows. Jackson needs much
-     * stack for nesting, and the loop may have less of it than the caller's thread.
+     * Commands in the former form that nest deeper than this are re-encoded. Jackson needs much stack for nesting, and
+     * the loop may have less of it than the caller's thread.
      */
     private static final int MAX_FORMER_DEPTH = 100;
     /** Limits the length of the reason in an error message, since it may quote the sender's bytes. */
@@ -27,21 +26,19 @@ final class RecordGuard<C> implements CommandGuard {
     }
 
     /**
-     * Returns the bytes to log for a command, in a {@linkplain RecordCodec form} that all members can read at
-     * {@code level}.
+     * Returns the bytes to log for a command, in a {@linkplain RecordCodec form} that all members can read.
      *
      * @throws IllegalArgumentException if the bytes are not a command, or the conversion would lose a value
      */
     @Override
-    public byte[] admit(byte[] bytes, int level) {
+    public byte[] admit(byte[] bytes) {
         final C command = read(bytes);
         if (RecordCodec.isExact(bytes)) {
-            return level >= Levels.EXACT_RECORDS ? bytes : codec.encodeFormer(command, true);
+            return bytes;
         }
         // The former form may name a marked component that is unused, and the former release would stop at that name.
         final boolean hasMarks = codec.latestMark().version() > 0;
-        return level >= Levels.EXACT_RECORDS && (hasMarks || CborItems.depthOf(bytes) > MAX_FORMER_DEPTH)
-            ? codec.encodeExact(command) : bytes;
+        return hasMarks || CborItems.depthOf(bytes) > MAX_FORMER_DEPTH ? codec.encodeExact(command) : bytes;
     }
 
     private C read(byte[] bytes) {

@@ -15,12 +15,12 @@ final class SampleMachine implements TypedMachine<SampleMachine.Command, Long, L
 
     /** Returns a new instance, with the codecs and sessions that {@link TypedNode} gives a program's state machine. */
     static StateMachine<Long> withSessions() {
-        final EncodedMachine<Command, Long, Long> encoded = EncodedMachine.of(new SampleMachine(), false);
+        final EncodedMachine<Command, Long, Long> encoded = EncodedMachine.of(new SampleMachine());
         return ExactlyOnce.of(encoded, encoded.replies());
     }
 
     static byte[] command(int number) {
-        return EncodedMachine.of(new SampleMachine(), false).commands()
+        return EncodedMachine.of(new SampleMachine()).commands()
             .encodeExact(new Sample(number, number, "a text whose length takes a byte of its own"), new CborOutput());
     }
 

@@ -27,8 +27,8 @@ import java.lang.annotation.Target;
  * have marks are decoded once more, on the caller's thread.
  *
  * <p>Jackson's {@code @JsonInclude} can make {@link RecordCodec#encode} write the name of an unused component, which
- * stops the former release. A {@link TypedNode} removes such names from level 4 on. Below that level, and with
- * {@link TypedNode#stateMachine}, keep the annotation off marked components and their records.
+ * stops the former release. A {@link TypedNode} removes such names. With {@link TypedNode#stateMachine}, keep the
+ * annotation off marked components and their records.
  */
 @Documented
 @Retention(RetentionPolicy.RUNTIME)

@@ -4,6 +4,7 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Supplier;
 
 import io.balsa.node.BackupFile;
@@ -24,6 +25,7 @@ import io.balsa.raft.shared.member.WarmUp;
 import io.balsa.raft.spi.Codec;
 import io.balsa.raft.spi.RaftException;
 import io.balsa.raft.spi.StateMachine;
+import io.balsa.typed.internal.codec.CborOutput;
 import io.balsa.typed.internal.codec.LiveMaps;
 import org.jspecify.annotations.Nullable;
 
@@ -33,9 +35,6 @@ import org.jspecify.annotations.Nullable;
  * {@link #look look} reads by lease or from an older state, and {@link #raft raft} has the status, the listeners and
  * the members. Any thread may call it. An action that is chained to one of its futures can run beside the state
  * machine, so it must not read a mutable state.
- *
- * <p>The group's {@linkplain io.balsa.raft.spi.Levels level} decides in which of the two forms of {@link RecordCodec}
- * values are stored.
  *
  * @param <C> the commands
  * @param <R> the replies
@@ -48,15 +47,18 @@ public final class TypedNode<C, R> implements GuardedNode<R>, AutoCloseable {
     private final RaftNode<R> node;
     private final RaftNode<R> guarded;
     private final Codec<R> replies;
-    private final CommandGate<C, R> commands;
     private final RecordCodec<C> commandCodec;
+    /**
+     * Holds one reusable encoding buffer, or null while a caller uses it. A thread-local buffer would cost too much
+     * with many virtual threads.
+     */
+    private final AtomicReference<@Nullable CborOutput> spareBuffer = new AtomicReference<>();
 
     private TypedNode(BalsaNode member, RaftNode<R> node, EncodedMachine<C, R, ?> machine) {
         this.member = member;
         this.node = node;
         guarded = NodeAccess.of(node).guardedBy(machine.guard());
         replies = machine.sentReplies();
-        commands = new CommandGate<>(node, machine.commands());
         commandCodec = machine.commands();
     }
 
@@ -76,7 +78,7 @@ public final class TypedNode<C, R> implements GuardedNode<R>, AutoCloseable {
      */
     public static <C, R, S> TypedNode<C, R> start(BalsaNode member, TypedMachine<C, R, S> machine,
                                                   SessionLimits limits) {
-        final EncodedMachine<C, R, S> encoded = EncodedMachine.of(machine, true);
+        final EncodedMachine<C, R, S> encoded = EncodedMachine.of(machine);
         final StateMachine<R> withSessions = ExactlyOnce.of(encoded, encoded.replies(), limits);
         final RaftNode<R> node =
             WarmUp.during(() -> member.start(withSessions), SampleMachine::withSessions, SampleMachine::command);
@@ -88,32 +90,29 @@ public final class TypedNode<C, R> implements GuardedNode<R>, AutoCloseable {
      * {@code machine} is a new instance of the state machine that the members ran. See {@link Rescue#saveTo}.
      */
     public static <C, R, S> BackupFile rescue(Rescue rescue, Path file, TypedMachine<C, R, S> machine) {
-        // A group without a majority cannot be upgraded, so the state is written in whichever form is lossless.
-        final EncodedMachine<C, R, S> encoded = EncodedMachine.of(machine, false);
-        encoded.storeAnyVersion(); // nor can it be raised, and its data matter more than a rollback
+        final EncodedMachine<C, R, S> encoded = EncodedMachine.of(machine);
+        encoded.storeAnyVersion(); // without a majority no version is raised, and data matter more than a rollback
         return rescue.saveTo(file, ExactlyOnce.of(encoded, encoded.replies()));
     }
 
     /**
      * Adapts {@code machine} to a {@link StateMachine} of bytes, for the simulator and the contract suites. The result
-     * takes commands that {@link RecordCodec} has encoded. It has no sessions. Unlike a started member, it uses the
-     * exact form for a state that the former form would lose, whatever the group's level. A wrapper of the
-     * result must forward {@link StateMachine#versioned}.
+     * takes commands that {@link RecordCodec} has encoded. It has no sessions. A wrapper of the result must forward
+     * {@link StateMachine#versioned}.
      */
     public static <C, R, S> StateMachine<R> stateMachine(TypedMachine<C, R, S> machine) {
-        return EncodedMachine.of(machine, false);
+        return EncodedMachine.of(machine);
     }
 
     /**
-     * Applies a command exactly once, from any member, and waits for its outcome. A command that needs the exact form
-     * of {@code RecordCodec} first waits, within {@code timeout}, until this member knows whether the group's level
-     * allows that form. See {@link RaftNode#submit(byte[], Duration)}.
+     * Applies a command exactly once, from any member, and waits for its outcome. See
+     * {@link RaftNode#submit(byte[], Duration)}.
      *
      * @throws IllegalArgumentException if a component of {@code command} would not decode to an equal value. The
      *     message names the component, and nothing was sent
      */
     public SubmitOutcome<R> submit(C command, Duration timeout) {
-        return commands.submit(null, command, timeout);
+        return node.submit(encode(command), timeout);
     }
 
     /**
@@ -121,16 +120,15 @@ public final class TypedNode<C, R> implements GuardedNode<R>, AutoCloseable {
      * {@link RaftNode#submit(CommandId, byte[], Duration)}.
      */
     public SubmitOutcome<R> submit(CommandId id, C command, Duration timeout) {
-        return commands.submit(Objects.requireNonNull(id, "id"), command, timeout);
+        return node.submit(Objects.requireNonNull(id, "id"), encode(command), timeout);
     }
 
     /**
      * Applies a command exactly once, from any member, without waiting. See
-     * {@link RaftNode#submitAsync(byte[], Duration)}. A command that cannot be stored throws as in {@code submit}. If
-     * only the level of the group prevents storing it, the {@code IllegalArgumentException} fails the future instead.
+     * {@link RaftNode#submitAsync(byte[], Duration)}. A command that cannot be stored throws as in {@code submit}.
      */
     public CompletableFuture<SubmitOutcome<R>> submitAsync(C command, Duration timeout) {
-        return commands.submitAsync(null, command, timeout);
+        return node.submitAsync(encode(command), timeout);
     }
 
     /**
@@ -138,7 +136,7 @@ public final class TypedNode<C, R> implements GuardedNode<R>, AutoCloseable {
      * {@link RaftNode#submitAsync(CommandId, byte[], Duration)}.
      */
     public CompletableFuture<SubmitOutcome<R>> submitAsync(CommandId id, C command, Duration timeout) {
-        return commands.submitAsync(Objects.requireNonNull(id, "id"), command, timeout);
+        return node.submitAsync(Objects.requireNonNull(id, "id"), encode(command), timeout);
     }
 
     /**
@@ -146,7 +144,17 @@ public final class TypedNode<C, R> implements GuardedNode<R>, AutoCloseable {
      * command that cannot be stored throws as in {@code submit}, and is left out.
      */
     public CommandStream<C, R> stream() {
-        return commands.stream();
+        return node.stream(this::encode);
+    }
+
+    private byte[] encode(C command) {
+        Objects.requireNonNull(command, "command");
+        final CborOutput kept = spareBuffer.getAndSet(null);
+        final CborOutput scratch = kept == null ? new CborOutput() : kept;
+        final byte[] bytes = commandCodec.encodeExact(command, scratch);
+        scratch.reset(); // lets go of the array of a large command
+        spareBuffer.setRelease(scratch);
+        return bytes;
     }
 
     /** Enables the group's change feed permanently. See {@link RaftNode#enableFeed}. */
@@ -220,8 +228,7 @@ public final class TypedNode<C, R> implements GuardedNode<R>, AutoCloseable {
     /**
      * Returns the underlying node, for status, listeners and membership changes. That node decodes raw commands on the
      * caller's thread, and throws {@link IllegalArgumentException} for bytes that are not a command of the state
-     * machine. Until it knows that the group is upgraded, it converts commands from the exact form of
-     * {@link RecordCodec} to the former form, and refuses a command that would lose a value.
+     * machine.
      */
     @Override
     public RaftNode<R> raft() {

@@ -87,7 +87,7 @@ class PersistentStateTest {
     @Test
     void nestedOnesComeBackEqualInBothForms() {
         final RecordCodec<Nested> codec = RecordCodec.of(Nested.class);
-        assertEquals(List.of(), codec.doubts());
+        assertEquals(List.of(), SampleMaps.doubtsOf(Nested.class));
         final SplittableRandom random = new SplittableRandom(1);
         for (int i = 0; i < 300; i++) {
             final Nested value = codec.sample(random);

@@ -22,7 +22,6 @@ import io.balsa.raft.Outcome;
 import io.balsa.raft.RaftNode;
 import io.balsa.raft.shared.PortBatch;
 import io.balsa.raft.shared.member.NodeAccess;
-import io.balsa.raft.spi.Levels;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.function.Executable;
@@ -88,7 +87,7 @@ class RecordGuardTest {
             for (final String damage : List.of("", "f6", "ff", store + "646e616d657a7fffffff61",
                 store + "6576616c75655b7fffffffffffffff", store + "656d61726b739a7fffffff01", "c0".repeat(100_000),
                 "bf645468656ebf646e657874".repeat(50_000), "bf791000" + "0a".repeat(0x1000) + "bfffff")) {
-                assertRefused(() -> guard.admit(hex(form + damage), Levels.newest()));
+                assertRefused(() -> guard.admit(hex(form + damage)));
             }
         }
     }
@@ -96,11 +95,11 @@ class RecordGuardTest {
     @Test
     void everyTrailingByteIsRefusedInBothForms() {
         for (final byte[] bytes : List.of(CODEC.encode(new Add(5)), CODEC.exact().encode(new Add(5)))) {
-            assertSame(bytes, guard.admit(bytes, Levels.EXACT_RECORDS));
+            assertSame(bytes, guard.admit(bytes));
             for (int last = 0; last < 256; last++) {
                 final byte[] longer = Arrays.copyOf(bytes, bytes.length + 1);
                 longer[bytes.length] = (byte) last;
-                assertRefused(() -> guard.admit(longer, Levels.EXACT_RECORDS));
+                assertRefused(() -> guard.admit(longer));
             }
         }
     }
@@ -110,18 +109,15 @@ class RecordGuardTest {
         final Random random = new Random(1);
         for (int i = 0; i < 300; i++) {
             final byte[] bytes = CODEC.encode(CODEC.sample(random));
-            assertSame(bytes, guard.admit(bytes, Levels.EXACT_RECORDS));
+            assertSame(bytes, guard.admit(bytes));
         }
     }
 
     @Test
-    void theExactFormStaysOutOfAGroupBelowItsLevel() {
-        final int level = Levels.EXACT_RECORDS - 1;
-        assertArrayEquals(CODEC.encode(new Add(5)), guard.admit(CODEC.exact().encode(new Add(5)), level));
+    void theExactFormIsLoggedAsItIs() {
         final RecordCodec<Lossy> lossy = RecordCodec.of(Lossy.class);
         final byte[] bytes = lossy.exact().encode(new Lossy("dropped by Jackson"));
-        assertTrue(assertThrows(IllegalArgumentException.class,
-            () -> new RecordGuard<>(lossy, Count.class).admit(bytes, level)).getMessage().contains("Change.upgrade()"));
+        assertSame(bytes, new RecordGuard<>(lossy, Count.class).admit(bytes));
     }
 
     @Test
@@ -130,7 +126,7 @@ class RecordGuardTest {
         for (int i = 0; i < 60; i++) {
             deep = new Then(deep);
         }
-        assertArrayEquals(CODEC.exact().encode(deep), guard.admit(CODEC.encodeFormer(deep, false), Levels.newest()));
+        assertArrayEquals(CODEC.exact().encode(deep), guard.admit(CODEC.encodeFormer(deep, false)));
     }
 
     @Test
@@ -153,7 +149,7 @@ class RecordGuardTest {
             assertRefused(() -> NodeAccess.of(raft).submitInOrder(id, PortBatch.ordered(List.of(right, wrong)),
                 PATIENCE));
             assertRefused(() -> stream.submitAsync(wrong, PATIENCE).join());
-            assertRefused(() -> NodeAccess.of(raft).guardedBy((command, level) -> wrong).submit(right, PATIENCE));
+            assertRefused(() -> NodeAccess.of(raft).guardedBy(command -> wrong).submit(right, PATIENCE));
             assertEquals(1, stream.submitAsync(right, PATIENCE).join().orElseThrow());
             assertEquals(2, ((Outcome.Committed<Long>) raft.propose(right, PATIENCE)).reply());
 

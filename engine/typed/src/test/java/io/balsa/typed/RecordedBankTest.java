@@ -2,7 +2,6 @@ package io.balsa.typed;
 
 import static io.balsa.harness.Poll.PATIENCE;
 import static org.junit.jupiter.api.Assertions.assertEquals;
-import static org.junit.jupiter.api.Assertions.assertInstanceOf;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
@@ -13,15 +12,13 @@ import java.nio.file.Path;
 import java.util.HexFormat;
 import java.util.List;
 import java.util.Map;
-import java.util.concurrent.CompletionException;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.function.Supplier;
 import java.util.logging.Logger;
+import java.util.regex.Pattern;
 
 import com.fasterxml.jackson.annotation.JsonPropertyOrder;
 import io.balsa.node.BalsaNode;
-import io.balsa.raft.Change;
-import io.balsa.raft.ChangeOutcome;
 import io.balsa.raft.CommandId;
 import io.balsa.raft.shared.GuardedLogger;
 import io.balsa.raft.spi.Levels;
@@ -40,6 +37,10 @@ import org.junit.jupiter.api.io.TempDir;
 /** Opens what commit 98f7ee6 wrote of annotated records, and takes that group to the exact form. */
 class RecordedBankTest {
     private static final Path RECORDED = Path.of("src/test/resources/98f7ee6");
+    /** A member whose snapshot has the former form, and the hash 500. */
+    private static final Path HASHED = Path.of("src/test/resources/level-2/hashed-bank");
+    private static final Pattern EXCUSE =
+        Pattern.compile(".*lost Account.balance \\(@JsonProperty\\): .*is \\w+, not \\w+.*");
 
     private final Logger logger = Logger.getLogger(TypedNode.class.getName());
     private final List<String> warnings = new CopyOnWriteArrayList<>();
@@ -110,23 +111,14 @@ class RecordedBankTest {
         }
     }
 
-    private void unpack() throws IOException {
-        try (InputStream archive = Files.newInputStream(RECORDED.resolve("bank"))) {
+    private void unpack(Path recorded) throws IOException {
+        try (InputStream archive = Files.newInputStream(recorded)) {
             DirectoryArchive.unpack(archive, dir);
         }
     }
 
     private TypedNode<Open, Account> startWithHash(long hash) {
         return TypedNode.start(BalsaNode.development(dir.resolve("0")), new Hashed(new Bank(), hash));
-    }
-
-    /** Leaves a snapshot with the hash 500 in the former form. */
-    private void storeUnchecked() throws IOException {
-        unpack();
-        try (TypedNode<Open, Account> node = startOrdered(500)) {
-            node.submit(new Open("bob", 0, null), PATIENCE).orElseThrow();
-            node.raft().takeSnapshot().join();
-        }
     }
 
     private TypedNode<Open, Account> startOrdered(long hash) {
@@ -145,29 +137,30 @@ class RecordedBankTest {
     @Test
     @Tag("system")
     void harmlessAnnotationsExcuseNoOtherHash() throws IOException {
-        storeUnchecked();
+        unpack(HASHED);
         assertStops(() -> startOrdered(1));
     }
 
     @Test
     @Tag("system")
     void lossyAnnotationsExcuseAnotherHashOnlyForASnapshotInTheFormerForm() throws IOException {
-        storeUnchecked();
+        unpack(HASHED);
         final Logger engine = Logger.getLogger(StateMachine.class.getName());
         engine.setFilter(logger.getFilter());
-        try (TypedNode<Open, Account> node = startWithHash(1)) {
-            node.submit(new Open("eve", 0, null), PATIENCE).orElseThrow();
-            GuardedLogger.flush();
-            assertTrue(warnings.getLast().matches(".*lost Account.balance \\(@JsonProperty\\): .*is \\w+, not \\w+.*"),
-                warnings.getLast());
-            node.raft().takeSnapshot().join();
+        try {
+            for (final int level : List.of(Levels.SESSIONS, Levels.FLOOR)) {
+                warnings.clear();
+                try (TypedNode<Open, Account> node = startWithHash(1)) {
+                    node.submit(new Open("eve", 7, null), PATIENCE).orElseThrow();
+                    GuardedLogger.flush();
+                    assertTrue(warnings.stream().anyMatch(EXCUSE.asMatchPredicate()), level + ": " + warnings);
+                    if (level == Levels.FLOOR) { // the group has risen before this start, and its snapshot is old
+                        node.raft().takeSnapshot().join();
+                    }
+                }
+            }
         } finally {
             engine.setFilter(null);
-        }
-        try (TypedNode<Open, Account> node = startWithHash(1)) {
-            assertInstanceOf(ChangeOutcome.Done.class, node.raft().change(Change.upgrade(), PATIENCE));
-            node.submit(new Open("eve", 7, null), PATIENCE).orElseThrow();
-            node.raft().takeSnapshot().join();
         }
         assertStops(() -> startWithHash(2));
     }
@@ -187,7 +180,7 @@ class RecordedBankTest {
     @Test
     @Tag("system")
     void theUnreadableSnapshotOpensAndNothingMoreIsLost() throws IOException {
-        unpack();
+        unpack(RECORDED.resolve("bank"));
         final Bank bank = new Bank();
         final Open withPin = new Open("eve", 7, "9f86");
         final CommandId id;
@@ -195,21 +188,12 @@ class RecordedBankTest {
         try (TypedNode<Open, Account> node = TypedNode.start(BalsaNode.development(dir.resolve("0")), bank)) {
             assertEquals(Map.of("ada", new Account(100, 0, null), "bob", new Account(100, -5, null)),
                 node.read(bank::snapshot, PATIENCE));
-            GuardedLogger.flush();
-            assertTrue(warnings.getFirst().contains("Open.pin (@JsonIgnore), Account.balance (@JsonProperty), "
-                + "Account.overdrawn (@JsonProperty)"), warnings.getFirst());
-            assertRefusesLosses(node, withPin);
-            node.submit(new Open("bob", 0, null), PATIENCE).orElseThrow();
-            node.raft().takeSnapshot().join();
-            assertEquals(Levels.SESSIONS, node.raft().leadership().level());
-
-            assertInstanceOf(ChangeOutcome.Done.class, node.raft().change(Change.upgrade(), PATIENCE));
             id = new CommandId(node.openSession(PATIENCE).orElseThrow(), 1);
             node.submit(id, withPin, PATIENCE).orElseThrow();
+            assertEquals(Levels.FLOOR, node.raft().leadership().level());
             before = node.read(bank::snapshot, PATIENCE);
         }
         for (final String source : List.of("the former snapshot and the log", "the exact snapshot")) {
-            warnings.clear();
             final Bank again = new Bank();
             try (TypedNode<Open, Account> node = TypedNode.start(BalsaNode.development(dir.resolve("0")), again)) {
                 assertEquals(before, node.read(again::snapshot, PATIENCE), source);
@@ -218,16 +202,5 @@ class RecordedBankTest {
             }
         }
         assertEquals(List.of(), warnings);
-    }
-
-    private static void assertRefusesLosses(TypedNode<Open, Account> node, Open withPin) {
-        final String refusal = "Open.pin would not come back equal in the form that a group below level 4 stores; run"
-            + " this version on all members and ask for Change.upgrade()";
-        assertEquals(refusal,
-            assertThrows(IllegalArgumentException.class, () -> node.submit(withPin, PATIENCE)).getMessage());
-        assertEquals(refusal, assertThrows(CompletionException.class, node.submitAsync(withPin, PATIENCE)::join)
-            .getCause().getMessage());
-        final String why = assertThrows(CompletionException.class, node.raft().takeSnapshot()::join).getMessage();
-        assertTrue(why.contains("Account.balance would not come back equal"), why);
     }
 }

@@ -28,6 +28,7 @@ import io.balsa.raft.CommandId;
 import io.balsa.raft.CommandStream;
 import io.balsa.raft.Feed;
 import io.balsa.raft.shared.StateMark;
+import io.balsa.raft.spi.Levels;
 import io.balsa.raft.spi.Membership;
 import io.balsa.raft.testkit.FreePorts;
 import io.balsa.raft.testkit.internal.DirectoryArchive;
@@ -38,18 +39,16 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.Parameter;
 import org.junit.jupiter.params.ParameterizedClass;
-import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Opens what older commits stored of lifetimes, streams, the feed, a lease, priorities and a state on disk. */
 @ParameterizedClass
-@CsvSource({"fcb8a450, 5", "5df88623, 8", "b8e52cdb, 8", "25bf9b79, 9", "e4ef2f68, 9", "7d278b01, 9", "c795d7e9, 9",
-    "d2ab1c2f, 9", "89ba38e8, 9"})
+@ValueSource(strings = {"fcb8a450", "5df88623", "b8e52cdb", "25bf9b79", "e4ef2f68", "7d278b01", "c795d7e9", "d2ab1c2f",
+    "89ba38e8"})
 @Tag("system")
 class RecordedServicesTest {
-    @Parameter(0)
+    @Parameter
     private String commit;
-    @Parameter(1)
-    private int level;
     @TempDir
     private Path dir;
 
@@ -66,7 +65,6 @@ class RecordedServicesTest {
         try (TypedNode<Lend, Integer> node = TypedNode.start(BalsaNode.development(dir.resolve("0")), loans)) {
             assertEquals(text("state"), node.read(loans::describe, PATIENCE));
             final Membership members = node.raft().status().members().membership();
-            assertEquals(level, members.level());
             assertEquals(Loans.LEASE, members.lease());
             assertEquals(Loans.PRIORITY, members.find(0).orElseThrow().priority());
 
@@ -74,6 +72,7 @@ class RecordedServicesTest {
             assertEquals(lends(1, ALL), follow(node, Feed.Position.START, copy, ALL));
             assertEquals(text("state"), copy.describe(), "the times in the feed end the same loans");
             assertLendsMore(node, ALL + 1);
+            assertEquals(Levels.FLOOR, node.raft().leadership().level());
             assertInstanceOf(ChangeOutcome.Done.class, node.raft().change(Change.upgrade(), PATIENCE));
             assertLendsMore(node, ALL + 3);
         }

@@ -109,7 +109,7 @@ final class RestoreHeapTest {
         final Path former = dir.resolve("former");
         try (OutputStream first = Files.newOutputStream(exact); OutputStream second = Files.newOutputStream(former)) {
             codec.writeExact(flags.freeze(), first);
-            codec.writeFormer(flags.freeze(), second);
+            second.write(codec.encodeFormer(flags.freeze(), false));
         }
 
         for (final Path file : List.of(exact, former)) {

@@ -106,16 +106,15 @@ class RoundTripPropertyTest {
     }
 
     private <T> void checkFormer(RecordCodec<T> codec, T value, Object expected) throws IOException {
-        final ByteArrayOutputStream stream = new ByteArrayOutputStream();
+        final byte[] bytes;
         try {
-            codec.writeFormer(value, stream);
+            bytes = codec.encodeFormer(value, false);
         } catch (RecordCodec.NeedsExactForm e) {
-            assertEquals(0, stream.size());
-            assertTrue(e.getMessage().matches("(R\\d+|Box|Ok)\\b.*Change.upgrade\\(\\)"), e.getMessage());
+            assertTrue(e.getMessage().matches("(R\\d+|Box|Ok)\\b.*Jackson's form"), e.getMessage());
             refused++;
             return;
         }
-        assertEquals(expected, plain(codec.read(new ByteArrayInputStream(stream.toByteArray()))));
+        assertEquals(expected, plain(codec.read(new ByteArrayInputStream(bytes))));
         former++;
     }
 

@@ -10,6 +10,7 @@ import java.util.random.RandomGenerator;
 
 import com.fasterxml.jackson.databind.JavaType;
 import io.balsa.typed.internal.codec.Jackson;
+import io.balsa.typed.internal.codec.StorableTypes;
 import org.junit.jupiter.api.function.Executable;
 
 /** Makes frozen maps and their codecs for the tests of their hashes and stored bytes. */
@@ -57,5 +58,10 @@ final class SampleMaps {
         final String message = assertThrows(IllegalArgumentException.class, call).getMessage();
         assertTrue(message.contains(words), message);
         assertEquals(1, message.lines().count(), message);
+    }
+
+    /** Returns the places within {@code type} whose values the former form may lose. */
+    static List<String> doubtsOf(Class<?> type) {
+        return new StorableTypes(Jackson.types().constructType(type), FrozenMap::shape).doubts();
     }
 }

@@ -17,7 +17,6 @@ import java.util.logging.Logger;
 
 import com.fasterxml.jackson.annotation.JsonInclude;
 import io.balsa.raft.shared.GuardedLogger;
-import io.balsa.raft.spi.Levels;
 import io.balsa.raft.spi.StateMachine;
 import io.balsa.raft.spi.StorageException;
 import io.balsa.raft.spi.Versioned;
@@ -32,7 +31,7 @@ class SinceTest {
     private static final RecordCodec<Command> COMMANDS = RecordCodec.of(Command.class);
 
     private final Till till = new Till(3);
-    private final EncodedMachine<Command, Receipt, State> machine = EncodedMachine.of(till, true);
+    private final EncodedMachine<Command, Receipt, State> machine = EncodedMachine.of(till);
     private final Versioned versions = machine.versioned().orElseThrow();
 
     sealed interface Command {}
@@ -171,7 +170,7 @@ class SinceTest {
         final byte[] sent = codec.encode(new SpeltOut(7, null));
         assertFails(IllegalArgumentException.class, "has no component note", () -> former.decode(sent));
         assertEquals(new FormerState(7),
-            former.decode(new RecordGuard<>(codec, Till.class).admit(sent, Levels.EXACT_RECORDS)));
+            former.decode(new RecordGuard<>(codec, Till.class).admit(sent)));
     }
 
     @Test

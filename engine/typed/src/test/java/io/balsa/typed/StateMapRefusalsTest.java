@@ -30,7 +30,6 @@ import java.util.function.Function;
 import io.balsa.node.BalsaNode;
 import io.balsa.raft.LookOutcome;
 import io.balsa.raft.Reading;
-import io.balsa.raft.spi.Levels;
 import io.balsa.raft.spi.StorageException;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -133,9 +132,7 @@ class StateMapRefusalsTest {
             assertRefused("freeze()", () -> codec.exact().encode(live));
             assertRefused("freeze()", () -> outer.put(1L, live));
             assertSnapshotsRefuse(live);
-            for (final int level : new int[] {Levels.SESSIONS, Levels.EXACT_RECORDS}) {
-                assertRefused("freeze()", () -> machineOf(live, level).replies().encode(live));
-            }
+            assertRefused("freeze()", () -> machineOf(live).replies().encode(live));
         }
     }
 
@@ -143,7 +140,7 @@ class StateMapRefusalsTest {
     void theSameViewsOfAFrozenMapAreStored() throws IOException {
         final RecordCodec<Holder> codec = RecordCodec.of(Holder.class);
         for (final Function<NavigableMap<String, Long>, Holder> holder : HOLDERS) {
-            final Holder read = codec.decode(snapshot(holder.apply(sums.freeze()), Levels.EXACT_RECORDS));
+            final Holder read = codec.decode(snapshot(holder.apply(sums.freeze())));
             assertEquals(holder.apply(new TreeMap<>(sums)).toString(), read.toString());
         }
     }
@@ -206,23 +203,19 @@ class StateMapRefusalsTest {
     }
 
     private static void assertSnapshotsRefuse(Holder state) {
-        for (final int level : new int[] {Levels.SESSIONS, Levels.EXACT_RECORDS}) {
-            final String message = assertThrows(StorageException.class, () -> snapshot(state, level)).getMessage();
-            assertTrue(message.contains("freeze()"), "level " + level + ": " + message);
-        }
+        final String message = assertThrows(StorageException.class, () -> snapshot(state)).getMessage();
+        assertTrue(message.contains("freeze()"), message);
     }
 
-    private static byte[] snapshot(Holder state, int level) throws IOException {
+    private static byte[] snapshot(Holder state) throws IOException {
         final ByteArrayOutputStream out = new ByteArrayOutputStream();
-        machineOf(state, level).freeze().orElseThrow().writeTo(out);
+        machineOf(state).freeze().orElseThrow().writeTo(out);
         return out.toByteArray();
     }
 
-    private static EncodedMachine<Long, Holder, Holder> machineOf(Holder state, int level) {
-        final EncodedMachine<Long, Holder, Holder> machine = EncodedMachine.of(new Returning<Holder>(state) {
-        }, false);
-        machine.onLevel(level);
-        return machine;
+    private static EncodedMachine<Long, Holder, Holder> machineOf(Holder state) {
+        return EncodedMachine.of(new Returning<Holder>(state) {
+        });
     }
 
     private static void assertRefused(String part, Executable call) {

@@ -131,27 +131,27 @@ class StoredFrozenMapMachineTest extends StateMachineContract<StoredFrozenMapMac
     }
 
     @Test
-    void snapshotsAndRepliesHaveTheFormerBytesAtEachLevel() throws IOException {
-        for (final int level : new int[] {Levels.SESSIONS, Levels.EXACT_RECORDS}) {
-            final Store store = new Store();
-            final FormerStore formerStore = new FormerStore();
-            final EncodedMachine<Move, Stock, State> machine = EncodedMachine.of(store, true);
-            final EncodedMachine<Move, FormerStock, FormerState> former = EncodedMachine.of(formerStore, true);
-            machine.onLevel(level);
-            former.onLevel(level);
-            final SplittableRandom random = new SplittableRandom(level);
-            for (int i = 0; i < 500; i++) {
-                final Move move = move(random);
-                final Stock stock = store.apply(move);
-                final byte[] reply = former.replies().encode(formerStore.apply(move));
-                assertArrayEquals(reply, machine.replies().encode(stock));
-                assertEquals(stock, machine.replies().decode(reply));
-            }
-            final byte[] bytes = snapshotOf(former);
-            assertEquals(level == Levels.EXACT_RECORDS, RecordCodec.isExact(bytes));
-            assertArrayEquals(bytes, snapshotOf(machine));
-            final EncodedMachine<Move, Stock, State> restored = EncodedMachine.of(new Store(), true);
-            restored.onLevel(level);
+    void snapshotsAndRepliesHaveTheBytesOfPersistentMapsAndBothFormsAreRestored() throws IOException {
+        final Store store = new Store();
+        final FormerStore formerStore = new FormerStore();
+        final EncodedMachine<Move, Stock, State> machine = EncodedMachine.of(store);
+        final EncodedMachine<Move, FormerStock, FormerState> former = EncodedMachine.of(formerStore);
+        machine.onLevel(Levels.FIRST);
+        final SplittableRandom random = new SplittableRandom(1);
+        for (int i = 0; i < 500; i++) {
+            final Move move = move(random);
+            final Stock stock = store.apply(move);
+            final byte[] reply = former.replies().encode(formerStore.apply(move));
+            assertArrayEquals(reply, machine.replies().encode(stock));
+            assertEquals(stock, machine.replies().decode(reply));
+        }
+        final byte[] exact = snapshotOf(machine);
+        assertTrue(RecordCodec.isExact(exact), "the level does not choose the form");
+        assertArrayEquals(snapshotOf(former), exact);
+        final byte[] old = RecordCodec.of(FormerState.class).encodeFormer(formerStore.snapshot(), true);
+        for (final byte[] bytes : List.of(exact, old)) {
+            final EncodedMachine<Move, Stock, State> restored = EncodedMachine.of(new Store());
+            restored.onLevel(Levels.SESSIONS);
             assertEquals(Optional.empty(), restored.restoreWithLosses(new ByteArrayInputStream(bytes)));
             assertEquals(machine.stateHash(), restored.stateHash());
         }
@@ -163,8 +163,8 @@ class StoredFrozenMapMachineTest extends StateMachineContract<StoredFrozenMapMac
         RecordedHistory.of(() -> TypedNode.stateMachine(new FormerStore()))
             .recordIfAbsent(file, random -> move(random));
         RecordedHistory.of(this::newMachine).replay(file);
-        final Map<String, Integer> names = EncodedMachine.of(new Store(), true).storedValues().orElseThrow().names();
-        assertEquals(EncodedMachine.of(new FormerStore(), true).storedValues().orElseThrow().names(), names);
+        final Map<String, Integer> names = EncodedMachine.of(new Store()).storedValues().orElseThrow().names();
+        assertEquals(EncodedMachine.of(new FormerStore()).storedValues().orElseThrow().names(), names);
         assertTrue(names.containsKey("state.shelves.Boxes.counts:Integer"), names.toString());
 
         final class Forgetful extends Store {
@@ -215,7 +215,7 @@ class StoredFrozenMapMachineTest extends StateMachineContract<StoredFrozenMapMac
     @Test
     void aMarkCountsWithinAFrozenMapAndOnIt() throws IOException {
         final Shop shop = new Shop();
-        final EncodedMachine<Price, Long, Prices> machine = EncodedMachine.of(shop, true);
+        final EncodedMachine<Price, Long, Prices> machine = EncodedMachine.of(shop);
         final RecordCodec<Prices> codec = RecordCodec.of(Prices.class);
         machine.versioned().orElseThrow().onVersion(0, 0);
         assertEquals(2, codec.latestMarkIn(new Prices(null, shop.prices.freeze())).version());

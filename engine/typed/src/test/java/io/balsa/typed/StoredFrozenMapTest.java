@@ -106,9 +106,7 @@ class StoredFrozenMapTest {
                 assertEquals(notes, assertInstanceOf(kind, codec.read(new ByteArrayInputStream(expected.getFirst()))));
             }
             final RecordCodec<Map<String, Note>> codec = codec(FrozenMap.class, String.class, Note.class);
-            final ByteArrayOutputStream stream = new ByteArrayOutputStream();
-            codec.writeFormer(frozen, stream);
-            assertArrayEquals(expected.getLast(), stream.toByteArray());
+            assertArrayEquals(expected.getLast(), codec.encode(frozen));
             assertEquals(notes, assertInstanceOf(FrozenMap.class, codec.decode(expected.getLast())));
         }
     }
@@ -117,7 +115,7 @@ class StoredFrozenMapTest {
     void sampledRecursiveValuesHaveTheBytesOfPlainOnesInBothForms() {
         final RecordCodec<Folder> codec = RecordCodec.of(Folder.class);
         final RecordCodec<PlainFolder> plain = RecordCodec.of(PlainFolder.class);
-        assertEquals(List.of(), codec.doubts());
+        assertEquals(List.of(), SampleMaps.doubtsOf(Folder.class));
         final SplittableRandom random = new SplittableRandom(1);
         int nested = 0;
         for (int i = 0; i < 100; i++) {
@@ -342,7 +340,7 @@ class StoredFrozenMapTest {
         record After(long count, FrozenMap<Name, Long> sums) {}
         final RecordCodec<After> codec = RecordCodec.of(After.class);
         final After state = new After(1, frozen(Name.class, Long.class, Map.of(new Name("ada"), 5L)));
-        assertFalse(codec.doubts().isEmpty());
+        assertFalse(SampleMaps.doubtsOf(After.class).isEmpty());
         assertRefused("After.sums", () -> codec.encodeFormer(state, false));
         assertEquals(state, codec.decode(codec.encode(state)));
         assertEquals(new After(1, null), codec.decode(RecordCodec.of(Before.class).encodeFormer(new Before(1), true)));

@@ -126,7 +126,7 @@ class TypedContentsTest {
     void aFreezeTakesOneSnapshotAndTheDigestNamesItsStoredComponents() {
         final Holder<Account> machine = new Holder<>() {
         };
-        final StateContents contents = StateContents.of(EncodedMachine.of(machine, true)).orElseThrow();
+        final StateContents contents = StateContents.of(EncodedMachine.of(machine)).orElseThrow();
         machine.restore(new Account(0, "ann"));
         final StateContents.Frozen frozen = contents.freeze();
         machine.restore(new Account(7, "ann"));
@@ -145,7 +145,7 @@ class TypedContentsTest {
     @Test
     void aStateOnDiskHasNoContents() {
         final Sum onDisk = new Sum(new AtomicReference<>(Sum.Commit.EMPTY));
-        assertEquals(Optional.empty(), StateContents.of(EncodedMachine.of(onDisk, true)));
+        assertEquals(Optional.empty(), StateContents.of(EncodedMachine.of(onDisk)));
     }
 
     @Test

@@ -4,7 +4,6 @@ import static io.balsa.harness.Poll.PATIENCE;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertNotEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
-import static org.junit.jupiter.api.Assertions.assertTimeoutPreemptively;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import java.nio.file.Path;
@@ -17,7 +16,6 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
-import java.util.concurrent.locks.LockSupport;
 import java.util.function.IntFunction;
 
 import io.balsa.harness.Poll;
@@ -25,10 +23,8 @@ import io.balsa.node.BalsaNode;
 import io.balsa.raft.CommandId;
 import io.balsa.raft.SubmitOutcome;
 import io.balsa.raft.spi.RaftException;
-import io.balsa.raft.spi.ThreadOptions;
 import io.balsa.raft.spi.Timed;
 import io.balsa.raft.testkit.FreePorts;
-import org.agrona.concurrent.IdleStrategy;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -133,7 +129,7 @@ class TypedNodeTest {
     }
 
     @Test
-    void aVoterOfAGroupThatStaysAtLevelOneAsksForTheUpgrade() {
+    void aVoterOfAGroupThatStaysAtLevelOneRejectsACommand() {
         final Map<Integer, String> members = Map.of(0, "127.0.0.1:" + FreePorts.neighbours(2), 1,
             "127.0.0.1:" + FreePorts.neighbours(2));
         final IntFunction<TypedNode<Bank.Open, Bank.Account>> start = id -> TypedNode.start(
@@ -168,59 +164,6 @@ class TypedNodeTest {
                 first.raft().close();
                 second.raft().close();
             }
-        }
-    }
-
-    @Test
-    void theWaitForALevelEndsAlthoughTheLoopHangs() {
-        final Map<Integer, String> members = Map.of(0, "127.0.0.1:" + FreePorts.neighbours(2), 1,
-            "127.0.0.1:" + FreePorts.neighbours(2));
-        final HangingIdle loop = new HangingIdle();
-        final BalsaNode member = BalsaNode.of(0, members, dir).bootstrap(true)
-            .loopThread(ThreadOptions.defaults().withIdleStrategy(() -> loop));
-        final Bank.Open open = new Bank.Open("ada", 500, "5e88");
-        final SubmitOutcome<Bank.Account> noLeader = new SubmitOutcome.Rejected<>(SubmitOutcome.Reason.NO_LEADER);
-        try (TypedNode<Bank.Open, Bank.Account> node = TypedNode.start(member, new Bank()); loop) {
-            assertTimeoutPreemptively(PATIENCE, () -> {
-                loop.hang();
-                assertEquals(noLeader, node.submit(open, Duration.ofMillis(30)));
-                assertEquals(noLeader, node.submitAsync(open, Duration.ofMillis(30)).get());
-            });
-        }
-    }
-
-    /** Holds the loop between two cycles, where the watcher leaves it alone, until it is closed. */
-    private static final class HangingIdle implements IdleStrategy, AutoCloseable {
-        private final CompletableFuture<Boolean> held = new CompletableFuture<>();
-        private final CompletableFuture<Boolean> released = new CompletableFuture<>();
-        private volatile boolean hangs;
-
-        void hang() {
-            hangs = true;
-            held.join();
-        }
-
-        @Override
-        public void idle(int workCount) {
-            idle();
-        }
-
-        @Override
-        public void idle() {
-            if (hangs) {
-                held.complete(true);
-                released.join();
-            }
-            LockSupport.parkNanos(100_000);
-        }
-
-        @Override
-        public void reset() {
-        }
-
-        @Override
-        public void close() {
-            released.complete(true);
         }
     }
 

@@ -33,7 +33,7 @@ import com.fasterxml.jackson.databind.annotation.JsonDeserialize;
 import io.balsa.typed.internal.codec.Cbor;
 import org.junit.jupiter.api.Test;
 
-/** Keeps programs running that lost nothing in the former form, below level 4 and at it. */
+/** Keeps programs running that lost nothing in the former form, whichever form stores their values. */
 class WorkingProgramsTest {
     private static final List<Map<String, Long>> CONSTRUCTED_WITH = new ArrayList<>();
 
@@ -111,16 +111,15 @@ class WorkingProgramsTest {
         DONE
     }
 
-    /** Returns what comes back of a command and of a state, below level 4 and at it. */
+    /** Returns what comes back of a command and of a state, in both forms. */
     private static <T> List<T> stored(Class<T> type, T value) throws IOException {
         final RecordCodec<T> codec = RecordCodec.of(type);
-        final ByteArrayOutputStream former = new ByteArrayOutputStream();
+        final byte[] former = codec.encodeFormer(value, true);
         final ByteArrayOutputStream exact = new ByteArrayOutputStream();
-        codec.writeFormer(value, former);
         codec.writeExact(value, exact);
-        assertNotEquals((byte) Cbor.MAGIC, codec.encode(value)[0], "older members must read it");
-        return List.of(codec.decode(codec.encodeFormer(value, true)), codec.decode(codec.encodeExact(value)),
-            codec.read(new ByteArrayInputStream(former.toByteArray())),
+        assertNotEquals((byte) Cbor.MAGIC, codec.encode(value)[0], "encode keeps its bytes");
+        return List.of(codec.decode(former), codec.decode(codec.encodeExact(value)),
+            codec.read(new ByteArrayInputStream(former)),
             codec.read(new ByteArrayInputStream(exact.toByteArray())));
     }
 

@@ -199,7 +199,7 @@ public interface Replica {
 
             @Override
             public CompletableFuture<Optional<SubmitOutcome.Reason>> awaitLevel(int level, Duration timeout) {
-                return NodeAccess.of(node).awaitLevelAsync(level, timeout, false);
+                return NodeAccess.of(node).awaitLevelAsync(level, timeout);
             }
 
             @Override

@@ -42,7 +42,7 @@ public final class Application implements Consumer<Path> {
 
     sealed interface Command {}
 
-    /** Only the exact form keeps the note, so a new group makes the command wait for its level. */
+    /** Only the exact form keeps the note. */
     record Add(@Checked long amount, Optional<Unit> unit, @JsonIgnore String note) implements Command {}
 
     record Used(Set<Unit> units) {}

@@ -53,8 +53,8 @@ public final class LevelWaits {
     private final long retryNs;
     /** Counts the time at level 1 for all requests, so that a group that stays there delays only the first ones. */
     private final Wait firstRise = new Wait(Levels.FIRST + 1);
-    private final Mailbox<Question> asked = new Mailbox<>(request -> request.refuse(Reason.STOPPED));
-    private final List<Question> waiting = new ArrayList<>();
+    private final Mailbox<Request> asked = new Mailbox<>(request -> request.refuse(Reason.STOPPED));
+    private final List<Request> waiting = new ArrayList<>();
 
     /**
      * Makes the waits of one member.
@@ -95,23 +95,12 @@ public final class LevelWaits {
     /**
      * Asks for a level, as {@code NodeAccess.awaitLevelAsync} does; the loop answers. Any thread may call
      * it. The future's value is empty once {@code level} is committed, and otherwise the reason. A group that stays
-     * below the level gives {@code NOT_UPGRADED} without waiting for the timeout. With {@code awaitsFounders}, a group
-     * that stays at level 1 is given all of {@code timeoutNs} instead.
+     * below the level gives {@code NOT_UPGRADED} without waiting for the timeout.
      */
-    public CompletableFuture<Optional<Reason>> ask(int level, long timeoutNs, boolean awaitsFounders) {
-        final Request request = new Request(new Wait(level), timeoutNs, awaitsFounders);
+    public CompletableFuture<Optional<Reason>> ask(int level, long timeoutNs) {
+        final Request request = new Request(new Wait(level), timeoutNs);
         asked.post(request);
         return request.rejection;
-    }
-
-    /**
-     * Asks whether the group leaves level 1 by itself, as {@code NodeAccess.mayRise} does. Any thread may
-     * call it. The answer is also true above level 1, while the verdict is {@code OPEN}, and after {@code stop}.
-     */
-    public CompletableFuture<Boolean> askWhetherRising() {
-        final RiseQuestion question = new RiseQuestion();
-        asked.post(question);
-        return question.mayRise;
     }
 
     /** Answers the requests that have a verdict or whose time is over. Returns how many those were. */
@@ -131,7 +120,7 @@ public final class LevelWaits {
         return !waiting.isEmpty() || !asked.isEmpty();
     }
 
-    /** Refuses the waiting questions and all later ones as {@code STOPPED}; {@code askWhetherRising} answers true. */
+    /** Refuses the waiting requests and all later ones as {@code STOPPED}. */
     public void stop() {
         asked.close();
         waiting.forEach(request -> request.refuse(Reason.STOPPED));
@@ -212,56 +201,29 @@ public final class LevelWaits {
         }
     }
 
-    private interface Question {
-        /**
-         * Answers the question if it can, and returns whether it is done. {@code shared} is the verdict on leaving
-         * level 1, or null above that level.
-         */
-        boolean answer(Verdict shared, long nowNs);
-
-        /** Gives up on the question for {@code reason}. Its future completes normally, not exceptionally. */
-        void refuse(Reason reason);
-    }
-
-    private final class RiseQuestion implements Question {
-        private final CompletableFuture<Boolean> mayRise = new CompletableFuture<>();
-
-        @Override
-        public boolean answer(Verdict shared, long nowNs) {
-            mayRise.complete(shared == null || shared == Verdict.OPEN
-                || upgrades.awaitsFounders(((Members) configurations.newest()).voters(), nowNs));
-            return true;
-        }
-
-        /** Answers true whatever the reason, since a rise has not been ruled out. */
-        @Override
-        public void refuse(Reason reason) {
-            mayRise.complete(true);
-        }
-    }
-
-    private final class Request implements Question {
+    private final class Request {
         private final CompletableFuture<Optional<Reason>> rejection = new CompletableFuture<>();
         private final Wait wait;
         private final long timeoutNs;
-        private final boolean awaitsFounders;
         /** When {@code answer} was first called, or {@code NEVER}. The timeout counts from it. */
         private long takenNs = NEVER;
 
-        Request(Wait wait, long timeoutNs, boolean awaitsFounders) {
+        Request(Wait wait, long timeoutNs) {
             this.wait = wait;
             this.timeoutNs = timeoutNs;
-            this.awaitsFounders = awaitsFounders;
         }
 
-        @Override
-        public boolean answer(Verdict shared, long nowNs) {
+        /**
+         * Answers the request if it can, and returns whether it is done. {@code shared} is the verdict on leaving level
+         * 1, or null above that level.
+         */
+        boolean answer(Verdict shared, long nowNs) {
             takenNs = Math.min(takenNs, nowNs);
             final boolean isShared = shared != null && wait.needed > Levels.FIRST;
             final Verdict verdict = isShared ? shared : wait.poll(nowNs);
             if (verdict == Verdict.REACHED) {
                 rejection.complete(Optional.empty());
-            } else if (verdict == Verdict.STAYS && !(isShared && awaitsFounders)) {
+            } else if (verdict == Verdict.STAYS) {
                 refuse(Reason.NOT_UPGRADED);
             } else if (nowNs - takenNs >= timeoutNs || core.belonging().isOut()) {
                 refuse(verdict == Verdict.OPEN ? Reason.NO_LEADER : Reason.NOT_UPGRADED);
@@ -269,8 +231,8 @@ public final class LevelWaits {
             return rejection.isDone();
         }
 
-        @Override
-        public void refuse(Reason reason) {
+        /** Gives up for {@code reason}. The future completes normally, not exceptionally. */
+        void refuse(Reason reason) {
             rejection.complete(Optional.of(reason));
         }
     }

@@ -16,7 +16,6 @@ import io.balsa.raft.internal.session.Submission;
 import io.balsa.raft.shared.CommandGuard;
 import io.balsa.raft.shared.GroupFate;
 import io.balsa.raft.shared.PortBatch;
-import io.balsa.raft.spi.Levels;
 import org.jspecify.annotations.NullMarked;
 import org.jspecify.annotations.Nullable;
 
@@ -51,16 +50,14 @@ public final class NodeAccess<R extends @Nullable Object> extends MemberAccess<R
     public RaftNode<R> guardedBy(CommandGuard first) {
         Objects.requireNonNull(first, "guard");
         final CommandGuard last = guard;
-        return Facades.newNode(runner,
-            last == null ? first : (command, level) -> last.admit(first.admit(command, level), level));
+        return Facades.newNode(runner, last == null ? first : command -> last.admit(first.admit(command)));
     }
 
     @Override
     public List<CompletableFuture<SubmitOutcome<R>>> submitInOrder(CommandId first, PortBatch<R> batch,
                                                                    Duration timeout) {
-        final int level = batch.isOrdered() ? Levels.ORDERED_COMMANDS : Levels.SESSIONS;
         final PortBatch<R> checked = guard == null ? batch : new PortBatch<R>(
-            batch.commands().stream().map(command -> runner.admit(guard, command, level)).toList(), batch.isOrdered(),
+            batch.commands().stream().map(command -> runner.admit(guard, command)).toList(), batch.isOrdered(),
             batch.receiver());
         final List<CompletableFuture<SubmitOutcome<R>>> outcomes = super.submitInOrder(first, checked, timeout);
         runner.wake();
@@ -84,26 +81,13 @@ public final class NodeAccess<R extends @Nullable Object> extends MemberAccess<R
 
     /**
      * Returns a future that completes once this member knows that the group has committed {@code level}, or stays below
-     * it.
+     * it. A group at level 1 gets ten election timeouts with a leader to rise, counted once for all such calls.
      *
-     * @param awaitsFounders whether a group at level 1 gets all of {@code timeout} to rise, as a new group does once
-     *     its founders have answered. Otherwise it gets ten election timeouts with a leader, counted once for all such
-     *     calls
      * @return empty if the level is reached; {@code NOT_UPGRADED} if the group stays below it; {@code NO_LEADER} if the
      *     answer is still open after {@code timeout} or at the member's removal; or {@code STOPPED}
      */
-    public CompletableFuture<Optional<SubmitOutcome.Reason>> awaitLevelAsync(int level, Duration timeout,
-                                                                             boolean awaitsFounders) {
-        return runner.cancellable(parts.levels.ask(level, TimeUnit.NANOSECONDS.convert(timeout), awaitsFounders));
-    }
-
-    /**
-     * Returns whether the group may leave feature level 1 by itself. The result is false only if the group is known to
-     * stay there until an explicit upgrade. The call waits for the loop's answer, not for the new level, and returns
-     * true after one election timeout without an answer.
-     */
-    public boolean mayRise() {
-        return runner.await(parts.levels.askWhetherRising(), parts.config.electionTimeout(), () -> true);
+    public CompletableFuture<Optional<SubmitOutcome.Reason>> awaitLevelAsync(int level, Duration timeout) {
+        return runner.cancellable(parts.levels.ask(level, TimeUnit.NANOSECONDS.convert(timeout)));
     }
 
     /** Returns the group's name if this member runs on a host. */

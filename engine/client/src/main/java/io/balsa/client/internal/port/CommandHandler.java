@@ -95,8 +95,8 @@ public final class CommandHandler<R extends @Nullable Object> {
         // The client asks the ports in turn until its timeout. A wait for the level would hold it at a lagging member.
         if (member.leadership().level() < Levels.ORDERED_COMMANDS) {
             return completedFuture(Result.elsewhere(member.foundingTrouble().orElse(member.leadership().hasLeader()
-                ? "a stream needs a group of level 5: run this version on all members, then `member upgrade`; a member"
-                    + " that still catches up says this too"
+                ? "a stream needs a group of level 5: start all its founders on this release; a member that still"
+                    + " catches up says this too"
                 : "it knows no leader")));
         }
         return open(request);

@@ -292,7 +292,7 @@ class ClientAgentTest {
         assertFails("ask for less", await(agent.query("repeat", Codec.LONG.encode(5L << 20), Reading.STALE, LONG_NS)));
         assertFails("is too long", await(agent.query("echo", new byte[5 << 20], Reading.STALE, LONG_NS)));
         ports.values().forEach(member -> member.leadership = new Leadership(0, 1, 0, "", Levels.EXACT_RECORDS));
-        assertFails("member upgrade", await(agent.openStream(Codec.STRING, LONG_NS)));
+        assertFails("start all its founders", await(agent.openStream(Codec.STRING, LONG_NS)));
         ports.clear();
         assertFails("no port of [a:1, b:1, c:1] answered within 6000 ms", query(Reading.STALE));
         blocked = "b";

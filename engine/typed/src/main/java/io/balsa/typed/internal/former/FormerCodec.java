@@ -2,7 +2,6 @@ package io.balsa.typed.internal.former;
 
 import java.io.IOException;
 import java.io.InputStream;
-import java.io.OutputStream;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
@@ -45,8 +44,8 @@ import io.balsa.typed.internal.tree.FrozenShape;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Writes and reads the former form, which groups below {@link Levels#EXACT_RECORDS} store: Jackson's CBOR, with all of
- * its annotations in force. Old bytes mean what this mapper makes of them, so its settings must stay.
+ * Writes and reads the former form, which groups below {@link Levels#EXACT_RECORDS} stored: Jackson's CBOR, with all
+ * of its annotations in force. Old bytes mean what this mapper makes of them, so its settings must stay.
  */
 public final class FormerCodec {
     private static final List<Class<?>> PRIMITIVES =
@@ -151,13 +150,6 @@ public final class FormerCodec {
         } catch (IOException e) {
             throw unreadable(e);
         }
-    }
-
-    /**
-     * Writes {@code value} and leaves {@code out} open. Unlike in {@code encode}, Jackson's exceptions pass unchanged.
-     */
-    public void write(@Nullable Object value, OutputStream out) throws IOException {
-        writer.writeValue(out, value);
     }
 
     /**

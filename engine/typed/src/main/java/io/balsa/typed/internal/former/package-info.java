@@ -3,7 +3,7 @@
  * internal, and only {@code RecordCodec} calls it, through {@link FormerCodec}.
  *
  * <p>The reader stays for stored data. The writer stays too: a value that only its Jackson annotations preserve takes
- * this form at every level.
+ * this form, and {@code RecordCodec.encode} keeps its bytes.
  */
 @NullMarked
 package io.balsa.typed.internal.former;
