@@ -81,8 +81,8 @@ public interface Effects {
     }
 
     /**
-     * Returns the last index that the follower {@code to} can only get by a snapshot, because its program no longer
-     * knows the rules of the entries up to there. The default returns 0.
+     * Returns the last index that the follower {@code to} can only get by a snapshot: its program no longer knows
+     * the rules of the entries up to there, or it lacks the state to which they apply. The default returns 0.
      */
     default long leastSnapshotIndex(int to) {
         return 0;

@@ -1,6 +1,7 @@
 package io.balsa.raft.internal;
 
 import java.util.Optional;
+import java.util.function.BooleanSupplier;
 import java.util.function.LongPredicate;
 import java.util.function.LongSupplier;
 
@@ -9,6 +10,7 @@ import io.balsa.raft.core.Configurations;
 import io.balsa.raft.core.RaftCore;
 import io.balsa.raft.internal.apply.Clocks;
 import io.balsa.raft.internal.apply.ClusterTime;
+import io.balsa.raft.internal.apply.FirstState;
 import io.balsa.raft.internal.apply.TimedCall;
 import io.balsa.raft.internal.apply.TimedProposals;
 import io.balsa.raft.internal.call.Backlog;
@@ -49,7 +51,7 @@ final class CallParts<R> {
     /** Builds the parts. {@code cycleNs} supplies the time at which the current cycle began. */
     CallParts(RaftConfig config, Storage storage, Transport transport, StateMachine<R> stateMachine, RaftCore core,
               Configurations configurations, PeerParts peers, StateParts<R> state, IdentityParts identity,
-              LoopOwner loopOwner, LongSupplier cycleNs, Resources resources) {
+              FirstState firstState, LoopOwner loopOwner, LongSupplier cycleNs, Resources resources) {
         final int firstRingBytes = resources.firstRingBytes();
         final RaftLog log = storage.log();
         final long heartbeatNs = config.heartbeatInterval().toNanos();
@@ -59,6 +61,9 @@ final class CallParts<R> {
             new ReadBudget(state.clock, state.applier::maxBatchNs));
         backlog = new Backlog(() -> configurations.newest().voters().length, electionTimeoutNs);
         reads = new Reads(core, configurations, peers.links, peers.outbox, callers, heartbeatNs, electionTimeoutNs);
+        if (firstState.isInDoubt()) {
+            reads.awaitEntry();
+        }
         time = state.applier.call() instanceof TimedCall<R> call
             ? Optional.of(new ClusterTime(core, configurations, identity.upgrades, log, state.applier, call,
                 new Clocks(core, peers.links, peers.outbox, (Timed) stateMachine, cycleNs, config),
@@ -73,6 +78,9 @@ final class CallParts<R> {
         if (identity.firstVersion.mayHoldCommands()) {
             proposals.awaitFirstVersion(() -> identity.firstVersion.admit(cycleNs.getAsLong()));
         }
+        final BooleanSupplier lacksFirstState = () -> firstState.holdsCommands(cycleNs.getAsLong());
+        proposals.holdWhile(lacksFirstState);
+        time.ifPresent(known -> known.holdWhile(lacksFirstState));
         state.applier.answerTo(proposals);
         handOvers = new HandOvers(core);
         passedOn = new ForwardedChanges(core, peers.links, peers.credentials, peers.outbox, heartbeatNs);

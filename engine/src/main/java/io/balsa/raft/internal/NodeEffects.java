@@ -172,19 +172,28 @@ final class NodeEffects implements Effects, Rows.Table {
     public void sendSnapshot(int to, long term, long nextIndex, long nowNs) {
         final int row = links.rowOf(to);
         if (links.isKnown(row) && credentials.canRead(row)) {
-            sender.send(row, term, nextIndex, leastSnapshotIndex(to), credentials.snapshotRoom(row), nowNs);
+            sender.send(row, term, credentials.firstStates().isLost(row) ? 0 : nextIndex, indexOfOldestRules(row),
+                credentials.snapshotRoom(row), nowNs);
         }
     }
 
     @Override
     public boolean statesDiffer() {
-        return checks.statesDiffer();
+        return checks.statesDiffer() || credentials.firstStates().difference().isPresent();
     }
 
     @Override
     public long leastSnapshotIndex(int to) {
-        return newest.version() == 0 ? 0
-            : versions.indexOfRaiseTo(credentials.versions().of(links.rowOf(to)).range().oldest());
+        final int row = links.rowOf(to);
+        if (credentials.firstStates().isLost(row)) {
+            return Long.MAX_VALUE;
+        }
+        return Math.max(credentials.firstStates().takesWholeLog(row) ? 0 : 1, indexOfOldestRules(row));
+    }
+
+    /** Returns the entry that raised the group to the oldest version that this peer knows, or 0. */
+    private long indexOfOldestRules(int row) {
+        return newest.version() == 0 ? 0 : versions.indexOfRaiseTo(credentials.versions().of(row).range().oldest());
     }
 
     @Override
@@ -248,7 +257,9 @@ final class NodeEffects implements Effects, Rows.Table {
     public void sendHeartbeat(int to, long term, long round, long prevLogIndex, long prevLogTerm, long leaderCommit) {
         final int row = links.rowOf(to);
         if (links.isKnown(row)) {
-            sender.onMatch(row, prevLogIndex);
+            if (!credentials.firstStates().isLost(row)) {
+                sender.onMatch(row, prevLogIndex);
+            }
             outbox.heartbeat(row, term, round, prevLogIndex, prevLogTerm, leaderCommit);
         }
     }

@@ -11,6 +11,8 @@ import io.balsa.raft.core.LogTerms;
 import io.balsa.raft.core.RaftCore;
 import io.balsa.raft.core.Rows;
 import io.balsa.raft.core.Settings;
+import io.balsa.raft.internal.apply.FirstState;
+import io.balsa.raft.internal.apply.GivenState;
 import io.balsa.raft.internal.apply.MarkedState;
 import io.balsa.raft.internal.identity.FirstVersion;
 import io.balsa.raft.internal.identity.FoundingNote;
@@ -52,6 +54,7 @@ final class Startup {
     final long commitIndex;
     final Reinstatement reinstatement;
     final FoundingNote note;
+    final FirstState.Start firstState;
     private final RaftConfig config;
     private final Storage storage;
     private final VoteStore votes;
@@ -72,7 +75,9 @@ final class Startup {
         final RaftLog log = storage.log();
         onDisk = stateMachine.onDisk().map(disk -> new MarkedState(stateMachine, disk, storage.identity(),
             storage.groupName() + "-" + config.nodeId()));
-        mark = onDisk.flatMap(state -> mark(storage, state, votes.currentTerm()));
+        final Optional<StateMark> anyMark = onDisk.flatMap(state -> state.open(votes.currentTerm(), isRebuilt()));
+        final long snapshotIndex = storage.snapshots().newest().map(Snapshot::index).orElse(0L);
+        mark = anyMark.filter(found -> found.index() > 0 && found.index() >= snapshotIndex);
         final Optional<Storage.Committed> origin = origin(storage, mark);
         final RecoveredLog recovered = recoveredLog(log, origin, onDisk.isPresent());
         terms = recovered.terms();
@@ -80,7 +85,13 @@ final class Startup {
         history.endRecovery(recovered.leadsToSnapshot() ? log.firstIndex() - 1 : origin.orElseThrow().index(),
             ((Members) configurations.newest()).version());
         requireVersions(origin);
-        onDisk.ifPresent(state -> state.begin(mark));
+        final Optional<GivenState> given = GivenState.find(config, storage, stateMachine, note,
+            origin.map(Storage.Committed::index).orElse(0L),
+            anyMark.filter(found -> found.storeId() == storage.identity().storeId()).isPresent());
+        onDisk.ifPresent(state -> state.begin(mark, given.isPresent()));
+        firstState = new FirstState.Start(given, onDisk.isPresent(),
+            given.isPresent() && config.stateHashEvery() > 0 ? onDisk.map(MarkedState::checksum).orElse(0L) : 0,
+            versions.oldest());
         storage.noteStateOnDisk(onDisk.isPresent());
         if (!recovered.leadsToSnapshot()) {
             origin.ifPresent(entry -> log.reset(entry.index(), entry.term()));
@@ -234,13 +245,9 @@ final class Startup {
             identity.standing() == Standing.JOINING, identity.storeId(), config.handOverWhenStalled());
     }
 
-    /**
-     * Opens the state on disk and returns its mark. Returns empty if it has none, or if a newer snapshot is to be
-     * restored instead.
-     */
-    private static Optional<StateMark> mark(Storage storage, MarkedState state, long currentTerm) {
-        final long snapshotIndex = storage.snapshots().newest().map(Snapshot::index).orElse(0L);
-        return state.open(currentTerm).filter(mark -> mark.index() >= snapshotIndex);
+    /** A rebuild may end before its state on disk is cleared, and the next start then lacks the option. */
+    private boolean isRebuilt() {
+        return storage.identity().standing() == Standing.VOTE_LOST || (config.rebuild() && !storage.identity().voter());
     }
 
     /** Returns the last entry that the initial state covers, or empty if the member starts without a state. */

@@ -69,7 +69,8 @@ final class StateParts<R> {
         if (isOnDisk) {
             snapshots.writeOnDemand(startup.mark.map(StateMark::index).orElse(0L));
             checkpoints = new Checkpoints(config.snapshotEveryBytes(), offLoop.new Lane(), snapshots::marked, nowNs);
-            applier.keepOnDisk(startup.onDisk.get(), startup.mark, checkpoints);
+            applier.keepOnDisk(startup.onDisk.get(), startup.mark,
+                startup.mark.isEmpty() && startup.firstState.given().isEmpty(), checkpoints);
         } else {
             checkpoints = null;
         }

@@ -180,7 +180,8 @@ final class Warnings {
             final String what = switch (slow.kind()) {
                 case APPLY -> "apply entry ";
                 case FREEZE -> "freeze its state after entry ";
-                case HASH -> "hash its state after entry ";
+                case HASH, MEASURE -> "hash its state after entry ";
+                case CLEAR -> "clear its state on disk after entry ";
                 case DIGEST -> "take its state for a comparison after entry ";
                 case CHECKPOINT -> "commit its state after entry ";
                 case LOOK -> "run a caller's function of its state after entry ";

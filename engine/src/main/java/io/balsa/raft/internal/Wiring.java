@@ -17,6 +17,7 @@ import io.balsa.raft.core.RaftCore;
 import io.balsa.raft.internal.apply.ClusterTime;
 import io.balsa.raft.internal.apply.FeedOrigin;
 import io.balsa.raft.internal.apply.Feeds;
+import io.balsa.raft.internal.apply.FirstState;
 import io.balsa.raft.internal.apply.FreshCheck;
 import io.balsa.raft.internal.apply.Looks;
 import io.balsa.raft.internal.apply.Replay;
@@ -84,6 +85,7 @@ public final class Wiring<R> {
     final PeerParts peers;
     final StateParts<R> state;
     final IdentityParts identity;
+    final FirstState firstState;
     final ReplayTrust trust;
     final CallParts<R> calls;
     /** Null where the state machine has no sessions. */
@@ -137,9 +139,11 @@ public final class Wiring<R> {
 
         identity = new IdentityParts(config, storage, transport, startup, core, peers, state.snapshots::storedVersion,
             nowNs);
+        firstState = new FirstState(config, core, state.applier, state.snapshots, startup.note,
+            peers.credentials.firstStates(), peers.links, peers.outbox, identity.registrar::mayRise, startup.firstState);
         trust = new ReplayTrust(core, peers, startup, nowNs);
         calls = new CallParts<>(config, storage, transport, stateMachine, core, configurations, peers, state, identity,
-            loopOwner, () -> this.nowNs, resources);
+            firstState, loopOwner, () -> this.nowNs, resources);
         effects.answerTo(calls.proposals, calls.reads);
         levels = new LevelWaits(config, core, configurations, identity.upgrades, calls.floor, leadership::get,
             this::isCaughtUp, this::readBarrier);
@@ -150,12 +154,12 @@ public final class Wiring<R> {
                 levels, gate, this::isCaughtUp, random, resources.alarm())
             : null;
         feeds = new Feeds(new FeedOrigin(storage.identity().clusterId(), core, configurations, this::readBarrier),
-            config.maxPending(), core, log, state.applier, stateMachine, versions);
+            firstState::indexBeforeCommands, config.maxPending(), core, log, state.applier, stateMachine, versions);
         drain = new Drain(calls, sessions);
         stopSnapshot = new StopSnapshot(config, storage, core, state, peers.checks, trust, drain, this::isAlone);
         replayNotices = new ReplayNotices(core, state, () -> isCaughtUp() && !peers.checks.statesDiffer(), nowNs);
         receiver = new SnapshotReceiver(core, peers.outbox, peers.links, storage.snapshots(), state.snapshots,
-            state.applier::catchUpTo, state.offLoop.new Lane(), Members.founding(config.members()));
+            firstState::onInstalled, firstState::isLost, state.offLoop.new Lane(), Members.founding(config.members()));
         comparisons = Comparisons.areWanted(config, stateMachine)
             ? new Comparisons(config, stateMachine, core, configurations, state.applier, state.snapshots, peers.links,
                 peers.credentials, peers.outbox, peers.checks, this::hasCaughtUpSinceStart, nowNs)

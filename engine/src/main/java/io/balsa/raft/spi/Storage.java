@@ -82,11 +82,13 @@ public interface Storage extends AutoCloseable {
      *
      * @param id the committed {@link Membership#founding()}
      * @param firstIndex the entry of the snapshot that holds the state before the first command. The log alone cannot
-     *     give that state
+     *     give that state. It is {@link #UNSTORED} at a founder that has yet to write this snapshot
      * @param firstHash the hash by which the founders compare that state
      * @param firstChecksum the checksum by which they compare it, if it is on disk
      */
     record Founding(long id, long firstIndex, long firstHash, long firstChecksum) {
+        /** Stands for the index of a first state that only the state machine holds. */
+        public static final long UNSTORED = -1;
         /** Stands for a member that knows nothing of the founding. */
         public static final Founding UNKNOWN = new Founding(Membership.NO_FOUNDING, 0, 0, 0);
     }

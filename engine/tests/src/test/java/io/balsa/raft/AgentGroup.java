@@ -32,6 +32,7 @@ import io.balsa.raft.spi.StateMachine;
 import io.balsa.raft.testkit.internal.SimSnapshots;
 import io.balsa.raft.wire.BooleanType;
 import io.balsa.raft.wire.CountsWhen;
+import io.balsa.raft.wire.FirstStateStage;
 import io.balsa.raft.wire.StandingHere;
 import io.balsa.raft.wire.Wish;
 import org.agrona.concurrent.UnsafeBuffer;
@@ -367,6 +368,7 @@ final class AgentGroup {
         outbox.introduceItself((hello, row, advertised) -> hello.term(0).keptTerm(0).keptIndex(0).lastLogIndex(0)
             .lastLogTerm(0).recovers(BooleanType.NO).countsWhen(CountsWhen.FORCED).speaks((short) 1)
             .configurationIndex(configurationIndex).wish(Wish.NOTHING).standingHere(StandingHere.UNKNOWN)
+            .founding(0).firstState(FirstStateStage.NONE).firstIndex(0).firstHash(0).firstChecksum(0)
             .leaderId(leader).advertised(advertised).at("there").putVoters(new byte[0], 0, 0).leaderAt(leaderAt),
             () -> 0);
         return outbox;

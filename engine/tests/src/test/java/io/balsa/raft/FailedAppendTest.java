@@ -34,7 +34,7 @@ class FailedAppendTest implements Completion<Long> {
         final SimNetwork alone = new SimNetwork(1, new int[] {4 << 10, 32 << 10, 32 << 10},
             new int[] {1 << 16, 1 << 16, 1 << 16}, schedule, random, Faults.none().network(), SimNetwork.Observer.NONE);
         final RaftConfig config = RaftConfig.builder(0, List.of(0)).maxCommandBytes(960).windowBytes(64 << 10)
-            .proposalBytes(8 << 10).maxPending(8).build();
+            .proposalBytes(8 << 10).maxPending(8).noOpPerTerm(false).build();
         final RaftAgent<Long> agent =
             new RaftAgent<>(config, storage, alone.connect(0), new Registers(), Runnable::run, random, 0);
         agent.doWork(1);

@@ -39,7 +39,8 @@ final class FedNode implements Transport {
 
     private final Queue<byte[]> inbound = new ArrayDeque<>();
     private final Map<Integer, String> addresses = new HashMap<>(Map.of(1, "a"));
-    private final MemoryStorage storage = new MemoryStorage(1, new RingLog(64, MAX_COMMAND)).reopenedAtLevel(2);
+    private final MemoryStorage storage =
+        new MemoryStorage(1, new RingLog(64, MAX_COMMAND)).reopenedAtLevel(2).withoutFirstState();
     private final Wiring<Long> parts;
     private final RaftAgent<Long> agent;
     private long nowNs;

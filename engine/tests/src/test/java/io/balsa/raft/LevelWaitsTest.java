@@ -115,6 +115,8 @@ class LevelWaitsTest {
     @Test
     void aMemberThatIsBeingRebuiltAsksForNoUpgrade() {
         upgradeTo(Levels.FEED);
+        final AgentGroup.Answers answers = AgentGroup.offer(group.agent(1), 1, 8);
+        group.runsUntil(() -> answers.committed == 1, "a command is committed");
         await(group.agent(1).takeSnapshot());
         group.runsUntil(() -> group.log(1).firstIndex() > 2, "the log has lost its front");
         group.restarts(3, new Ledger(0), storage -> storage.wipedAs(Storage.Standing.FOLLOWER));

@@ -126,6 +126,7 @@ class LevelsTest {
 
     /** Leaves no sign in the log that the group is new; node 2 leads afterwards. */
     private void worksWithoutTheThird() {
+        restart(storage -> storage.reopened().withoutFirstState(), 1, 2, 3);
         group.stops(3);
         group.elect(1);
         commits(1);

@@ -8,6 +8,7 @@ import java.util.TreeSet;
 import java.util.concurrent.CountDownLatch;
 import java.util.function.BooleanSupplier;
 
+import io.balsa.raft.shared.StartsEmpty;
 import io.balsa.raft.spi.Durability;
 import io.balsa.raft.spi.Levels;
 import io.balsa.raft.spi.RaftException;
@@ -20,7 +21,7 @@ import io.balsa.raft.testkit.internal.SimSnapshots;
 import org.agrona.concurrent.UnsafeBuffer;
 
 /** A directory that is only memory. */
-final class MemoryStorage implements Storage {
+final class MemoryStorage implements Storage, StartsEmpty {
     static final long CLUSTER = 77;
 
     final RingLog log;
@@ -59,6 +60,7 @@ final class MemoryStorage implements Storage {
         this.identity = identity;
         this.founders = founders;
         this.newestLevel = newestLevel;
+        snapshots.keepFirst(() -> votes.founding.firstIndex(), log::firstIndex);
     }
 
     /** The same directory in the next run of the process. */
@@ -219,6 +221,27 @@ final class MemoryStorage implements Storage {
         }
     }
 
+    /** Makes this a directory whose group stores no first state, as one that an earlier release has founded. */
+    MemoryStorage withoutFirstState() {
+        votes.storesNoFirstState = true;
+        return this;
+    }
+
+    @Override
+    public boolean startsEmpty() {
+        return votes.storesNoFirstState;
+    }
+
+    @Override
+    public Optional<Founding> founding() {
+        return Optional.of(votes.founding);
+    }
+
+    @Override
+    public void keepFounding(Founding founding) {
+        votes.founding = founding;
+    }
+
     @Override
     public Optional<Committed> committed() {
         return committed;
@@ -243,6 +266,8 @@ final class MemoryStorage implements Storage {
         volatile CountDownLatch heldBack = new CountDownLatch(0);
         volatile Error failure;
         volatile long demotedFrom;
+        private boolean storesNoFirstState;
+        private volatile Founding founding = Founding.UNKNOWN;
         private boolean isOfSecondFounding;
         private boolean isNamingKept;
 

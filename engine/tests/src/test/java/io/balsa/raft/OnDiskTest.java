@@ -116,6 +116,7 @@ class OnDiskTest {
     @Test
     void theLogWaitsForTheForce() {
         start(1);
+        database(1).calls.clear();
         group.offLoop(1).hold();
         commits(35);
         assertEquals(30, database(1).committed.count(), "a slow force delays no checkpoint");
@@ -233,13 +234,14 @@ class OnDiskTest {
     @Test
     void aFailedForceStopsTheNodeAndNoOtherFollows() {
         start(1);
+        database(1).calls.clear();
         database(1).failsForces = true;
         AgentGroup.offer(group.agent(1), 12, 64);
         final String said = assertThrows(RaftException.class, () -> group.runsFor(10)).getMessage();
         assertTrue(said.contains("could not be forced") && said.contains("the disk is gone"), said);
         database(1).failsForces = false;
         group.agent(1).close();
-        assertEquals(List.of("clear", "checkpoint", "force"), database(1).calls);
+        assertEquals(List.of("checkpoint", "force"), database(1).calls);
         assertEquals(1, group.log(1).firstIndex());
     }
 
@@ -262,7 +264,11 @@ class OnDiskTest {
         commits(3);
         kills(1);
         database(1).committed = new Commit(Optional.empty(), 77);
-        restarts(1);
+        group.restarts(1, machine(1), storage -> {
+            storage.keepFounding(Storage.Founding.UNKNOWN); // as in a group that an earlier release has founded
+            return storage.reopened();
+        });
+        assertEquals(77, database(1).committed.count(), "nothing is committed yet that could refill it");
         group.elect(1);
         assertEquals(3, counter(1).count);
     }

@@ -69,7 +69,7 @@ class RemovedFoundersTest {
         }
         group.runsFor(1);
         for (final int id : removed) {
-            group.restarts(id, new Ledger(0), storage -> storage.refoundedInTerm(term));
+            group.restarts(id, new Ledger(0), storage -> storage.refoundedInTerm(term).withoutFirstState());
         }
         commitAt(leaderOf(removed));
     }

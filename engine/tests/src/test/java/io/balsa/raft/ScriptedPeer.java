@@ -12,6 +12,7 @@ import io.balsa.raft.spi.RaftLog;
 import io.balsa.raft.spi.Transport;
 import io.balsa.raft.wire.BooleanType;
 import io.balsa.raft.wire.CountsWhen;
+import io.balsa.raft.wire.FirstStateStage;
 import io.balsa.raft.wire.StandingHere;
 import io.balsa.raft.wire.Wish;
 import org.agrona.DirectBuffer;
@@ -48,7 +49,9 @@ final class ScriptedPeer implements Transport {
     List<byte[]> hello(Wish wish, BooleanType recovers, String address) {
         outbox.introduceItself((hello, row, advertised) -> hello.term(0).keptTerm(0).keptIndex(0).lastLogIndex(0)
             .lastLogTerm(0).recovers(recovers).countsWhen(CountsWhen.FORCED).speaks((short) 2).configurationIndex(0)
-            .wish(wish).standingHere(StandingHere.UNKNOWN).leaderId(3).advertised(advertised).at(address)
+            .wish(wish).standingHere(StandingHere.UNKNOWN).leaderId(3)
+            .founding(0).firstState(FirstStateStage.NONE).firstIndex(0).firstHash(0).firstChecksum(0)
+            .advertised(advertised).at(address)
             .putVoters(new byte[] {1, 0, 2, 0}, 0, 4).leaderAt("c"), () -> 0);
         return says(out -> out.hello(0, false));
     }

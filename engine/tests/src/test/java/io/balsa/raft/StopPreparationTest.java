@@ -67,8 +67,8 @@ class StopPreparationTest {
         final Loopback network = new Loopback(members.size(), 8 << 10);
         final PauselessClock clock = new PauselessClock();
         for (final int id : members) {
-            nodes.add(clock.start(config(id, members), new MemoryStorage(id, new RingLog(1 << 14, 256)).foundedToday(),
-                network.port(id), heldWriter()));
+            final MemoryStorage storage = new MemoryStorage(id, new RingLog(1 << 14, 256)).foundedToday();
+            nodes.add(clock.start(config(id, members), storage.withoutFirstState(), network.port(id), heldWriter()));
         }
         final RaftNode<Long> leader = Poll.awaitValue("one leads", () -> nodes.stream()
             .filter(node -> node.leadership().leads() && node.leadership().level() == Levels.newest()).findAny());

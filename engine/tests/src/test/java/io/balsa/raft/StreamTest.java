@@ -232,6 +232,8 @@ class StreamTest {
         final RaftAgent<Long> leader = slow.elect(1);
         slow.runsFor(2_000);
         assertEquals(Levels.newest(), leader.leadership().level());
+        final AgentGroup.Answers answers = AgentGroup.offer(leader, 1, 8);
+        slow.runsUntil(() -> answers.committed == 1, "a command is committed");
         final CompletableFuture<?> snapshot = leader.takeSnapshot();
         slow.runsUntil(() -> slow.log(1).firstIndex() > 2, "the log has lost its front");
         assertTrue(snapshot.isDone());

@@ -136,7 +136,7 @@ class TimeOfCommandsTest {
     @Test
     void commandsGoOnWhereNoFollowerTellsItsClock() {
         for (int id = 2; id <= 3; id++) {
-            group.restarts(id, new Ledger(0), storage -> storage.reopenedAtLevel(Levels.SESSIONS));
+            group.restarts(id, new Ledger(0), storage -> storage.reopenedAtLevel(Levels.SESSIONS).withoutFirstState());
         }
         group.elect(1);
         assertEquals(0, timeOfCommandAt(1));

@@ -473,7 +473,10 @@ class VersionsTest {
     @Test
     void aFounderThatMissedTheFoundingAndARebuiltMemberDoubtTheirReplay() {
         settings = config -> config.stateHashEvery(0);
-        startFounders(0, 1, 1, 1);
+        create(3);
+        for (int id = 1; id <= 3; id++) {
+            deploy(id, 0, 1, directory -> directory.foundedToday().withoutFirstState());
+        }
         group.log(1).keepsAll = true;
         group.log(3).room = RaftLog.Room.DISK_FULL;
         group.winsElection(1);
@@ -508,13 +511,11 @@ class VersionsTest {
     }
 
     @Test
-    void aStateOnDiskStoresItsFirstVersionWithACheckpoint() {
+    void aStateOnDiskStoresItsFirstVersionWithItsFirstState() {
         create(1);
         group.restarts(1, new VersionedCounter(new DiskCounter.Database(), 1), MemoryStorage::foundedToday);
         group.elect(1);
         pay(1);
-        assertEquals(0, storedAt(1));
-        group.runsFor(5_500);
         assertEquals(1, storedAt(1));
         assertEquals(0, group.agent(1).status().snapshots().taken());
     }
@@ -582,7 +583,7 @@ class VersionsTest {
         final RaftAgent<Long> leader = group.agent(group.agent(1).leadership().leaderId());
         assertTrue(leader.status().quorumTrouble().orElseThrow().contains("lacks node 3"));
         final CompletableFuture<Long> snapshot = leader.takeSnapshot();
-        group.runsFor(10);
+        group.runsFor(100);
         assertTrue(snapshot.isCompletedExceptionally());
         deploy(3, 1, 1);
         group.runsFor(500);
@@ -720,7 +721,7 @@ class VersionsTest {
     }
 
     @Test
-    void aStateOnDiskIsNotCommittedBeforeItsFirstVersion() {
+    void aStateOnDiskIsNotMarkedWithAnEntryBeforeItsFirstVersion() {
         final DiskCounter.Database database = new DiskCounter.Database();
         startFounders(1, 1, 1, 1);
         group.restarts(1, new VersionedCounter(database, 1));
@@ -729,12 +730,15 @@ class VersionsTest {
         group.runsFor(7_000);
         assertTrue(group.agent(1).status().appliedIndex() > 0);
         group.restarts(1, new VersionedCounter(database, 1));
-        assertFalse(database.calls.contains("checkpoint"));
+        assertEquals(0, database.committed.index(), "only the mark of the given state is there");
     }
 
     @Test
     void aMigrationThatThrowsNamesItsOnlyCure() {
-        found(0, UNDECLARED);
+        startFounders(0, UNDECLARED);
+        tills[1].offersView = false;
+        group.elect(1);
+        group.runsFor(200);
         group.restarts(1, new StateMachine<>() {
             @Override
             public Long apply(long index, long term, DirectBuffer command, int offset, int length) {

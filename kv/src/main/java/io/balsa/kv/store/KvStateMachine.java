@@ -20,6 +20,7 @@ import io.balsa.kv.wire.ExecuteDecoder;
 import io.balsa.kv.wire.MessageHeaderDecoder;
 import io.balsa.kv.wire.OpCode;
 import io.balsa.kv.wire.OpenSessionDecoder;
+import io.balsa.raft.shared.StartsEmpty;
 import io.balsa.raft.spi.StateMachine;
 import io.balsa.raft.spi.Timed;
 import org.agrona.DirectBuffer;
@@ -31,7 +32,7 @@ import org.agrona.concurrent.UnsafeBuffer;
  *
  * <p>One thread at a time may call {@link #apply}; any thread may call {@link #view}.
  */
-public final class KvStateMachine implements StateMachine<KvReply>, Timed {
+public final class KvStateMachine implements StateMachine<KvReply>, Timed, StartsEmpty {
     /** The most expired keys that one time entry removes. The others count as absent until later entries do so. */
     static final int EXPIRIES_AT_ONCE = 500;
     /**

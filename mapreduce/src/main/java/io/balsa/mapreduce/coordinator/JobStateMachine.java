@@ -12,6 +12,7 @@ import io.balsa.mapreduce.wire.Request;
 import io.balsa.mapreduce.wire.Request.Claimant;
 import io.balsa.mapreduce.wire.RequestCodec;
 import io.balsa.mapreduce.wire.TaskKind;
+import io.balsa.raft.shared.StartsEmpty;
 import io.balsa.raft.spi.StateMachine;
 import org.agrona.DirectBuffer;
 
@@ -22,7 +23,7 @@ import org.agrona.DirectBuffer;
  *
  * <p>{@link #apply} belongs to one thread at a time; {@link #jobs} may be taken by any.
  */
-final class JobStateMachine implements StateMachine<Answer> {
+final class JobStateMachine implements StateMachine<Answer>, StartsEmpty {
     /** How soon to ask again where something else must end first. */
     static final int PAUSE_MS = 100;
     private static final Answer NOTHING = new Answer.Nothing(PAUSE_MS, false);

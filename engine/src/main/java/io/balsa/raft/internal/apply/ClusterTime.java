@@ -1,5 +1,6 @@
 package io.balsa.raft.internal.apply;
 
+import java.util.function.BooleanSupplier;
 import java.util.function.LongSupplier;
 
 import io.balsa.raft.RaftConfig;
@@ -67,6 +68,7 @@ public final class ClusterTime {
      * was {@linkplain Applier away}.
      */
     private boolean isReviewOwed;
+    private BooleanSupplier isHeld = () -> false;
     /** Whether a running timer needs an entry early: none was written for long, or the date has leapt. */
     private boolean isOverdue;
     /** The term in which commands began to wait for other members, and when; 0 while the time is known. */
@@ -93,6 +95,11 @@ public final class ClusterTime {
     /** Records that the wall clock of the follower in {@code row} shows {@code millis}. */
     public void onClock(int row, long millis) {
         clocks.onClock(row, millis);
+    }
+
+    /** Makes time entries wait while {@code lacksFirstState}. It is called before the first cycle. */
+    public void holdWhile(BooleanSupplier lacksFirstState) {
+        isHeld = lacksFirstState;
     }
 
     public ClockWatch watch() {
@@ -282,9 +289,9 @@ public final class ClusterTime {
         return true;
     }
 
-    /** Returns false if the log has no room now. */
+    /** Returns false if the log has no room now, or the group is not ready for commands. */
     private boolean write(long agreedMs) {
-        if (log.roomFor(entry.capacity()) != RaftLog.Room.YES) {
+        if (isHeld.getAsBoolean() || log.roomFor(entry.capacity()) != RaftLog.Room.YES) {
             return false;
         }
         final long elapsedMs = countsElapsed() ? elapsedMs() : 0;

@@ -3,6 +3,7 @@ package io.balsa.raft.internal.apply;
 import java.time.Duration;
 import java.util.Queue;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.LongSupplier;
 
 import io.balsa.raft.Feed;
 import io.balsa.raft.core.RaftCore;
@@ -35,6 +36,7 @@ public final class Feeds {
     private static final String RELOAD = "; load the state, and go on after its index";
 
     private final FeedOrigin origin;
+    private final LongSupplier indexBeforeCommands;
     private final int maxWaiting;
     private final RaftCore core;
     private final RaftLog log;
@@ -54,8 +56,9 @@ public final class Feeds {
     private long dueNs = Long.MAX_VALUE;
 
     /** Creates a feed at which up to {@code maxWaiting} requests may wait at once. */
-    public Feeds(FeedOrigin origin, int maxWaiting, RaftCore core, RaftLog log, Applier<?> applier,
-                 StateMachine<?> machine, VersionHistory versions) {
+    public Feeds(FeedOrigin origin, LongSupplier indexBeforeCommands, int maxWaiting, RaftCore core, RaftLog log,
+                 Applier<?> applier, StateMachine<?> machine, VersionHistory versions) {
+        this.indexBeforeCommands = indexBeforeCommands;
         this.versions = versions;
         this.origin = origin;
         this.maxWaiting = maxWaiting;
@@ -129,13 +132,14 @@ public final class Feeds {
      *
      * <p>A consumer that loaded the backup from which this group was restored asks for the position right after that
      * backup. A restore shifts the indexes, so that position is first moved to the start of the log, if the log still
-     * begins at the restore.
+     * begins at the restore. So is any earlier position, if the log begins at the {@link FirstState}.
      */
     private boolean serve(FeedRequest request, boolean mayRead, long nowNs) {
         final long before = request.index;
         final long lastIndex = horizon.lastIndex();
         final long base = log.firstIndex() - 1;
-        if (request.index < base && origin.isAfterBackup(request.from, base)) {
+        if (request.index < base
+            && (base <= indexBeforeCommands.getAsLong() || origin.isAfterBackup(request.from, base))) {
             request.index = base; // also when nothing is read: the answer names this group, so it needs its index
             request.term = log.baseTerm();
         }

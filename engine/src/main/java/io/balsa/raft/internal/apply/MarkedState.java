@@ -1,12 +1,17 @@
 package io.balsa.raft.internal.apply;
 
 import java.io.ByteArrayOutputStream;
+import java.io.DataOutputStream;
 import java.io.IOException;
 import java.io.InputStream;
+import java.io.OutputStream;
 import java.util.Optional;
+import java.util.zip.CRC32C;
+import java.util.zip.CheckedOutputStream;
 
 import io.balsa.raft.internal.session.SessionMachine;
 import io.balsa.raft.internal.thread.NodeLog;
+import io.balsa.raft.internal.thread.Stop;
 import io.balsa.raft.shared.FileFailures;
 import io.balsa.raft.shared.GuardedLogger;
 import io.balsa.raft.shared.StateMark;
@@ -49,14 +54,20 @@ public final class MarkedState {
     /**
      * Opens the state, and returns the mark of its last checkpoint if it has one. It refuses the mark of another
      * cluster, node or directory, and one of a term above {@code currentTerm}: the directory is then an older copy.
+     * A mark of index 0 stands on a {@link GivenState}, which suits any founder.
      *
      * @param currentTerm the term that is stored in the node's directory
+     * @param isRebuilt whether the directory has given up its votes, so that such a mark of this node is only ignored
      * @throws RaftException when the mark does not belong to this directory
      */
-    public Optional<StateMark> open(long currentTerm) {
+    public Optional<StateMark> open(long currentTerm, boolean isRebuilt) {
         final Optional<StateMark> found = StateMark.of(disk);
-        found.ifPresent(mark -> {
+        if (found.isPresent() && found.get().index() > 0) {
+            final StateMark mark = found.get();
             mark.requireOwner(owner.clusterId(), owner.nodeId());
+            if (isRebuilt && (mark.storeId() != owner.storeId() || mark.term() > currentTerm)) {
+                return Optional.empty();
+            }
             if (mark.storeId() != owner.storeId()) {
                 throw new LogCorruptException("the state on disk was written beside another directory of node "
                     + owner.nodeId() + ", whose votes are missing here; give that directory, or " + REPLACE);
@@ -65,7 +76,7 @@ public final class MarkedState {
                 throw new LogCorruptException("the state on disk is of term " + mark.term() + ", its directory of term "
                     + currentTerm + ": the directory is an older copy and may lack votes; " + REPLACE);
             }
-        });
+        }
         return found;
     }
 
@@ -73,10 +84,11 @@ public final class MarkedState {
      * Prepares the state machine for its first command. It freezes and releases one view, to check that the state
      * machine offers them.
      *
-     * @param mark the checkpoint to resume from; if it is empty, the state on disk is cleared
+     * @param mark the checkpoint to resume from
+     * @param isGiven whether the state is a {@link GivenState}. It then gets a durable mark of index 0
      * @throws RaftException when the state contradicts the mark, or the state machine offers no view
      */
-    public void begin(Optional<StateMark> mark) {
+    public void begin(Optional<StateMark> mark, boolean isGiven) {
         final int version = mark.flatMap(StateMark::members).map(entry -> entry.membership().version()).orElse(0);
         machine.versioned().ifPresent(versioned -> versioned.onVersion(version, version));
         try {
@@ -84,7 +96,9 @@ public final class MarkedState {
                 resume(mark.get());
             } else {
                 readSessions(InputStream.nullInputStream());
-                disk.clear(); // half a restore may be there
+                if (isGiven) {
+                    checkpoint(0, 0, Levels.FIRST, Optional.empty()).run();
+                }
             }
         } catch (IOException e) {
             throw new StorageException("the state on disk cannot be prepared: "
@@ -92,6 +106,27 @@ public final class MarkedState {
         }
         machine.freeze().orElseThrow(() -> new RaftException("this state machine is OnDisk and offers no view, so a"
             + " member that lags could never catch up; implement freeze and restore")).release();
+    }
+
+    /**
+     * Reads the whole view, and returns its length and CRC32C in one number. That compares given states better than the
+     * hash: a running sum leaves out the rows that were there before it. It is 0 if the view fails, as it may before the
+     * group's first version.
+     */
+    public long checksum() {
+        final StateMachine.View view = machine.freeze().orElseThrow();
+        final CRC32C crc = new CRC32C();
+        try (DataOutputStream out =
+            new DataOutputStream(new CheckedOutputStream(OutputStream.nullOutputStream(), crc))) {
+            view.writeTo(out);
+            return (out.size() + 1L) << Integer.SIZE | crc.getValue();
+        } catch (IOException | RuntimeException e) {
+            log.warn("the state on disk is not compared with the other founders', since its view failed ("
+                + Stop.oneLine(e) + "); correct the view");
+            return 0;
+        } finally {
+            view.release();
+        }
     }
 
     /** Throws if the state contradicts the mark, and blocks for a force. */
@@ -162,7 +197,7 @@ public final class MarkedState {
             digests.stored(level), time(), date(), members, writeSessions()).encode());
     }
 
-    /** Deletes the state on disk, before a restore. */
+    /** Deletes the state on disk, before a restore or entry 1. */
     void clear() throws IOException {
         disk.clear();
     }

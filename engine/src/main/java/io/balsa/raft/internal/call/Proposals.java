@@ -92,6 +92,7 @@ public class Proposals<R> {
     private boolean drained;
     private @Nullable BooleanSupplier admission;
     private @Nullable Supplier<FirstVersion.Admission> founding;
+    private BooleanSupplier isHeld = () -> false;
     private @Nullable VersionGate gate;
     private @Nullable FloorRaise floor;
     /** How long a new command would wait for those before it; 0 while the state machine keeps up. */
@@ -278,6 +279,11 @@ public class Proposals<R> {
         floor = raise;
     }
 
+    /** Makes commands wait while {@code lacksFirstState}. It is called before the first cycle. */
+    public void holdWhile(BooleanSupplier lacksFirstState) {
+        isHeld = lacksFirstState;
+    }
+
     /** Lets {@code versions} refuse the commands of later versions. It is called before the first offer. */
     public void guardBy(VersionGate versions) {
         gate = versions;
@@ -439,7 +445,7 @@ public class Proposals<R> {
         if (verdict != FirstVersion.Admission.TAKE) {
             return verdict == FirstVersion.Admission.HOLD ? RaftLog.Room.BUSY : null;
         }
-        if (floor != null && floor.holdsCommands()) {
+        if (isHeld.getAsBoolean() || (floor != null && floor.holdsCommands())) {
             return RaftLog.Room.BUSY;
         }
         try {

@@ -42,6 +42,7 @@ public final class Credentials implements Rows.Table {
     private final int ownLevel;
     private final VersionRange ownVersions;
     private final PeerVersions versions;
+    private final FirstStates firstStates;
     private final int[] speaks = new int[Rows.MAX];
     private final boolean[] recovers = new boolean[Rows.MAX];
     private final boolean[] lacksSessions = new boolean[Rows.MAX];
@@ -61,6 +62,7 @@ public final class Credentials implements Rows.Table {
         this.ownLevel = ownLevel;
         this.ownVersions = ownVersions;
         versions = new PeerVersions(links.rows());
+        firstStates = new FirstStates(links, configurations);
         this.links = links;
         this.configurations = configurations;
         links.rows().register(this);
@@ -124,6 +126,10 @@ public final class Credentials implements Rows.Table {
 
     public PeerVersions versions() {
         return versions;
+    }
+
+    public FirstStates firstStates() {
+        return firstStates;
     }
 
     VersionRange ownVersions() {

@@ -223,6 +223,7 @@ public final class HandshakeReceiver {
         }
         foundingId.onHello(row, isNewBoot, hello.founding());
         credentials.onVersions(row, versions);
+        credentials.firstStates().onHello(row, hello, versions.range().oldest());
         fence.onHello(row, claim);
         if (founding.isPresent()) {
             founding.get().onHello(row, founders);

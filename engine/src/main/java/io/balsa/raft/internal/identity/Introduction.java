@@ -13,7 +13,6 @@ import io.balsa.raft.spi.Membership;
 import io.balsa.raft.spi.Storage.Identity;
 import io.balsa.raft.wire.BooleanType;
 import io.balsa.raft.wire.CountsWhen;
-import io.balsa.raft.wire.FirstStateStage;
 import io.balsa.raft.wire.HelloEncoder;
 import io.balsa.raft.wire.StandingHere;
 import io.balsa.raft.wire.Wish;
@@ -69,6 +68,7 @@ public final class Introduction implements Outbox.HandshakeWriter {
     @Override
     public void writeTo(HelloEncoder hello, int row, String advertised) {
         final int leader = core.belonging().lacksLeader() ? addresses.contact() : core.belonging().leaderHeard();
+        credentials.firstStates().writeTo(hello);
         hello.term(core.currentTerm()).keptTerm(keptTerm).keptIndex(keptIndex)
             .lastLogIndex(core.lastIndex()).lastLogTerm(core.lastTerm())
             .recovers(recovers ? BooleanType.YES : BooleanType.NO).countsWhen(countsWhen)
@@ -76,7 +76,6 @@ public final class Introduction implements Outbox.HandshakeWriter {
             .standingHere(row >= 0 && fence.isRemoved(row) ? StandingHere.REMOVED : StandingHere.UNKNOWN)
             .leaderId(Math.max(0, leader))
             .founding(foundingId.get())
-            .firstState(FirstStateStage.NONE).firstIndex(0).firstHash(0).firstChecksum(0)
             .advertised(advertised).at(address).putVoters(voters, 0, writeVoters())
             .leaderAt(leader < 0 ? "" : addresses.addressOf(leader));
         if (founding.isPresent()) {

@@ -71,7 +71,8 @@ public final class Registrar {
     /** Returns whether a group at level 1 is about to get its first membership without an operator. */
     public boolean mayRise(long nowNs) {
         final int level = upgrades.levelOfNewGroup(newest().voters(), nowNs);
-        return level > Levels.FIRST && firstVersion.choose(level).isPresent();
+        return level > Levels.FIRST && firstVersion.choose(level).isPresent()
+            && credentials.firstStates().areCompared();
     }
 
     private void writeChanges(Members newest, long nowNs) {
@@ -96,9 +97,12 @@ public final class Registrar {
      * Returns the present members at this {@linkplain Levels level}, with their known storage ids and addresses. The
      * version stays, unless this is the group's first membership.
      *
-     * @throws IllegalArgumentException when no first version suits all founders
+     * @throws IllegalArgumentException when no first version suits all founders, or their first states differ
      */
     public Members at(int level) {
+        credentials.firstStates().difference().ifPresent(found -> {
+            throw new IllegalArgumentException(found);
+        });
         final int version = newest().level() > Levels.FIRST ? newest().version() : firstVersion.choose(level)
             .orElseThrow(() -> new IllegalArgumentException(firstVersion.describeFounders()));
         final Membership raised = newest().membership().withLevel(level).withVersion(version);

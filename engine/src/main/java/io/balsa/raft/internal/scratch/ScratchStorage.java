@@ -7,6 +7,7 @@ import java.io.UncheckedIOException;
 import java.util.Optional;
 import java.util.SortedSet;
 
+import io.balsa.raft.shared.StartsEmpty;
 import io.balsa.raft.spi.Levels;
 import io.balsa.raft.spi.Membership;
 import io.balsa.raft.spi.RaftLog;
@@ -21,7 +22,7 @@ import org.agrona.MutableDirectBuffer;
  * and keeps its whole log, so the methods that change its standing, or read or receive a snapshot, throw
  * {@code UnsupportedOperationException}.
  */
-public final class ScratchStorage implements Storage, VoteStore, SnapshotStore {
+public final class ScratchStorage implements Storage, VoteStore, SnapshotStore, StartsEmpty {
     private static final long CLUSTER_ID = 1;
     private static final long FIRST_BOOT = 1L << 32;
 

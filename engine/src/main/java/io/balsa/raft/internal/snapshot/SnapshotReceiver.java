@@ -1,6 +1,7 @@
 package io.balsa.raft.internal.snapshot;
 
 import java.util.List;
+import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 
 import io.balsa.raft.core.RaftCore;
@@ -34,6 +35,8 @@ public final class SnapshotReceiver {
     private final Snapshots snapshots;
     /** Brings the state machine up to an installed snapshot. */
     private final Consumer<Snapshot> catchUp;
+    /** Says whether the state machine needs a snapshot even of entries that are committed here. */
+    private final BooleanSupplier lacksState;
     private final OffLoop.Lane lane;
     private final Members founders;
 
@@ -59,7 +62,9 @@ public final class SnapshotReceiver {
     private boolean installing;
 
     public SnapshotReceiver(RaftCore core, Outbox outbox, Links links, SnapshotStore store, Snapshots snapshots,
-                            Consumer<Snapshot> catchUp, OffLoop.Lane lane, Members founders) {
+                            Consumer<Snapshot> catchUp, BooleanSupplier lacksState, OffLoop.Lane lane,
+                            Members founders) {
+        this.lacksState = lacksState;
         this.founders = founders;
         this.core = core;
         this.outbox = outbox;
@@ -78,7 +83,7 @@ public final class SnapshotReceiver {
             return;
         }
         senderId = links.id(fromRow);
-        if (snapshot.index() <= core.commitIndex()) {
+        if (isNeedless(snapshot)) {
             core.onSnapshotInstalled(snapshot.index(), snapshot.term()); // of no use here; the leader is told so
         } else if (arrived != null) {
             install();
@@ -88,6 +93,10 @@ public final class SnapshotReceiver {
         } else if (!isOvertaken(snapshot, term)) {
             begin(snapshot, term);
         }
+    }
+
+    private boolean isNeedless(Snapshot snapshot) {
+        return snapshot.index() <= core.commitIndex() && !lacksState.getAsBoolean();
     }
 
     private void goOn(long position, DirectBuffer bytes, int offset, int length) {
@@ -235,7 +244,7 @@ public final class SnapshotReceiver {
 
     /** Discards a partial snapshot whose entries were committed through the log meanwhile, to free its disk space. */
     public void dropWhatIsOvertaken() {
-        if (incoming != null && wanted.index() <= core.commitIndex()) {
+        if (incoming != null && isNeedless(wanted)) {
             final Snapshot snapshot = wanted;
             final SnapshotStore.Receiving half = incoming;
             final long thisAttempt = attempt;

@@ -197,6 +197,9 @@ public final class SnapshotSender implements Rows.Table {
         if (transfers[row] == transfer) {
             transfers[row] = null;
         }
+        if (!isOfProcess) {
+            snapshots.onUnreadable(transfer.snapshot);
+        }
         if (snapshots.newest().filter(transfer.snapshot::equals).isPresent()) {
             failedNs[row] = transfer.heardNs;
             if (isOfProcess) {

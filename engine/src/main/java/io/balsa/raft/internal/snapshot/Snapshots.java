@@ -13,6 +13,7 @@ import io.balsa.raft.internal.status.Members;
 import io.balsa.raft.internal.status.NodeEvents;
 import io.balsa.raft.internal.status.SnapshotMeters;
 import io.balsa.raft.internal.thread.OffLoop;
+import io.balsa.raft.internal.thread.Stop;
 import io.balsa.raft.shared.BufferGrowth;
 import io.balsa.raft.shared.FileFailures;
 import io.balsa.raft.shared.ThreadGuard;
@@ -49,6 +50,7 @@ public final class Snapshots {
     private Optional<Configurations> configurations = Optional.empty();
     private final SnapshotRequests requests = new SnapshotRequests();
     private final HeldLog held = new HeldLog();
+    private final FirstSnapshot first = new FirstSnapshot();
     private final WritingTurn turn = new WritingTurn();
 
     /** The state that waits for its turn; null if there is none. */
@@ -153,6 +155,43 @@ public final class Snapshots {
         }
     }
 
+    /** Holds back every snapshot until {@link #storeFirst} or {@link #onFirst}. Called before the first cycle. */
+    public void awaitFirst() {
+        first.isAwaited = true;
+    }
+
+    /** Asks for the snapshot of the first state. */
+    public void storeFirst(long nowNs) {
+        first.ask(failure.isPresent(), nowNs);
+        freezeIsWanted |= first.isDue;
+    }
+
+    /** Gives up on the first state's snapshot, since the state machine has failed. Its log can still serve. */
+    public void giveUpFirst(Throwable cause) {
+        first.isUnstorable = true;
+        first.isDue = false;
+        final String why = "the state before the first command cannot be stored (" + Stop.oneLine(cause) + ")";
+        tell(why + ": the group goes on, but what was loaded before the start reaches no other member"
+            + (onDemand == null ? " and no restart" : "") + "; fix the state machine's view");
+        refuseDue(why);
+    }
+
+    /** Returns whether the first state has turned out to have no view that can be written. */
+    public boolean isFirstUnstorable() {
+        return first.isUnstorable || offersNoView;
+    }
+
+    /** Records that the first state is stored with the entry {@code index}, or with 0 that there is none. */
+    public void onFirst(long index) {
+        first.isAwaited = false;
+        first.index = index;
+    }
+
+    /** Returns whether the snapshot of this entry holds the first state. */
+    public boolean isFirst(long index) {
+        return index == first.index;
+    }
+
     /** Lets marks take the place of periodic snapshots. {@code forcedIndex} is that of the newest forced mark, or 0. */
     public void writeOnDemand(long forcedIndex) {
         onDemand = new OnDemand(config.electionTimeout().toNanos());
@@ -215,7 +254,7 @@ public final class Snapshots {
 
     /** Writes the members as of the frozen entry, in the form that all of them can read. */
     private Snapshot save(Frozen state) {
-        final StateMachine.View plain = checked(StateStreams.writing(state.view));
+        final StateMachine.View plain = checked(StateStreams.writing(state.view, () -> first.hasViewFailed = true));
         final StateMachine.View view = slot == null ? plain : out -> plain.writeTo(slot.watch(out));
         if (state.members.filter(entry -> entry.membership().level() >= Levels.MEMBERS).isPresent()) {
             return store.save(state.index, state.term, state.stateHash, state.members.get(), view);
@@ -269,7 +308,7 @@ public final class Snapshots {
      */
     public boolean pollDue() {
         pollRequests();
-        if (waiting != null) {
+        if (waiting != null || (first.isAwaited && !first.isDue)) {
             return false;
         }
         return !writing && (freezeIsWanted || bytesSinceNewest >= dueAtBytes && !held.delaysSnapshot());
@@ -336,7 +375,9 @@ public final class Snapshots {
         final Frozen state = queued;
         if (state != null && (slot == null || slot.tryAcquire() || !state.view.canWait())) {
             queued = null;
-            events.snapshotBegun(state.index);
+            if (!first.isAwaited) {
+                events.snapshotBegun(state.index);
+            }
             lane.run(() -> save(state), snapshot -> {
                 releaseSlot();
                 state.view.release();
@@ -357,12 +398,18 @@ public final class Snapshots {
 
     /**
      * Returns the snapshot with which a transfer begins, or nothing while this member still writes one that had to wait
-     * for its turn. A former leader may have sent a part of that one, and the follower resumes only the same file.
+     * for its turn. A former leader may have sent a part of that one, and the follower resumes only the same file. The
+     * first snapshot takes precedence while the log continues it, so that the follower gets the whole history.
      *
      * @param leastIndex the index of a raise that the snapshot must cover, or 0; {@link #storeVersion} provides one
      * @param answers whether the follower is alive; the core asks for dead ones too
      */
     Optional<Snapshot> toSend(long leastIndex, boolean answers) {
+        final Optional<Snapshot> oldest = store.first()
+            .filter(snapshot -> !first.isUnreadable && snapshot.index() >= Math.max(leastIndex, log.firstIndex() - 1));
+        if (oldest.isPresent() || first.isAwaited) {
+            return oldest;
+        }
         if (onDemand != null) {
             return answers ? demand(Math.max(leastIndex, log.firstIndex() - 1)) : Optional.empty();
         }
@@ -390,6 +437,11 @@ public final class Snapshots {
 
     HeldLog held() {
         return held;
+    }
+
+    /** Notes that this snapshot cannot be read. */
+    void onUnreadable(Snapshot snapshot) {
+        first.isUnreadable |= isFirst(snapshot.index());
     }
 
     /** Replaces an unreadable newest snapshot by one from the state in memory, which is sound. */
@@ -425,12 +477,20 @@ public final class Snapshots {
         requests.refuse(why);
     }
 
+    /** Refuses the callers that wait for a snapshot, unless one is being written. */
+    public void refuseRequests(String why) {
+        if (!writing && requests.anybody()) {
+            refuseDue(why);
+        }
+    }
+
     /** Schedules the write of the state that was frozen after entry {@code index}. */
     public void frozen(long index, long term, long stateHash, Optional<StateMachine.View> view) {
         // A second attempt is at an entry of its own, and waiting may be what used up the heap.
         final boolean isRequested = requests.serve();
         final boolean isUrgent = isRequested || freezeIsWanted || failure.isPresent();
         freezeIsWanted = false;
+        first.isDue = false;
         if (onDemand != null) {
             onDemand.onFrozen(index, isRequested);
         }
@@ -470,10 +530,12 @@ public final class Snapshots {
 
     private void saved(Snapshot snapshot) {
         ended(true);
-        taken++;
-        turn.onWritten(events.snapshotAgeNs());
-        events.snapshotTaken(snapshot);
-        meters.written(snapshot, events.snapshotAgeNs());
+        if (!first.isAwaited) { // that one is a part of the founding, and says nothing about the log's growth
+            taken++;
+            turn.onWritten(events.snapshotAgeNs());
+            events.snapshotTaken(snapshot);
+            meters.written(snapshot, events.snapshotAgeNs());
+        }
         failure = Optional.empty();
         warningToLog = null;
         bytesSinceNewest -= bytesWhenFrozen;
@@ -488,6 +550,11 @@ public final class Snapshots {
     private void notSaved(Throwable cause) {
         ended(false);
         final OutOfMemoryError noMemory = cause instanceof OutOfMemoryError own ? own : ThreadGuard.fullHeapIn(cause);
+        if (first.isAwaited && first.hasViewFailed && noMemory == null && !FileFailures.lacksDescriptors(cause)) {
+            giveUpFirst(cause);
+            return;
+        }
+        first.hasViewFailed = false;
         if (noMemory == null && !(cause instanceof StorageException) && !FileFailures.lacksDescriptors(cause)) {
             throw new RaftException("the state could not be written (" + cause + "): this node stops, since its "
                 + "snapshot would be wrong; fix the state machine's view", cause);
@@ -549,10 +616,14 @@ public final class Snapshots {
      * @param durableIndex the last index that is durable in this log
      */
     public void compactLog(long durableIndex) {
-        if (!compactionIsDue) {
+        if (!compactionIsDue || first.isAwaited) {
             return;
         }
         final long covered = coveredIndex();
+        if (covered <= first.index) {
+            compactionIsDue = false;
+            return;
+        }
         final long needed = Math.min(held.lowestIndex(), onDemand == null ? Long.MAX_VALUE : onDemand.heldIndex());
         final long index = Math.min(covered, needed);
         if (index > durableIndex) {

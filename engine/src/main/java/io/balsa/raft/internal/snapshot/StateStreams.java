@@ -23,7 +23,8 @@ public final class StateStreams {
         return new Reading(file);
     }
 
-    static StateMachine.View writing(StateMachine.View view) {
+    /** {@code onViewFailure} runs before an exception that the view has caused, and not the file. */
+    static StateMachine.View writing(StateMachine.View view, Runnable onViewFailure) {
         return file -> {
             final Writing out = new Writing(file);
             try {
@@ -32,8 +33,14 @@ public final class StateStreams {
                 if (out.isInFile) {
                     throw e;
                 }
+                onViewFailure.run();
                 throw new StorageException("the state machine could not write its state (" + Stop.oneLine(e)
                     + "); the log stays as it is, fix the state machine's view", e);
+            } catch (RuntimeException e) {
+                if (!out.isInFile) {
+                    onViewFailure.run();
+                }
+                throw e;
             } finally {
                 NodeThread.leaveUserCode();
             }

@@ -50,6 +50,7 @@ public final class QuorumTrouble implements Rows.Table {
     /** Whether {@code missingVotes} may advise an unsafe recovery, which must rest on fresh handshakes. */
     private boolean mayNeedRecovery;
     private Optional<String> versionTrouble = Optional.empty();
+    private Optional<String> firstStateTrouble = Optional.empty();
     private boolean suspected;
     private long suspectedSinceNs;
     private Optional<String> explanation = Optional.empty();
@@ -131,6 +132,11 @@ public final class QuorumTrouble implements Rows.Table {
         versionTrouble = found;
     }
 
+    /** Records why a new group's first state keeps it, or this member, from serving. */
+    public void onFirstState(Optional<String> found) {
+        firstStateTrouble = found;
+    }
+
     /** Notes a founder for whose id this log lists another storage id. */
     public void onRivalFounder(int nodeId, long nowNs) {
         onStranger(nodeId, nowNs);
@@ -151,7 +157,8 @@ public final class QuorumTrouble implements Rows.Table {
             stranger = NO_STRANGER; // it was stopped, or restarted with the right settings
         }
         mayNeedRecovery = waits && durability != Durability.FORCED && missingVotes.isPresent();
-        if (foundingTrouble.isEmpty() && stranger == NO_STRANGER && !someDiffer() && versionTrouble.isEmpty()) {
+        if (foundingTrouble.isEmpty() && stranger == NO_STRANGER && !someDiffer() && versionTrouble.isEmpty()
+            && firstStateTrouble.isEmpty()) {
             suspected = false; // the usual case allocates nothing
             report(Optional.empty(), nowNs);
             return;
@@ -202,7 +209,7 @@ public final class QuorumTrouble implements Rows.Table {
             return Optional.of("the durability is different at node " + idsOf(row -> differs[row]) + " than here, where"
                 + " it is " + durability + ": its messages are dropped. " + cureOfDurability());
         }
-        return foundingTrouble.or(() -> versionTrouble);
+        return foundingTrouble.or(() -> versionTrouble).or(() -> firstStateTrouble);
     }
 
     /** A directory keeps its durability, so one side needs a new one. That must be a side that holds no entries. */

@@ -82,6 +82,8 @@ public final class StateChecks implements Rows.Table {
     /** Says why this member serves nobody: its own finding as leader, or else its last leader's word. */
     private Optional<String> mismatch = Optional.empty();
     private volatile String warningToLog;
+    /** The founders compare their first states by themselves. This class only reports their finding. */
+    private volatile Optional<String> firstDifference = Optional.empty();
 
     /**
      * @param voterRows  as {@link io.balsa.raft.core.RaftCore#voterRows}
@@ -395,7 +397,12 @@ public final class StateChecks implements Rows.Table {
 
     /** Returns the warning about a disagreement that has not stopped the node, or null. Any thread may call it. */
     public String warningToLog() {
-        return warningToLog;
+        return firstDifference.orElse(warningToLog);
+    }
+
+    /** Records whether and how the founders' first states differ, for the status and the log. */
+    public void onFirstStates(Optional<String> difference) {
+        firstDifference = difference;
     }
 
     private String range(long index) {
@@ -419,6 +426,7 @@ public final class StateChecks implements Rows.Table {
     }
 
     public RaftStatus.StateCheck status() {
-        return new RaftStatus.StateCheck(checkIndex, stateHash, agreedIndex, agreedHash, mismatch);
+        return new RaftStatus.StateCheck(checkIndex, stateHash, agreedIndex, agreedHash,
+            firstDifference.isPresent() ? firstDifference : mismatch);
     }
 }

@@ -145,7 +145,8 @@ class WarningsTest {
         final int[] bytes = {1 << 20, 1 << 20, 1 << 20};
         final SimNetwork network =
             new SimNetwork(1, bytes, bytes, schedule, random, Faults.none().network(), SimNetwork.Observer.NONE);
-        final RaftConfig config = RaftConfig.builder(0, List.of(0)).maxCommandBytes(64).windowBytes(64 << 10).build();
+        final RaftConfig config = RaftConfig.builder(0, List.of(0)).maxCommandBytes(64).windowBytes(64 << 10)
+            .noOpPerTerm(false).build(); // so that no first state is due
         return new Wiring<>(config, storage, storage.votes(), network.connect(0),
             (index, term, command, offset, length) -> index, Runnable::run, random, 0, null,
             Resources.ofOwn(Long.MAX_VALUE));

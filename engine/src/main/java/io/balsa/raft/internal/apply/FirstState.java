@@ -1,0 +1,313 @@
+package io.balsa.raft.internal.apply;
+
+import java.util.Optional;
+import java.util.function.LongPredicate;
+
+import io.balsa.raft.RaftConfig;
+import io.balsa.raft.core.RaftCore;
+import io.balsa.raft.core.Role;
+import io.balsa.raft.internal.identity.FirstStateClaim;
+import io.balsa.raft.internal.identity.FirstStates;
+import io.balsa.raft.internal.identity.FoundingNote;
+import io.balsa.raft.internal.peer.Links;
+import io.balsa.raft.internal.peer.Outbox;
+import io.balsa.raft.internal.snapshot.Snapshots;
+import io.balsa.raft.spi.Levels;
+import io.balsa.raft.spi.SnapshotStore.Snapshot;
+import io.balsa.raft.spi.Storage.Founding;
+import io.balsa.raft.wire.FirstStateStage;
+
+/**
+ * Stores a founder's <i>first state</i>: what its state machine holds before the first command. The paper's members
+ * begin empty, but a program may load data before the start, and no log could give those back.
+ *
+ * <ol>
+ * <li>The founder measures its {@link GivenState} and notes the result. The {@linkplain FirstStates founders compare}
+ * their results, and the first membership waits for that.
+ * <li>It writes a snapshot after that membership, and until then applies no command and answers no linearizable read.
+ * The group's {@link FirstCommand} waits for these snapshots, and each member with an empty log is sent one.
+ * <li>A founder that was restarted between those steps may lack the data. Unless its measure proves otherwise, it has
+ * <i>lost</i> its first state, and takes the leader's snapshot whatever its log holds.
+ * </ol>
+ */
+public final class FirstState {
+    /** Stands for the index of a first state without a snapshot of its own. Any snapshot holds it or a later one. */
+    static final long UNKNOWN_INDEX = 1;
+
+    private static final Optional<String> LOST = Optional.of("this founder lacks the state that its group was founded"
+        + " with, and applies nothing: start a member that has stored it, or start this one with the data of its first"
+        + " start. If the group has taken no command, it may be founded anew on empty directories");
+
+    private final RaftConfig config;
+    private final RaftCore core;
+    private final Applier<?> applier;
+    private final FirstHold hold;
+    private final Snapshots snapshots;
+    private final FoundingNote note;
+    private final FirstStates claims;
+    private final Links links;
+    private final Outbox outbox;
+    private final FirstCommand firstCommand;
+    private final LongPredicate mayRise;
+    private final Start start;
+
+    /**
+     * Holds what the start has found.
+     *
+     * @param checksum of the view of a given state on disk, or 0
+     * @param oldestVersion the oldest that the state machine knows
+     */
+    public record Start(Optional<GivenState> given, boolean isOnDisk, long checksum, int oldestVersion) {
+    }
+
+    /** {@code mayRise} says whether the group gets its first membership at this time, if this member leads. */
+    public FirstState(RaftConfig config, RaftCore core, Applier<?> applier, Snapshots snapshots, FoundingNote note,
+                      FirstStates claims, Links links, Outbox outbox, LongPredicate mayRise, Start start) {
+        this.config = config;
+        this.core = core;
+        this.applier = applier;
+        this.snapshots = snapshots;
+        this.note = note;
+        this.claims = claims;
+        this.links = links;
+        this.outbox = outbox;
+        this.mayRise = mayRise;
+        this.start = start;
+        hold = applier.hold;
+        firstCommand = new FirstCommand(core, links, claims, config.electionTimeout().toNanos());
+        if (start.given().isPresent()) {
+            hold.isOn = true;
+            hold.isMeasureDue = true;
+            snapshots.awaitFirst();
+            claims.setOwn(config.nodeId(), FirstStateClaim.NONE.at(FirstStateStage.UNMEASURED));
+        } else if (note.get().firstIndex() > 0) {
+            snapshots.onFirst(index());
+            claims.setOwn(config.nodeId(), noted(FirstStateStage.STORED));
+        }
+    }
+
+    /** Returns whether this member has yet to store or to receive the first state. */
+    public boolean isPending() {
+        return hold.isOn;
+    }
+
+    /** Returns whether this member takes a snapshot even if its log covers that. */
+    public boolean isLost() {
+        return claims.own().stage() == FirstStateStage.LOST;
+    }
+
+    /** Returns whether the state machine may hold what the group never had, so that not even a stale read may see it. */
+    public boolean isInDoubt() {
+        return hold.isVoid || start.given().filter(GivenState::isRepeated).isPresent();
+    }
+
+    /** Returns the index up to which the log holds no command, as far as the first state shows it; otherwise 0. */
+    public long indexBeforeCommands() {
+        return config.noOpPerTerm() ? index() : 0;
+    }
+
+    private long index() {
+        return claims.own().isPending() ? 0 : Math.max(0, note.get().firstIndex());
+    }
+
+    /** Returns whether this leader's commands must wait for the {@link FirstCommand}. */
+    public boolean holdsCommands(long nowNs) {
+        if (firstCommand.isAdmitted()) {
+            return false;
+        }
+        noteCommands();
+        return !firstCommand.admit(nowNs);
+    }
+
+    /**
+     * Takes the steps that are due while {@link #isPending}. The loop calls it in each cycle, before it applies.
+     *
+     * @param isTick whether this is the cycle of a tick. Steps that only time makes due wait for one
+     */
+    public void poll(long nowNs, boolean isTick) {
+        if (!hold.isMeasureDue && claims.own().stage() == FirstStateStage.UNMEASURED) {
+            onMeasured();
+        }
+        if (!hold.isOn || hold.isMeasureDue || snapshots.isWriting()) {
+            return;
+        }
+        if (snapshots.newest().isPresent()) {
+            onStored(snapshots.newest().get().index(), claims.own());
+        } else if (snapshots.isFirstUnstorable() || (!isLost() && hold.isReached && applier.appliedIndex() == 0)) {
+            goOnWithoutSnapshot();
+        } else if (!isLost() && isOvertaken()) {
+            lose();
+        } else if (!isLost() && (isTick || !snapshots.hasFailed()) && isDue(nowNs, isTick)) {
+            snapshots.storeFirst(nowNs);
+        }
+    }
+
+    private void onMeasured() {
+        final GivenState given = start.given().orElseThrow();
+        final boolean compares = config.stateHashEvery() > 0;
+        final FirstStateClaim measured = new FirstStateClaim(FirstStateStage.GIVEN, 0, compares ? hold.hash : 0,
+            start.checksum(), start.oldestVersion());
+        final FirstStateClaim former = noted(FirstStateStage.GIVEN);
+        if (!given.isMarked() && given.wasCompared()
+            && (measured.contradicts(former) || (given.wasUsed() && !measured.confirms(former)))) {
+            lose();
+        } else if (!hold.hasView) {
+            goOnWithoutSnapshot();
+        } else if (start.isOnDisk() && !given.getsMembership()) { // the mark has to serve in place of a snapshot
+            end(new FirstStateClaim(FirstStateStage.BUILT_ON, UNKNOWN_INDEX, measured.hash(), measured.checksum(),
+                measured.oldestVersion()));
+            note.keep();
+        } else {
+            note.setFirstState(given.wasUsed() ? former.index() : Founding.UNSTORED, measured.hash(),
+                measured.checksum());
+            note.keep();
+            announce(measured);
+        }
+    }
+
+    private FirstStateClaim noted(FirstStateStage stage) {
+        final Founding noted = note.get();
+        return new FirstStateClaim(stage, Math.max(0, noted.firstIndex()), noted.firstHash(), noted.firstChecksum(),
+            start.oldestVersion());
+    }
+
+    /** Returns whether nothing proves that this run was given the state of the earlier one. */
+    private boolean isUnproven() {
+        final GivenState given = start.given().orElseThrow();
+        return given.isRepeated() && !given.isMarked() && !claims.own().confirms(claims.own());
+    }
+
+    /** Returns whether a peer has stored a first state that this member's own is not known to equal. */
+    private boolean isOvertaken() {
+        final GivenState given = start.given().orElseThrow();
+        for (int row = 0; row < links.rows().count(); row++) {
+            final FirstStateClaim claim = claims.of(row);
+            if (claim != null && claim.isStored() && claims.isMember(row) && !claims.own().confirms(claim)
+                && (claim.stage() == FirstStateStage.BUILT_ON || (given.isRepeated() && !given.isMarked()))) {
+                return true;
+            }
+        }
+        return false;
+    }
+
+    private void lose() {
+        hold.isReached = true;
+        announce(FirstStateClaim.NONE.at(FirstStateStage.LOST));
+    }
+
+    /**
+     * Returns whether to freeze the state now. The first membership is the usual place. It may not come, since a founder
+     * has fallen silent or knows only level 1, and a leader of 1.7.0 may put a command before it.
+     */
+    private boolean isDue(long nowNs, boolean isTick) {
+        if (claims.difference().isPresent() || !applier.mayFreeze()) {
+            return false;
+        }
+        final boolean isAtPlace = hold.isReached || applier.call().level > Levels.FIRST;
+        if (core.role() == Role.LEADER) {
+            return isAtPlace || (isTick && core.lastIndex() == applier.appliedIndex() && claims.areCompared()
+                && firstCommand.hasWaited(nowNs) && !mayRise.test(nowNs));
+        }
+        final FirstStateClaim leader = claims.of(links.rowOf(core.leaderId()));
+        return leader != null && !(leader.isPending() && isUnproven())
+            && (isAtPlace || (leader.isStored() && applier.appliedIndex() >= leader.index()));
+    }
+
+    /**
+     * Gives up the snapshot, since the view has failed or entry 1 is a command. A database holds the state without one,
+     * and writes one when a follower needs it.
+     */
+    private void goOnWithoutSnapshot() {
+        if (start.isOnDisk()) {
+            onStored(UNKNOWN_INDEX, claims.own());
+        } else {
+            end(FirstStateClaim.NONE);
+        }
+    }
+
+    /** Takes a snapshot from the leader, and has the state machine catch up with it. */
+    public void onInstalled(Snapshot snapshot) {
+        if (hold.isOn) {
+            hold.isVoid = true;
+            applier.restore(snapshot);
+        } else {
+            applier.catchUpTo(snapshot);
+        }
+        if (index() == 0 && !adoptLeaders() && hold.isOn) {
+            onStored(UNKNOWN_INDEX, FirstStateClaim.NONE);
+        }
+    }
+
+    private boolean adoptLeaders() {
+        final FirstStateClaim leader = claims.of(links.rowOf(core.leaderId()));
+        if (leader == null || leader.index() == 0) {
+            return false;
+        }
+        onStored(leader.index(), leader);
+        return true;
+    }
+
+    private void onStored(long index, FirstStateClaim measured) {
+        end(new FirstStateClaim(FirstStateStage.STORED, index, measured.hash(), measured.checksum(),
+            start.oldestVersion()));
+    }
+
+    private void end(FirstStateClaim claim) {
+        note.setFirstState(claim.index(), claim.hash(), claim.checksum());
+        hold.release();
+        snapshots.onFirst(claim.index());
+        announce(claim);
+    }
+
+    /** Sends the handshakes at once, since the group's first command waits for them. */
+    private void announce(FirstStateClaim claim) {
+        claims.setOwn(config.nodeId(), claim);
+        for (int row = 0; row < links.rows().count(); row++) {
+            if (!links.isFree(row) && links.isKnown(row)) {
+                outbox.hello(row, true);
+            }
+        }
+    }
+
+    private boolean isFoundingUnderWay() {
+        return !isLost() && core.leaderId() >= 0 && claims.difference().isEmpty()
+            && (applier.appliedIndex() == 0 || applier.mayFreeze());
+    }
+
+    private void noteCommands() {
+        if (claims.own().stage() == FirstStateStage.STORED && applier.changedIndex() > index()) {
+            claims.setOwn(config.nodeId(), claims.own().at(FirstStateStage.BUILT_ON));
+        }
+    }
+
+    /**
+     * Asks again for the claims that may be outdated, and lets a leader without the first state hand over. Returns what
+     * keeps the group from serving, if anything does. The loop calls it once in a heartbeat interval.
+     */
+    public Optional<String> onTick(long nowNs) {
+        noteCommands();
+        firstCommand.onTick(nowNs);
+        int holder = -1;
+        for (int row = 0; row < links.rows().count(); row++) {
+            final FirstStateClaim claim = claims.of(row);
+            if (claim != null && (hold.isOn || claim.isPending() || claims.difference().isPresent())) {
+                links.repeatHandshake(row);
+            }
+            final boolean holdsOne = claim != null && claims.isMember(row) && claim.stage() != FirstStateStage.NONE
+                && claim.stage() != FirstStateStage.LOST;
+            if (holdsOne && claims.votes(row) && !links.isSilent(row, config.electionTimeout().toNanos(), nowNs)) {
+                holder = links.id(row);
+            }
+        }
+        if (hold.isVoid || (hold.isOn && !isFoundingUnderWay())) {
+            snapshots.refuseRequests("this member has yet to get its group's first state; start all members");
+        }
+        if (!isLost()) {
+            return firstCommand.describeWait(nowNs);
+        }
+        if (holder >= 0) {
+            core.administration().handOver(holder, nowNs);
+        }
+        return snapshots.isReceiving() ? Optional.empty() : LOST;
+    }
+}
