@@ -107,7 +107,8 @@ class FloorTest {
         proposes(1);
         final long opened = group.log(1).lastIndex();
         final CompletableFuture<SubmitOutcome<Long>> submitted = submit(2);
-        assertTrue(awaitTrouble(2).contains("the group stays at level 2: node 3 does not answer"), trouble(2)::toString);
+        final String trouble = awaitTrouble(2);
+        assertTrue(trouble.contains("the group stays at level 2: node 3 does not answer"), trouble);
         assertEquals(opened, group.log(1).lastIndex());
 
         runs(Levels.FLOOR, 3);

@@ -158,7 +158,8 @@ public final class FloorRaise {
             "commands wait until the group rises from level " + newest().level() + " to " + Levels.FLOOR;
         return Optional.of(lowRow == NO_ROW ? wait + ", which the leader refuses (" + refusal
             + "): start the members that are down, or stop that leader and start it on this release"
-            : wait + ", and node " + links.id(lowRow) + " knows level " + credentials.speaks(lowRow) + " only: stop that"
+            : wait + ", and node " + links.id(lowRow) + " knows level " + credentials.speaks(lowRow)
+                + " only: stop that"
                 + " node, and start it on this release with a Storage of level " + Levels.FLOOR);
     }
 

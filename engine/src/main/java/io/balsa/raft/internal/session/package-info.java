@@ -12,7 +12,8 @@
  * reported that it applied the original. A member whose report came too late sends the copy again, as after a loss.
  *
  * <p>A follower sends the entries of a cycle in one frame, an {@code EntryRun}. {@code SessionEntry} has the stored
- * headers. The leader's {@code SessionAppender} writes one header for a run of commands; {@code LastHeader} has the invariant.
+ * headers. The leader's {@code SessionAppender} writes one header for a run of commands; {@code LastHeader} has the
+ * invariant.
  *
  * <p>The leader tells a follower whose callers wait of the commit at once, with its next entries or in an empty
  * AppendEntries behind them.

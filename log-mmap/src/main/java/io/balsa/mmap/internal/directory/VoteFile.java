@@ -38,9 +38,9 @@ import io.balsa.raft.spi.VoteStore;
  * {@code standing}: 0 follower, 1 voter, 2 rebuilding, 3 vote lost, 4 joining. {@code durability}: 0 forced, 1 memory
  * quorum; a program that knows only the first one takes this for a standing that it does not know.
  *
- * <p>{@code version} 2 is the <i>mark</i>: the log may have the forms of {@link io.balsa.raft.spi.Levels#BATCHES}. Every
- * new slot has it. Version 1 has the same fields. A program that knows only that one reads this file first, and refuses
- * the directory before it changes anything.
+ * <p>{@code version} 2 is the <i>mark</i>: the log may have the forms of {@link io.balsa.raft.spi.Levels#BATCHES}.
+ * Every new slot has it. Version 1 has the same fields. A program that knows only that one reads this file first, and
+ * refuses the directory before it changes anything.
  */
 public final class VoteFile implements VoteStore, AutoCloseable {
     public static final int SLOT_DISTANCE = 4096;
