@@ -20,7 +20,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Founds groups from files: with data that existed before Balsa, and without a mistaken command. */
+/** Founds groups: with data that existed before Balsa, and without a mistaken command. */
 @Timeout(120)
 class RestoreRecipesTest {
     private final Duration timeout = Duration.ofMinutes(1);
@@ -33,22 +33,21 @@ class RestoreRecipesTest {
     @Test
     void existingDataReachALaterNewcomer() {
         final Map<String, Long> existing = Map.of("ada", 1_000L);
-        final Path scratch = dir.resolve("scratch");
-        final Path file = dir.resolve("first.backup");
+        final BalsaNode member = BalsaNode.of(0, members, dir.resolve("0")).cluster("tally");
         Tally loaded = new Tally();
         loaded.sums.putAll(existing);
-        try (TypedNode<Add, Long> loader = TypedNode.start(BalsaNode.development(scratch), loaded)) {
-            loader.backup(file, timeout);
+        TypedNode<Add, Long> node = TypedNode.start(member.bootstrap(true), loaded);
+        try (node) {
+            assertEquals(1_002, node.submit(new Add("ada", 2), timeout).orElseThrow());
         }
 
-        final long clusterId = restore(file);
         final String address = "127.0.0.1:" + (port + 2);
         final BalsaNode joining = BalsaNode.of(1, Map.of(0, members.get(0), 1, address), dir.resolve("1"))
-            .cluster("tally").clusterId(clusterId).joining(true);
+            .cluster("tally").joining(true);
         final Tally tally = new Tally();
-        try (TypedNode<Add, Long> founder = startFounder(clusterId);
+        try (TypedNode<Add, Long> founder = TypedNode.start(member, new Tally());
              TypedNode<Add, Long> newcomer = TypedNode.start(joining, tally)) {
-            assertEquals(1_005, founder.submit(new Add("ada", 5), timeout).orElseThrow());
+            assertEquals(1_005, founder.submit(new Add("ada", 3), timeout).orElseThrow());
             assertInstanceOf(ChangeOutcome.Done.class, founder.raft().change(Change.addLearner(1, address), timeout));
             assertEquals(1_005, newcomer.read(() -> tally.sums.get("ada"), timeout));
         }

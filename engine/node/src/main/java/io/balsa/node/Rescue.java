@@ -224,19 +224,27 @@ public final class Rescue {
             if (isCancelled.get()) {
                 throw new CancellationException();
             }
-            agent.doWork(0);
+            runCycle(agent);
         }
         final long commands = MemberAccess.of(agent).replayedCommands();
         LOGGER.log(System.Logger.Level.INFO, "replayed " + commands + " commands of " + survivor
             + (commands == 0 ? ": a comparison of two releases on this directory checks no command" : ""));
         final CompletableFuture<Long> snapshot = agent.takeSnapshot();
         while (!snapshot.isDone()) {
-            agent.doWork(0);
+            runCycle(agent);
         }
         if (snapshot.state() == Future.State.FAILED) {
             throw new RaftException("nothing was rescued, since " + snapshot.exceptionNow().getMessage());
         }
         return snapshot.resultNow();
+    }
+
+    private void runCycle(RaftAgent<?> agent) {
+        if (!MemberAccess.of(agent).goOnAlone()) {
+            throw new RaftException("directory " + survivor + " has not stored the state that its group was founded"
+                + " with; rescue another survivor, or give a state machine with a stateHash and the data of that start");
+        }
+        agent.doWork(0);
     }
 
     private void warnOfCoveredEntries(String origin, long coveredIndex, String cure) {

@@ -41,6 +41,7 @@ import io.balsa.raft.spi.LogCorruptException;
 import io.balsa.raft.spi.Membership;
 import io.balsa.raft.spi.RaftException;
 import io.balsa.raft.spi.StateMachine;
+import io.balsa.raft.spi.Storage.Founding;
 import io.balsa.raft.testkit.internal.MemoryDir;
 import org.agrona.DirectBuffer;
 import org.junit.jupiter.api.Tag;
@@ -58,6 +59,19 @@ final class BackupsTest {
 
     private static final class Counter implements StateMachine<Long> {
         private long count;
+        private boolean hasHash;
+
+        static Counter loadedWith(long count) {
+            final Counter loaded = new Counter();
+            loaded.count = count;
+            loaded.hasHash = true;
+            return loaded;
+        }
+
+        @Override
+        public long stateHash() {
+            return hasHash ? count + 1 : NO_HASH;
+        }
 
         @Override
         public Long apply(long index, long term, DirectBuffer command, int offset, int length) {
@@ -272,6 +286,29 @@ final class BackupsTest {
                  restored(files.filter(file -> file.toString().endsWith(".snapshot")).findFirst().orElseThrow())) {
             assertEquals(2, node.submit(ONE, PATIENCE).orElseThrow());
         }
+    }
+
+    @Test
+    void aFounderThatHasNotStoredItsFirstStateIsRescuedOnlyWithThatState() throws IOException {
+        final Path old = dir.resolve("old");
+        try (RaftNode<Long> node = BalsaNode.development(old).start(ExactlyOnce.of(Counter.loadedWith(7), Codec.LONG))) {
+            node.submit(ONE, PATIENCE).orElseThrow();
+        }
+        try (MmapStorage storage = MmapStorage.open(old, MmapConfig.defaults())) {
+            final Founding noted = storage.founding().orElseThrow();
+            storage.keepFounding(new Founding(noted.id(), Founding.UNSTORED, noted.firstHash(), 0));
+        }
+        try (Stream<Path> files = Files.list(old.resolve("snapshots"))) {
+            for (final Path file : files.toList()) {
+                Files.delete(file);
+            }
+        }
+        final Rescue rescue = Rescue.of(old).oldMembersAreStopped(true);
+        assertSays(RaftException.class, "has not stored the state that its group was founded with",
+            () -> rescue.saveTo(dir.resolve("y"), ExactlyOnce.of(Counter.loadedWith(0), Codec.LONG)));
+        final Counter rescued = Counter.loadedWith(7);
+        rescue.saveTo(dir.resolve("y"), ExactlyOnce.of(rescued, Codec.LONG));
+        assertEquals(8, rescued.count);
     }
 
     @Test

@@ -71,6 +71,7 @@ public final class Wiring<R> {
     public final Drain drain;
     public final StopSnapshot stopSnapshot;
     public final Replay replay;
+    public final FirstState firstState;
     public final ReplayNotices replayNotices;
     /** Empty where the state machine is told no time. */
     public final Optional<ClusterTime> time;
@@ -85,7 +86,6 @@ public final class Wiring<R> {
     final PeerParts peers;
     final StateParts<R> state;
     final IdentityParts identity;
-    final FirstState firstState;
     final ReplayTrust trust;
     final CallParts<R> calls;
     /** Null where the state machine has no sessions. */

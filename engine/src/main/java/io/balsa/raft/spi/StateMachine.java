@@ -28,9 +28,11 @@ import org.jspecify.annotations.Nullable;
  * listeners and the stages of futures, can run beside a call. They may touch only what is safe to share between
  * threads, such as a volatile field with an immutable value.
  *
- * <p>The state lives in memory and is rebuilt at start, from the newest snapshot and the log after it, so it must be
- * empty when the node starts. A state machine that implements {@link #freeze} must also implement {@link #restore}; one
- * without snapshots keeps the whole log for ever. {@link OnDisk} is for a state that outlives the process.
+ * <p>The state lives in memory and is rebuilt at start, from the newest snapshot and the log after it. A state machine
+ * that implements {@link #freeze} must also implement {@link #restore}; one without snapshots keeps the whole log for
+ * ever. What it holds when its group is founded is the <i>first state</i>, which must be equal at all founders. They
+ * store it as a snapshot. Without snapshots, or in a group that stays at {@link Levels#FIRST}, it must start empty.
+ * {@link OnDisk} is for a state that outlives the process.
  *
  * @param <R> the result handed to the caller that proposed the command, on the node where it was proposed
  */
@@ -161,6 +163,7 @@ public interface StateMachine<R extends @Nullable Object> {
          * <p>Equal states should give equal bytes, so write a hash table in the order of its keys. A new leader can
          * then resume the transfer of a snapshot, and the test kit relies on it where it compares states by their
          * bytes. A group is safe with different bytes too: a transfer then starts over, and never mixes two snapshots.
+         * Only founders with a state {@link OnDisk} must write equal bytes, since they compare their first states so.
          *
          * @param out a buffered stream, which is throttled to leave disk bandwidth for the log
          */

@@ -5,7 +5,7 @@ import io.balsa.raft.spi.Timed;
 
 /**
  * Defines a replicated state machine whose commands, replies and snapshots are values that {@link RecordCodec} stores.
- * The rules of {@link StateMachine} hold: it starts empty, is called by one thread at a time, and depends on the
+ * The rules of {@link StateMachine} hold: it is called by one thread at a time, and depends on its first state and the
  * commands alone. Implement {@link Timed} as well for a time that all members agree on. Implement
  * {@link io.balsa.raft.spi.Versioned} to change the rules in a later release, and mark additions with {@link Since}.
  *

@@ -50,6 +50,8 @@ public final class FirstState {
     private final FirstCommand firstCommand;
     private final LongPredicate mayRise;
     private final Start start;
+    /** Whether nothing proves that this run was given the state of an earlier one. */
+    private boolean isUnproven;
 
     /**
      * Holds what the start has found.
@@ -148,8 +150,10 @@ public final class FirstState {
         final FirstStateClaim measured = new FirstStateClaim(FirstStateStage.GIVEN, 0, compares ? hold.hash : 0,
             start.checksum(), start.oldestVersion());
         final FirstStateClaim former = noted(FirstStateStage.GIVEN);
-        if (!given.isMarked() && given.wasCompared()
-            && (measured.contradicts(former) || (given.wasUsed() && !measured.confirms(former)))) {
+        // Before the first membership a founder may still get other data, so any measure that peers can compare will do.
+        isUnproven = given.isRepeated() && !given.isMarked()
+            && !measured.confirms(given.wasCompared() ? former : measured);
+        if (isUnproven && given.wasCompared() && (measured.contradicts(former) || given.wasUsed())) {
             lose();
         } else if (!hold.hasView) {
             goOnWithoutSnapshot();
@@ -158,9 +162,10 @@ public final class FirstState {
                 measured.oldestVersion()));
             note.keep();
         } else {
-            note.setFirstState(given.wasUsed() ? former.index() : Founding.UNSTORED, measured.hash(),
-                measured.checksum());
-            note.keep();
+            if (!given.wasCompared() || note.get().firstIndex() == 0) {
+                note.setFirstState(Founding.UNSTORED, measured.hash(), measured.checksum());
+                note.keep();
+            }
             announce(measured);
         }
     }
@@ -169,12 +174,6 @@ public final class FirstState {
         final Founding noted = note.get();
         return new FirstStateClaim(stage, Math.max(0, noted.firstIndex()), noted.firstHash(), noted.firstChecksum(),
             start.oldestVersion());
-    }
-
-    /** Returns whether nothing proves that this run was given the state of the earlier one. */
-    private boolean isUnproven() {
-        final GivenState given = start.given().orElseThrow();
-        return given.isRepeated() && !given.isMarked() && !claims.own().confirms(claims.own());
     }
 
     /** Returns whether a peer has stored a first state that this member's own is not known to equal. */
@@ -209,7 +208,7 @@ public final class FirstState {
                 && firstCommand.hasWaited(nowNs) && !mayRise.test(nowNs));
         }
         final FirstStateClaim leader = claims.of(links.rowOf(core.leaderId()));
-        return leader != null && !(leader.isPending() && isUnproven())
+        return leader != null && !(leader.isPending() && isUnproven)
             && (isAtPlace || (leader.isStored() && applier.appliedIndex() >= leader.index()));
     }
 
@@ -223,6 +222,20 @@ public final class FirstState {
         } else {
             end(FirstStateClaim.NONE);
         }
+    }
+
+    /**
+     * Lets a rescue replay the log on the given state, for which no peer can vouch. Returns false if that state is not
+     * known to be the one that the group was founded with.
+     */
+    public boolean goOnAlone() {
+        if (isLost() || (hold.isOn && isUnproven)) {
+            return false;
+        }
+        if (claims.own().stage() == FirstStateStage.GIVEN) {
+            goOnWithoutSnapshot();
+        }
+        return true;
     }
 
     /** Takes a snapshot from the leader, and has the state machine catch up with it. */

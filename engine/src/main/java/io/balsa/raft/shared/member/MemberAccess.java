@@ -175,6 +175,14 @@ public class MemberAccess<R extends @Nullable Object> {
         return parts.replay.commands();
     }
 
+    /**
+     * Lets a member without peers apply its log though it has stored no first state. Returns false if its state machine
+     * is not known to hold that state. The loop calls it before each cycle.
+     */
+    public boolean goOnAlone() {
+        return parts.firstState.goOnAlone();
+    }
+
     /** Returns what a node's metrics have as {@code stateDifference}. The loop calls it. */
     public Optional<String> stateDifference() {
         return parts.describeStateDifference();
