@@ -281,9 +281,7 @@ final class BackupsTest {
         Files.move(old.resolve("log"), dir.resolve("lost"));
         assertSays(LogCorruptException.class, "restore the newest sound file in " + old.resolve("snapshots"),
             () -> Rescue.of(old).oldMembersAreStopped(true).saveTo(dir.resolve("y"), counter()));
-        try (Stream<Path> files = Files.list(old.resolve("snapshots"));
-             RaftNode<Long> node =
-                 restored(files.filter(file -> file.toString().endsWith(".snapshot")).findFirst().orElseThrow())) {
+        try (RaftNode<Long> node = restored(SnapshotList.list(old).getLast().file())) {
             assertEquals(2, node.submit(ONE, PATIENCE).orElseThrow());
         }
     }

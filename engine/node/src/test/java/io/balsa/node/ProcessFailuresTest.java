@@ -101,7 +101,7 @@ final class ProcessFailuresTest {
 
     private void assertNothingIsSetAside() {
         assertFalse(Files.exists(dir.resolve("damaged")));
-        assertEquals(1, SnapshotList.list(dir).size());
+        assertEquals(SnapshotList.list(original).size(), SnapshotList.list(dir).size());
         assertEquals(MmapStorage.identityOf(original), MmapStorage.identityOf(dir));
     }
 

@@ -171,8 +171,8 @@ final class StoredVersionsTest {
             raise(node);
             BackupFile.save(node, member, dir.resolve("backup"), PATIENCE);
         }
-        for (final SnapshotList.Item snapshot : SnapshotList.list(dir.resolve("one"))) {
-            Files.delete(((SnapshotList.Whole) snapshot).file()); // so the rescue replays both versions
+        for (final SnapshotList.Item snapshot : SnapshotList.list(dir.resolve("one")).stream().skip(1).toList()) {
+            Files.delete(snapshot.file()); // so the rescue replays both versions
         }
         final Rescue rescue = Rescue.of(dir.resolve("one")).oldMembersAreStopped(true);
         assertThrows(RaftException.class, () -> rescue.saveTo(dir.resolve("rescue"), knowing(0, 0)));

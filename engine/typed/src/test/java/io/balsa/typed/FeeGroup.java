@@ -124,9 +124,10 @@ final class FeeGroup implements AutoCloseable {
     }
 
     /** Deletes the snapshots of a stopped member. */
-    void deleteSnapshots(int id) throws IOException {
+    void deleteSnapshots(int id, int oldestKept) throws IOException {
         try (Stream<Path> files = Files.walk(directory(id))) {
-            for (final Path file : files.filter(any -> any.toString().endsWith(".snapshot")).toList()) {
+            for (final Path file : files.filter(any -> any.toString().endsWith(".snapshot")).sorted().skip(oldestKept)
+                .toList()) {
                 Files.delete(file);
             }
         }

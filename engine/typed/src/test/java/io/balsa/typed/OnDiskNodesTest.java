@@ -31,11 +31,14 @@ import io.balsa.node.Restore;
 import io.balsa.raft.Change;
 import io.balsa.raft.ChangeOutcome;
 import io.balsa.raft.shared.StateMark;
+import io.balsa.raft.spi.Membership;
 import io.balsa.raft.spi.RaftException;
+import io.balsa.raft.spi.Storage.Identity;
 import io.balsa.raft.spi.Storage.Standing;
 import io.balsa.raft.testkit.FreePorts;
 import io.balsa.typed.Sum.Add;
 import io.balsa.typed.Sum.Commit;
+import org.agrona.concurrent.UnsafeBuffer;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -46,6 +49,7 @@ class OnDiskNodesTest {
     @TempDir
     private Path dir;
     private final Map<Integer, String> alone = Map.of(0, "127.0.0.1:" + FreePorts.neighbours(2));
+    private final Map<Integer, String> pair = Map.of(0, alone.get(0), 1, "127.0.0.1:" + FreePorts.neighbours(2));
     private final AtomicReference<Commit> database = new AtomicReference<>(Commit.EMPTY);
 
     private static BalsaNode small(BalsaNode member) {
@@ -75,8 +79,8 @@ class OnDiskNodesTest {
             assertInstanceOf(ChangeOutcome.Done.class, node.raft().change(Change.upgrade(), PATIENCE));
             addTen(node);
             Poll.await("the log loses its front", () -> node.raft().status().snapshots().firstIndex() > 5);
+            Poll.await("the first snapshot goes", () -> SnapshotList.list(directory()).isEmpty());
         }
-        assertEquals(List.of(), SnapshotList.list(directory()));
         return StateMark.decode(database.get().mark().orElseThrow());
     }
 
@@ -88,15 +92,65 @@ class OnDiskNodesTest {
         assertEquals(before, database.get(), "the state stays");
     }
 
-    private void assertRebuiltAs(Standing standing) {
-        TypedNode.start(member().rebuild(true), new Sum(database)).raft().close();
-        assertEquals(standing, MmapStorage.identityOf(directory()).orElseThrow().standing());
-        assertEquals(Commit.EMPTY, database.get());
+    /** Checks that the sole voter is advised no rebuild, and that one changes nothing. */
+    private void assertKeptAsLastCopy(String words) {
+        final Optional<Identity> before = MmapStorage.identityOf(directory());
+        assertRefused(member(), words);
+        assertRefused(member(), "only voter");
+        assertRefused(member().rebuild(true), "last copy");
+        assertEquals(before, MmapStorage.identityOf(directory()));
+        assertFalse(Files.exists(directory().resolve("damaged")));
     }
 
-    private void replaceMark(StateMark mark, long clusterId, long term) {
+    /** Rebuilds the member while no peer runs, and starts it again with and without that option. */
+    private void assertRebuiltAs(Standing standing) {
+        final Commit before = database.get();
+        for (final boolean rebuilds : List.of(true, true, false)) {
+            TypedNode.start(small(BalsaNode.of(0, pair, directory())).rebuild(rebuilds), new Sum(database)).close();
+            assertEquals(standing, MmapStorage.identityOf(directory()).orElseThrow().standing());
+            assertEquals(before, database.get(), "the state stays until a leader refills it");
+        }
+    }
+
+    private void replaceMark(StateMark mark, long clusterId, long term, Optional<Membership.Entry> members) {
         database.set(new Commit(Optional.of(new StateMark(clusterId, 0, mark.storeId(), mark.index(), term,
-            mark.stateHash(), mark.time(), mark.date(), mark.members(), mark.sessions()).encode()), 10));
+            mark.stateHash(), mark.time(), mark.date(), members, mark.sessions()).encode()), 10));
+    }
+
+    /** Returns the members of {@code mark} with a second voter, as if that had been added last. */
+    private Optional<Membership.Entry> withPeer(StateMark mark) {
+        final Membership members = mark.members().orElseThrow().membership();
+        return Optional.of(new Membership.Entry(mark.index(), members.withMembers(List.of(members.members().getFirst(),
+            new Membership.Member(1, true, false, false, Membership.ANY_STORE, pair.get(1), 0)))));
+    }
+
+    private void assertRestoredWithTen(BackupFile backup) {
+        final Path restored = Path.of(backup.file() + "-restored");
+        Restore.of(backup.file(), alone).into(Map.of(0, restored));
+        try (TypedNode<Add, Long> node = TypedNode.start(small(BalsaNode.of(0, alone, restored)),
+            new Sum(new AtomicReference<>(Commit.EMPTY)))) {
+            assertEquals(11, node.submit(new Add(1), PATIENCE).orElseThrow());
+        }
+    }
+
+    @Test
+    void aFounderKeepsItsDatabaseAndReplaysFromItsFirstSnapshot() throws IOException {
+        database.set(new Commit(Optional.of(new StateMark(1, 5, 1, 0, 0, 0, 0, 0, Optional.empty(),
+            new UnsafeBuffer(new byte[0])).encode()), 1_000)); // a copy of another founder's
+        final BalsaNode member = BalsaNode.of(0, alone, directory()).bootstrap(true);
+        for (final long sum : List.of(1_001L, 1_002L)) {
+            try (TypedNode<Add, Long> node = TypedNode.start(member, new Sum(database))) {
+                assertEquals(sum, node.submit(new Add(1), PATIENCE).orElseThrow());
+            }
+            database.set(Commit.EMPTY);
+        }
+        for (final SnapshotList.Item snapshot : SnapshotList.list(directory())) {
+            Files.delete(snapshot.file());
+        }
+        assertRefused(member, "first state");
+        final String said = assertThrows(RaftException.class, () -> TypedNode.rescue(
+            Rescue.of(directory()).oldMembersAreStopped(true), dir.resolve("rescued"), new Sum(database))).getMessage();
+        assertTrue(said.contains("first state"), said);
     }
 
     @Test
@@ -122,7 +176,7 @@ class OnDiskNodesTest {
         assertRefused(member().rebuild(true), "delete the state");
         assertEquals(Standing.VOTER, MmapStorage.identityOf(directory()).orElseThrow().standing());
         database.set(Commit.EMPTY);
-        assertRefused(member(), "covers entries up to 0");
+        assertKeptAsLastCopy("covers entries up to 0");
         assertRebuiltAs(Standing.REBUILDING);
     }
 
@@ -152,13 +206,18 @@ class OnDiskNodesTest {
 
     @Test
     void aWipedDirectoryIsNotFormattedBesideItsState() throws IOException {
-        runsAlone();
+        final StateMark mark = runsAlone();
         Files.move(directory(), dir.resolve("gone"));
         assertRefused(member().bootstrap(true), "is empty, but the state on disk is that of node 0");
-        assertFalse(MmapStorage.isFormatted(directory()));
+        assertKeptAsLastCopy("rescue its state on disk with an empty folder");
+        assertFalse(Files.exists(directory()));
+        assertRestoredWithTen(TypedNode.rescue(Rescue.of(Files.createDirectory(directory())).oldMembersAreStopped(true),
+            dir.resolve("rescued"), new Sum(new AtomicReference<>(database.get()))));
+
+        replaceMark(mark, mark.clusterId(), mark.term(), withPeer(mark));
         assertRebuiltAs(Standing.VOTE_LOST);
         try (OpenNode open = small(BalsaNode.of(0, Map.of(), directory())).open(new Sum(database))) {
-            assertEquals(alone, open.members(), "as the mark had named them");
+            assertEquals(pair, open.members(), "as the mark had named them");
         }
     }
 
@@ -167,13 +226,14 @@ class OnDiskNodesTest {
         final StateMark mark = runsAlone();
         database.set(new Commit(database.get().mark(), 11));
         assertRefused(member().rebuild(true), "delete the state");
-        replaceMark(mark, mark.clusterId() + 1, mark.term());
+        replaceMark(mark, mark.clusterId() + 1, mark.term(), mark.members());
         assertRefused(member(), "belongs to cluster");
         assertRefused(member().rebuild(true), "belongs to cluster");
         assertEquals(Standing.VOTER, MmapStorage.identityOf(directory()).orElseThrow().standing());
 
-        replaceMark(mark, mark.clusterId(), mark.term() + 100);
-        assertRefused(member(), "older copy");
+        replaceMark(mark, mark.clusterId(), mark.term() + 100, mark.members());
+        assertKeptAsLastCopy("older copy");
+        replaceMark(mark, mark.clusterId(), mark.term() + 100, withPeer(mark));
         assertRebuiltAs(Standing.VOTE_LOST);
     }
 
@@ -214,14 +274,8 @@ class OnDiskNodesTest {
         try (TypedNode<Add, Long> node = TypedNode.start(member(), new Sum(database))) {
             saved = node.backup(dir.resolve("saved"), PATIENCE);
         }
-        for (final BackupFile backup : List.of(rescued, saved)) {
-            final Path restored = Path.of(backup.file() + "-restored");
-            Restore.of(backup.file(), alone).into(Map.of(0, restored));
-            try (TypedNode<Add, Long> node = TypedNode.start(small(BalsaNode.of(0, alone, restored)),
-                new Sum(new AtomicReference<>(Commit.EMPTY)))) {
-                assertEquals(11, node.submit(new Add(1), PATIENCE).orElseThrow());
-            }
-        }
+        assertRestoredWithTen(rescued);
+        assertRestoredWithTen(saved);
     }
 
     @Test

@@ -21,6 +21,7 @@ import java.util.stream.IntStream;
 
 import io.balsa.harness.Poll;
 import io.balsa.mmap.LogDump;
+import io.balsa.mmap.SnapshotList;
 import io.balsa.node.BalsaNode;
 import io.balsa.node.LocalGroup;
 import io.balsa.node.Rescue;
@@ -201,8 +202,7 @@ class PassOverTest {
             warningsOf(() -> TypedNode.rescue(rescue, dir.resolve("first"), fromSnapshot)));
         assertEquals(21, fromSnapshot.sum);
 
-        Trees.delete(survivor.resolve("snapshots"));
-        Files.createDirectory(survivor.resolve("snapshots"));
+        Files.delete(SnapshotList.list(survivor).getLast().file());
         final Total fromLog = new Total();
         assertEquals(List.of(), warningsOf(() -> TypedNode.rescue(rescue, dir.resolve("second"), fromLog)));
         assertEquals(1, fromLog.sum);

@@ -178,13 +178,13 @@ class WaysOutTest {
 
     @ParameterizedTest
     @EnumSource(names = {"SNAPSHOT", "DISK"})
-    void aRescueOfAWrongMemberWithoutItsSnapshotsKeepsAllCommands(Kept kept) throws IOException {
+    void aRescueOfAWrongMemberWithOnlyItsFirstSnapshotKeepsAllCommands(Kept kept) throws IOException {
         outvoteTheRightMember(kept, id -> group.member(id, raft -> raft.keepLogBytes(1 << 30)));
         group.charge(AMOUNT); // the right member lacks this one
         group.node(0).takeSnapshot().join();
         group.close();
 
-        group.deleteSnapshots(0);
+        group.deleteSnapshots(0, 1);
         restore(rescue(group.copy(0), Commit.EMPTY, RIGHT), RIGHT);
         group.assertAgrees(3 * AMOUNT);
     }
@@ -200,7 +200,7 @@ class WaysOutTest {
         THREE.forEach(id -> group.database(id).set(Commit.EMPTY));
         for (final int id : PAIR) {
             // A leader may have written a snapshot for member 2, and would start from it with the same wrong state.
-            group.deleteSnapshots(id);
+            group.deleteSnapshots(id, 0);
             assertSays(assertThrows(RaftException.class, () -> group.start(id, RIGHT)).getMessage(), "rebuild(true)");
         }
         assertThrows(RaftException.class, () -> rescue(0, RIGHT), "the log no longer reaches back to entry 1");
