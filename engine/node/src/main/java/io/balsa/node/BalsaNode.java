@@ -520,8 +520,9 @@ public final class BalsaNode {
         final SoleVoter sole =
             new SoleVoter(dir, id, members.keySet(), state.isPresent(), mark.filter(found -> found.index() > 0));
         try {
-            return openPrepared(rebuild ? directory.rebuild(state.isPresent(), mark, sole)
-                : directory.formatIfEmpty(standingOfNew(), mark), mark, sole);
+            final OpenNode.Preparation preparation = rebuild ? directory.rebuild(state.isPresent(), mark, sole)
+                : directory.formatIfEmpty(standingOfNew(), mark);
+            return openPrepared(preparation, mark, sole);
         } catch (RaftException e) {
             throw sole.advise(e);
         }

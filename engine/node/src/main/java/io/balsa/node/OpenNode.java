@@ -14,10 +14,13 @@ import io.balsa.raft.RaftConfig;
 import io.balsa.raft.RaftNode;
 import io.balsa.raft.shared.BufferGrowth;
 import io.balsa.raft.shared.GuardedLogger;
+import io.balsa.raft.shared.StateMark;
 import io.balsa.raft.shared.ThreadGuard;
 import io.balsa.raft.shared.Threads;
 import io.balsa.raft.shared.member.RaftHost;
+import io.balsa.raft.spi.LogCorruptException;
 import io.balsa.raft.spi.RaftException;
+import io.balsa.raft.spi.RaftLog;
 import io.balsa.raft.spi.StateMachine;
 import io.balsa.raft.spi.ThreadOptions;
 
@@ -108,6 +111,12 @@ public final class OpenNode implements AutoCloseable {
         }
         final String name = storage.groupName() + "-" + config.nodeId();
         SerialCollector.warnOnce(name);
+        try {
+            requireFirstState(machine);
+        } catch (RaftException refusal) {
+            close();
+            throw sole.advise(refusal);
+        }
         startedOrClosed = true;
         final RaftNode<R> node;
         try {
@@ -128,6 +137,27 @@ public final class OpenNode implements AutoCloseable {
             + choice.writer().name().toLowerCase(Locale.ROOT) + "', because " + choice.reason());
         DataInMemory.warnOf(name, dir);
         return node;
+    }
+
+    /**
+     * Refuses a log whose commands build on a first snapshot that is lost, unless a mark stands for it. Index 1 also
+     * denotes a first state that had no snapshot, so the member judges that one by its digests.
+     */
+    private void requireFirstState(StateMachine<?> machine) {
+        if (storage.snapshots().newest().isPresent() || storage.log().lastIndex() == 0) {
+            return;
+        }
+        final long firstIndex = storage.founding().orElseThrow().firstIndex();
+        if (firstIndex > 1 && holdsFirstCommand(storage.log()) && machine.onDisk().flatMap(StateMark::of).isEmpty()) {
+            throw new LogCorruptException("the log in " + dir + " builds on the group's first state, but the snapshot"
+                + " of entry " + firstIndex + " that held it is lost; start this node with BalsaNode.rebuild(true), so"
+                + " that its peers restore it");
+        }
+    }
+
+    private static boolean holdsFirstCommand(RaftLog log) {
+        return log.firstIndex() == 1 && log.lastIndex() > log.read(1, log.lastIndex(),
+            (index, term, kind, buffer, offset, length) -> kind == RaftLog.NO_OP || kind == RaftLog.CONFIGURATION);
     }
 
     static RaftException withoutMemory(String name, OutOfMemoryError error) {

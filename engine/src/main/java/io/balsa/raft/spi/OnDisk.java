@@ -29,7 +29,7 @@ public interface OnDisk {
      * command, perhaps several times, and again if another node is started with this state machine.
      *
      * @return what the last surviving {@link #checkpoint} was given; empty if there is none since {@link #clear}. A
-     *     state without a mark is cleared, so throw if the mark cannot be read
+     *     state without a mark is replaced, except at a founder's first start, so throw if the mark cannot be read
      */
     Optional<byte[]> open() throws IOException;
 

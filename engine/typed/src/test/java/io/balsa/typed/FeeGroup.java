@@ -123,7 +123,7 @@ final class FeeGroup implements AutoCloseable {
         return copy;
     }
 
-    /** Deletes the snapshots of a stopped member. */
+    /** Deletes the snapshots of a stopped member, but for so many of the oldest. */
     void deleteSnapshots(int id, int oldestKept) throws IOException {
         try (Stream<Path> files = Files.walk(directory(id))) {
             for (final Path file : files.filter(any -> any.toString().endsWith(".snapshot")).sorted().skip(oldestKept)

@@ -150,7 +150,7 @@ class OnDiskNodesTest {
         assertRefused(member, "first state");
         final String said = assertThrows(RaftException.class, () -> TypedNode.rescue(
             Rescue.of(directory()).oldMembersAreStopped(true), dir.resolve("rescued"), new Sum(database))).getMessage();
-        assertTrue(said.contains("first state"), said);
+        assertTrue(said.contains("the state that its group was founded with"), said);
     }
 
     @Test

@@ -32,7 +32,6 @@ import io.balsa.raft.Feed;
 import io.balsa.raft.Outcome;
 import io.balsa.raft.RaftNode;
 import io.balsa.raft.SubmitOutcome;
-import io.balsa.raft.shared.Trees;
 import io.balsa.raft.spi.Codec;
 import io.balsa.raft.spi.RaftException;
 import io.balsa.raft.spi.StateMachine;
@@ -234,7 +233,7 @@ class PassOverTest {
         try (TypedNode<Add, Long> node = TypedNode.start(member, new Sum(database))) {
             Poll.await("a compaction", () -> {
                 node.submit(new Add(1), PATIENCE).orElseThrow();
-                return node.raft().status().snapshots().firstIndex() > 1;
+                return node.raft().status().snapshots().firstIndex() > 5; // beyond the first snapshot
             });
         }
         database.set(Sum.Commit.EMPTY);

@@ -34,7 +34,7 @@ import org.agrona.io.DirectBufferInputStream;
 public final class MarkedState {
     private static final String REBUILD = "start this node with BalsaNode.rebuild(true), so that its peers restore it";
     private static final String REPLACE =
-        "start this node with BalsaNode.rebuild(true), which deletes the state, so that its peers restore it";
+        "start this node with BalsaNode.rebuild(true), so that its peers replace the state";
 
     private final StateMachine<?> machine;
     private final OnDisk disk;

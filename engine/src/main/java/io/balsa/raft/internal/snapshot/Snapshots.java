@@ -242,8 +242,8 @@ public final class Snapshots {
             return;
         }
         final long index = newest.get().index();
-        if (index <= markIndex) {
-            newest = Optional.empty();
+        if (index <= markIndex && !newest.equals(store.first())) {
+            newest = store.first(); // it stays, until the log has moved on
             lane.run(() -> {
                 store.discardUpTo(index);
                 return index;
