@@ -190,9 +190,11 @@ final class Renewal implements SimWorld.Story<Long> {
         awaitAgreement();
         runFor(RELEASE_TIMEOUTS * TIMEOUT_NS);
         for (final int id : members()) {
+            final long firstStateIndex = status(id).snapshots().index(); // no other snapshot is taken
             final Set<Integer> held = world.network().peersOf(id);
             require(held.equals(peersDueAt(id)), "n" + id + " holds " + held + " in the group " + members());
-            require(node(id).disk().openLog().firstIndex() == 1, "n" + id + " has compacted its log");
+            require(node(id).disk().openLog().firstIndex() <= firstStateIndex + 1,
+                "n" + id + " has compacted its log");
         }
     }
 

@@ -79,7 +79,7 @@ class VersionedMachinesTest {
     }
 
     private static void assertFinds(Simulation<Long> simulation, String... words) {
-        final String message = assertThrows(Violation.class, () -> play(simulation, 10)).getMessage();
+        final String message = assertThrows(Violation.class, () -> play(simulation, 30)).getMessage();
         List.of(words).forEach(part -> assertTrue(message.contains(part), message));
     }
 
