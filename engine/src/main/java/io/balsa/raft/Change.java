@@ -7,8 +7,9 @@ import org.jspecify.annotations.NullMarked;
  * Describes the wanted members of a group, for {@link RaftNode#change}. A change is idempotent: a second caller waits
  * for the same result.
  *
- * <p>The leader refuses a malformed address, and that of another member that stays. It also refuses to add a member
- * again at another address: only {@link Move} and the promotion of a learner change a member's address.
+ * <p>The leader refuses a malformed address, that of another member that stays, and that of a running node of another
+ * group with the same cluster id. It also refuses to add a member again at another address: only {@link Move} and the
+ * promotion of a learner change a member's address.
  */
 @NullMarked
 public sealed interface Change {

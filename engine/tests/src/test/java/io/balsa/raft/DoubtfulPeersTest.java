@@ -266,6 +266,7 @@ class DoubtfulPeersTest {
     @ParameterizedTest(name = "it was one of the founders: {0}")
     @ValueSource(booleans = {true, false})
     void aSoleVoterWhoseCompactedLogNamesNobodyElseIsNoSecondFounding(boolean isFounder) {
+        group.network.dropsFoundingIds = true; // or the entries of the other founding would never arrive
         found();
         if (!isFounder) {
             rebuild(3);

@@ -9,9 +9,11 @@ import java.util.Map;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.atomic.AtomicLongArray;
 
+import io.balsa.raft.spi.Membership;
 import io.balsa.raft.spi.Transport;
 import io.balsa.raft.spi.TransportException;
 import io.balsa.raft.wire.EnvelopeEncoder;
+import io.balsa.raft.wire.HelloEncoder;
 import io.balsa.raft.wire.MessageHeaderDecoder;
 import io.balsa.raft.wire.MessageHeaderEncoder;
 import org.agrona.DirectBuffer;
@@ -31,6 +33,8 @@ final class Loopback {
     private final int ringBytes;
     private final List<Port> ports = new ArrayList<>();
     private Port beside;
+    /** Whether all handshakes lose the id of their founding, as those of 1.7.0 lack it. */
+    boolean dropsFoundingIds;
 
     Loopback(int nodes, int maxFrame) {
         this(nodes, maxFrame, RING_BYTES);
@@ -173,6 +177,11 @@ final class Loopback {
                 held.add(new byte[length]);
                 buffer.getBytes(offset, held.getLast());
                 return ACCEPTED;
+            }
+            if (dropsFoundingIds
+                && new MessageHeaderDecoder().wrap(buffer, offset).templateId() == HelloEncoder.TEMPLATE_ID) {
+                new HelloEncoder().wrap((MutableDirectBuffer) buffer, offset + MessageHeaderEncoder.ENCODED_LENGTH)
+                    .founding(Membership.NO_FOUNDING);
             }
             if (dropsHandshakeFlags) {
                 new EnvelopeEncoder().wrap((MutableDirectBuffer) buffer, offset + MessageHeaderEncoder.ENCODED_LENGTH)

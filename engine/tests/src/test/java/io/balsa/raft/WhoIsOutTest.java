@@ -16,6 +16,8 @@ import io.balsa.raft.spi.Membership;
 import io.balsa.raft.spi.StateMachine;
 import io.balsa.raft.spi.Storage.Standing;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Directories that were removed, replaced or founded a second time, beside the group that they are out of. */
 class WhoIsOutTest {
@@ -143,8 +145,10 @@ class WhoIsOutTest {
         group.network.heal();
     }
 
-    @Test
-    void aSecondFoundingStopsAndNeverFollowsTheFirst() {
+    @ParameterizedTest(name = "the handshakes lack the id of the founding: {0}")
+    @ValueSource(booleans = {false, true})
+    void aSecondFoundingStopsAndNeverFollowsTheFirst(boolean lacksIds) {
+        group.network.dropsFoundingIds = lacksIds;
         foundAgain(0);
         assertNode3StaysOut("founded a group that existed already");
     }
@@ -159,8 +163,10 @@ class WhoIsOutTest {
         assertNode3StaysOut("founded a group that existed already");
     }
 
-    @Test
-    void aSecondFoundingWithNewerMembersStopsNoMemberOfTheFirst() {
+    @ParameterizedTest(name = "the handshakes lack the id of the founding: {0}")
+    @ValueSource(booleans = {false, true})
+    void aSecondFoundingWithNewerMembersStopsNoMemberOfTheFirst(boolean lacksIds) {
+        group.network.dropsFoundingIds = lacksIds;
         foundAgain(5);
         assertNode3StaysOut("founded a group that existed already");
     }

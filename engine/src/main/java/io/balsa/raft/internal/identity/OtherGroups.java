@@ -9,7 +9,6 @@ import io.balsa.raft.core.Configurations;
 import io.balsa.raft.core.Rows;
 import io.balsa.raft.internal.peer.Links;
 import io.balsa.raft.internal.peer.Outbox;
-import io.balsa.raft.internal.status.Members;
 import io.balsa.raft.internal.status.QuorumTrouble;
 import io.balsa.raft.shared.SharedTransport;
 import io.balsa.raft.spi.Membership;
@@ -128,15 +127,15 @@ public final class OtherGroups {
         final boolean isNew = node.founding != hello.founding();
         node.founding = hello.founding();
         final int row = links.rowOf(node.id);
-        final boolean isInPlaceOfMember = row >= 0 && ((Members) configurations.newest()).isMember(node.id)
+        final boolean isInPlaceOfMember = row >= 0 && configurations.newest().knowsStoreOf(node.id)
             && isAt(node.address, transport.addressOf(node.id));
         if (isInPlaceOfMember) {
             trouble.onOtherGroup(node.id, describe(node) + ". The two exchange no votes or entries, so this group lacks"
                 + " that member. If that node was wiped and bootstrapped by mistake, move its directory away and"
                 + " rebuild it. Otherwise move, replace or remove node " + node.id + " in this group", nowNs);
         } else if (isNew) {
-            warningToLog = describe(node) + ". Its messages are dropped. Remove this node's address from that group,"
-                + " and give each group its own name or key";
+            warningToLog = describe(node) + ". Its messages are dropped. If one group lists a node of the other, remove"
+                + " or move that member there. Give each group its own name or key";
         }
         final boolean isTaken = isInPlaceOfMember && hello.mayBeTold() && credentials.namesAnother(row, hello.store());
         if ((isTaken || !hello.isAnswer()) && nowNs >= node.nextAnswerNs && (row >= 0 || !node.address.isEmpty())) {

@@ -41,10 +41,14 @@
  * </ul>
  *
  * <h2>Second foundings</h2>
- * A member learns that it is out from its own log, or from a directory that its log lists. A founding whose log lists
- * no other directory has not <i>grown</i>. It accepts a removal notice from any member, and then follows no leader: two
- * foundings reuse terms and indexes, so Log Matching fails between them. For the same reason such a sole voter stops
- * when another leader sends it entries. Its log cannot show any of this, so the storage keeps a flag.
+ * {@code FoundingId} refuses a node that states another id of the founding, and {@code OtherGroups} answers and reports
+ * it. Neither side stops, unless it is a sole founder at the address of the other's member. The rules below are for
+ * peers that state no id: empty directories, groups below level 8, and members of 1.7.0.
+ *
+ * <p>A member learns that it is out from its own log, or from a directory that its log lists. A founding whose log
+ * lists no other directory has not <i>grown</i>. It accepts a removal notice from any member, and then follows no
+ * leader: two foundings reuse terms and indexes, so Log Matching fails between them. For the same reason such a sole
+ * voter stops when another leader sends it entries. Its log cannot show any of this, so the storage keeps a flag.
  *
  * <p>A compacted log counts as grown, unless its directory founded the group alone or it still begins with the
  * membership of a restore, which lists no storage id. Two grown foundings cannot tell which was first, and ignore each

@@ -9,6 +9,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.SplittableRandom;
 import java.util.TreeMap;
@@ -26,6 +27,8 @@ import io.balsa.raft.core.Role;
 import io.balsa.raft.spi.Codec;
 import io.balsa.raft.spi.Membership;
 import io.balsa.raft.spi.Transport;
+import io.balsa.raft.wire.HelloDecoder;
+import io.balsa.raft.wire.MessageHeaderDecoder;
 import org.agrona.DirectBuffer;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -52,12 +55,14 @@ class ReusedAddressesTest {
     private final Group newer = new Group();
     /** Whether the older group reaches the addresses of the newer one. */
     private boolean areConnected;
-    private boolean losesEntriesToSharedNode;
+    private boolean losesHandshakesOfNode4;
 
     private final class Group {
         private final Map<Integer, RaftAgent<Long>> members = new TreeMap<>();
         private final Map<Integer, SimDisk> disks = new TreeMap<>();
         private final Map<Integer, Transport> transports = new TreeMap<>();
+        /** Whether node 3 gets only the heartbeats of this group. */
+        private boolean losesEntries;
 
         SimDisk format(int id) {
             disks.put(id,
@@ -69,8 +74,17 @@ class ReusedAddressesTest {
             final RaftConfig config = RaftConfig.builder(id, given).electionTimeout(TIMEOUT)
                 .heartbeatInterval(TIMEOUT.dividedBy(5)).maxCommandBytes(960).windowBytes(64 << 10)
                 .proposalBytes(8 << 10).maxPending(8).keepLogBytes(0).build();
-            transports.put(id, transport);
-            members.put(id, new RaftAgent<>(config, disks.get(id).open(), transport,
+            transports.put(id, new WatchedTransport(transport) {
+                @Override
+                public int offer(int to, int stream, DirectBuffer buffer, int offset, int length) {
+                    final boolean isLost =
+                        new MessageHeaderDecoder().wrap(buffer, offset).templateId() == HelloDecoder.TEMPLATE_ID
+                            ? losesHandshakesOfNode4 && (id == 4 || to == 4)
+                            : losesEntries && to == SHARED && stream != CONTROL;
+                    return isLost ? ACCEPTED : super.offer(to, stream, buffer, offset, length);
+                }
+            });
+            members.put(id, new RaftAgent<>(config, disks.get(id).open(), transports.get(id),
                 ExactlyOnce.of(new Registers(), Codec.LONG), Runnable::run, random, schedule.now()));
         }
 
@@ -127,7 +141,9 @@ class ReusedAddressesTest {
         };
         assertRefused(older.change(asked, change));
         assertRefused(older.change(asked, change));
-        pass(15);
+        pass(3);
+        assertEquals(Optional.empty(), older.status(leader).quorumTrouble());
+        pass(12);
         assertEquals(members, older.status(leader).members().membership());
         assertEquals(before, newer.describe());
         newer.assertServes(SHARED);
@@ -169,14 +185,14 @@ class ReusedAddressesTest {
 
     @Test
     void aMemberThatWasKilledKnowsItsGroupBeforeItHearsIt() {
-        foundOlderWithDeadMember(4);
+        foundOlder(4);
         foundNewer(Set.of(0, 1, SHARED));
         List.of(0, 1, SHARED).forEach(newer::crash);
         startNewer(SHARED, Set.of(0, 1, SHARED));
         final RaftStatus before = newer.status(SHARED);
         assertEquals(0, before.commitIndex());
         areConnected = true;
-        pass(15);
+        assertRefused(older.change(4, Change.add(SHARED, network.addressOf(SHARED))));
         final RaftStatus after = newer.status(SHARED);
         assertEquals(List.of(before.term(), before.lastIndex(), before.members()),
             List.of(after.term(), after.lastIndex(), after.members()));
@@ -186,7 +202,7 @@ class ReusedAddressesTest {
     void aNewcomerStaysWithTheFirstLeaderThatItFollows() {
         foundOlder(4);
         foundNewer(Set.of(0, 1));
-        losesEntriesToSharedNode = true;
+        newer.losesEntries = true;
         joinNewer();
         final Change add = Change.add(SHARED, network.addressOf(SHARED));
         final CompletableFuture<ChangeOutcome> added = newer.members.get(0).change(add);
@@ -194,7 +210,7 @@ class ReusedAddressesTest {
         assertEquals(0, newer.status(SHARED).lastIndex());
         areConnected = true;
         assertRefused(older.change(4, add));
-        losesEntriesToSharedNode = false;
+        newer.losesEntries = false;
         assertInstanceOf(ChangeOutcome.Done.class, await(added));
     }
 
@@ -202,18 +218,20 @@ class ReusedAddressesTest {
     void aPeerThatPassedIsJudgedAgainWhenTheNewcomerKnowsItsGroup() {
         foundOlder(4);
         foundNewer(Set.of(0, 1));
-        joinNewer();
-        final Change add = Change.add(SHARED, network.addressOf(SHARED));
+        newer.format(SHARED).join();
+        startNewer(SHARED, Set.of(0, 1, SHARED, 4));
+        newer.transports.get(SHARED).locate(4, olderAddress(4));
         areConnected = true;
-        final CompletableFuture<ChangeOutcome> late = older.members.get(4).change(add);
-        passUntil(() -> newer.status(SHARED).peers().stream().anyMatch(peer -> peer.nodeId() == 4));
-        areConnected = false;
-        assertEquals(0, newer.status(SHARED).lastIndex());
+        pass(1);
+        losesHandshakesOfNode4 = true;
+        final Change add = Change.add(SHARED, network.addressOf(SHARED));
         assertInstanceOf(ChangeOutcome.Done.class, newer.change(0, add));
         final long term = newer.status(SHARED).term();
-        areConnected = true;
-        assertRefused(await(late));
+        final CompletableFuture<ChangeOutcome> late = older.members.get(4).change(add);
+        pass(3);
         assertEquals(term, newer.status(SHARED).term());
+        losesHandshakesOfNode4 = false;
+        assertRefused(await(late));
         newer.assertServes(SHARED);
     }
 
@@ -245,7 +263,9 @@ class ReusedAddressesTest {
         final int joined = leader == 0 ? 4 : leader;
         older.format(0);
         older.start(0, Set.of(0), network.connectBeside(0, List.of(), id -> areConnected));
-        older.assertServes(0);
+        for (int command = 0; command < 30; command++) {
+            older.assertServes(0);
+        }
         older.format(joined).join();
         older.start(joined, Set.of(0, joined), network.connectBeside(joined, List.of(0), id -> areConnected));
         assertInstanceOf(ChangeOutcome.Done.class, older.change(0, Change.add(joined, olderAddress(joined))));
@@ -296,13 +316,7 @@ class ReusedAddressesTest {
     }
 
     private void startNewer(int id, Set<Integer> given) {
-        newer.start(id, given, new WatchedTransport(network.connect(id)) {
-            @Override
-            public int offer(int to, int stream, DirectBuffer buffer, int offset, int length) {
-                return losesEntriesToSharedNode && to == SHARED && stream != CONTROL ? ACCEPTED
-                    : super.offer(to, stream, buffer, offset, length);
-            }
-        });
+        newer.start(id, given, network.connect(id));
     }
 
     private void step() {
