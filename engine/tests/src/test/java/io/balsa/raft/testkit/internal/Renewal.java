@@ -7,6 +7,7 @@ import java.util.Set;
 import java.util.SplittableRandom;
 import java.util.TreeSet;
 import java.util.concurrent.CompletableFuture;
+import java.util.stream.IntStream;
 import java.util.function.BooleanSupplier;
 import java.util.stream.Collectors;
 
@@ -27,6 +28,10 @@ final class Renewal implements SimWorld.Story<Long> {
     private static final long TIMEOUT_NS = 100_000_000;
     /** Election timeouts within which a silent former member must be released. */
     private static final int RELEASE_TIMEOUTS = 13;
+    /** A leader waits so long for a new learner to answer, before it appends the change. */
+    private static final long LEARNER_WAIT_NS = 2 * TIMEOUT_NS;
+    /** So many learners are asked for at once, so that their waits overlap. */
+    private static final int LEARNERS_AT_ONCE = 50;
     /** A newcomer may meet its group, and one old membership for each of a few leaders that it loses. */
     private static final int MAX_PEERS_MET = 20;
 
@@ -120,8 +125,11 @@ final class Renewal implements SimWorld.Story<Long> {
     private void truncate(Change change) {
         awaitAgreement();
         final int leader = leader();
-        cutOff(leader);
         final CompletableFuture<ChangeOutcome> unused = ask(leader, change);
+        if (change instanceof Change.AddLearner) {
+            runFor(LEARNER_WAIT_NS - TIMEOUT_NS / 4);
+        }
+        cutOff(leader);
         runFor(RELEASE_TIMEOUTS * TIMEOUT_NS);
         require(ChangeRules.isDone(change, status(leader).members().membership()),
             "n" + leader + " has not appended " + change);
@@ -135,24 +143,27 @@ final class Renewal implements SimWorld.Story<Long> {
 
     /** Adds and removes learners that never start, faster than their silence would release them. */
     void passLearners(int count) {
-        for (int i = 0; i < count; i++) {
-            final int id = nextId++;
-            complete(asLearner(id));
-            complete(Change.remove(id));
+        for (int left = count; left > 0; left -= LEARNERS_AT_ONCE) {
+            addLearners(Math.min(left, LEARNERS_AT_ONCE)).forEach(id -> complete(Change.remove(id)));
         }
+    }
+
+    private List<Integer> addLearners(int count) {
+        final List<Integer> ids = IntStream.range(nextId, nextId + count).boxed().toList();
+        nextId += count;
+        for (final int id : ids) {
+            final CompletableFuture<ChangeOutcome> unused = ask(leader(), asLearner(id));
+        }
+        ids.forEach(id -> complete(asLearner(id)));
+        return ids;
     }
 
     /** Fills the group with learners, asks for one member more, and removes the learners again. */
     void overfill() {
-        final int first = nextId;
-        while (nextId - first + members().size() < Membership.MOST_MEMBERS) {
-            complete(asLearner(nextId++));
-        }
+        final List<Integer> learners = addLearners(Membership.MOST_MEMBERS - members().size());
         requireRefusal(asLearner(nextId), "does not fit");
         requireRefusal(Change.replace(voters.getFirst(), nextId, world.network().addressOf(nextId)), "does not fit");
-        for (int id = first; id < nextId; id++) {
-            complete(Change.remove(id));
-        }
+        learners.forEach(id -> complete(Change.remove(id)));
     }
 
     /** Asks for a voter at a leader that is cut off, which locates the newcomer and then appends nothing. */
