@@ -201,9 +201,13 @@ final class BackupsTest {
 
     @Test
     void anOpenSnapshotIsSavedOnlyIfItsBytesAreThoseAnnounced() throws IOException {
+        // Such a group stores no first state, so it begins without a snapshot.
+        final BalsaNode member = BalsaNode.development(dir.resolve("plain")).raft(raft -> raft.noOpPerTerm(false));
+        try (RaftNode<Long> node = member.start(new Counter())) {
+            assertTrue(NodeAccess.of(node).openSnapshot().isEmpty());
+        }
         try (RaftNode<Long> node = BalsaNode.development(dir.resolve("old")).start(counter())) {
             node.submit(ONE, PATIENCE).orElseThrow();
-            assertTrue(NodeAccess.of(node).openSnapshot().isEmpty());
             final long index = node.takeSnapshot().join();
             final OpenSnapshot open = NodeAccess.of(node).openSnapshot().orElseThrow();
             for (int newer = 0; newer < 3; newer++) {
@@ -214,7 +218,7 @@ final class BackupsTest {
             assertSays(RaftException.class, "the member announced", () -> BackupFile.save(() -> new OpenSnapshot(
                 open.clusterId(), open.snapshot(), open.members(), InputStream.nullInputStream()), dir.resolve("cut")));
         }
-        assertEquals(List.of("backup", "old"), names());
+        assertEquals(List.of("backup", "old", "plain"), names());
         try (RaftNode<Long> node = restored(dir.resolve("backup"))) {
             assertEquals(2, node.submit(ONE, PATIENCE).orElseThrow());
         }

@@ -387,7 +387,9 @@ final class BalsaNodeTest {
 
     @Test
     void aDamagedMemberThatIsGivenOtherMembersMayHaveLostTheirEntries() throws IOException {
-        assertEquals(1, commitAlone(BalsaNode.of(0, alone, dir(0)).bootstrap(true)));
+        try (RaftNode<Long> node = BalsaNode.of(0, alone, dir(0)).bootstrap(true).start(new Counter())) {
+            Poll.await("the log names the members", () -> node.leadership().level() > Levels.FIRST);
+        }
         Files.delete(dir(0).resolve("vote"));
         try (OpenNode rebuilt = BalsaNode.of(0, Loopback.members(3), dir(0)).rebuild(true).open()) {
             assertEquals(OpenNode.Preparation.EMPTIED, rebuilt.preparation());

@@ -110,6 +110,10 @@ class LongLogStopTest {
         }
     }
 
+    private List<String> snapshotFiles() {
+        return List.of(DataFolder.SNAPSHOTS.of(dir).toFile().list());
+    }
+
     private void awaitLine(String words) {
         Poll.await("a line with: " + words, () -> lines.stream().anyMatch(line -> line.contains(words)));
     }
@@ -133,8 +137,11 @@ class LongLogStopTest {
     @Test
     void aLogStaysForWantOfSpaceAndOutlastsAFaultyRelease() throws IOException {
         final Path sparse = DataFolder.LOG.of(dir).resolve("sparse");
+        final List<String> ofFounding;
         try (RaftNode<Long> node = start(new Sum(1));
              RandomAccessFile segment = new RandomAccessFile(sparse.toFile(), "rw")) {
+            node.read(() -> true, PATIENCE);
+            ofFounding = snapshotFiles();
             fill(node);
             segment.setLength(dir.toFile().getUsableSpace()); // Two segments of this size cannot fit.
             node.stop(PATIENCE);
@@ -142,7 +149,7 @@ class LongLogStopTest {
         }
         Files.delete(sparse);
         awaitLine("must stay free");
-        assertEquals(List.of(), List.of(DataFolder.SNAPSHOTS.of(dir).toFile().list()));
+        assertEquals(ofFounding, snapshotFiles());
 
         try (RaftNode<Long> faulty = start(new Sum(2))) {
             awaitLine("entries wait to be applied");

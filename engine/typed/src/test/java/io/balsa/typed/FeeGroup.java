@@ -160,8 +160,10 @@ final class FeeGroup implements AutoCloseable {
         }, PATIENCE, event + " did not happen");
     }
 
+    /** Waits for the rise and for the stored first states, which a linearizable read follows. */
     void awaitFounding() {
         awaitAll("the founding", id -> node(id).leadership().level() >= Levels.HASH_VERSIONS);
+        running.keySet().forEach(this::read);
     }
 
     /** Lets all running members apply an amount. A check may come between that and the reply. */
