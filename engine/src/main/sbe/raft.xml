@@ -50,9 +50,10 @@
       <validValue name="NONE" description="it knows of no first state, and has none to store">0</validValue>
       <validValue name="UNMEASURED" description="it was started with a state, whose hash is yet to be taken">1</validValue>
       <validValue name="GIVEN" description="it has that state only in its state machine">2</validValue>
-      <validValue name="LOST" description="it needs a snapshot, whatever its log holds">3</validValue>
-      <validValue name="STORED">4</validValue>
-      <validValue name="BUILT_ON" description="it has applied a command since">5</validValue>
+      <validValue name="UNPROVEN" description="the same, after a restart that may have lacked the data">3</validValue>
+      <validValue name="LOST" description="it needs a snapshot, whatever its log holds">4</validValue>
+      <validValue name="STORED">5</validValue>
+      <validValue name="BUILT_ON" description="it has applied a command since">6</validValue>
     </enum>
     <type name="zeroIfAbsent" primitiveType="int64" presence="optional" nullValue="0"/>
     <enum name="NoticeKind" encodingType="uint8" description="What the sending host has of a group">

@@ -61,9 +61,6 @@ final class CallParts<R> {
             new ReadBudget(state.clock, state.applier::maxBatchNs));
         backlog = new Backlog(() -> configurations.newest().voters().length, electionTimeoutNs);
         reads = new Reads(core, configurations, peers.links, peers.outbox, callers, heartbeatNs, electionTimeoutNs);
-        if (firstState.isInDoubt()) {
-            reads.awaitEntry();
-        }
         time = state.applier.call() instanceof TimedCall<R> call
             ? Optional.of(new ClusterTime(core, configurations, identity.upgrades, log, state.applier, call,
                 new Clocks(core, peers.links, peers.outbox, (Timed) stateMachine, cycleNs, config),

@@ -88,8 +88,7 @@ final class Startup {
         final Optional<GivenState> given = GivenState.find(config, storage, stateMachine, note,
             origin.map(Storage.Committed::index).orElse(0L),
             anyMark.filter(found -> found.storeId() == storage.identity().storeId()).isPresent());
-        // A mark would tell the next start that the log's commands build on this state, which is not proven yet.
-        onDisk.ifPresent(state -> state.begin(mark, given.filter(found -> !found.wasUsed()).isPresent()));
+        onDisk.ifPresent(state -> state.begin(mark, given.filter(GivenState::mayBeMarked).isPresent()));
         firstState = new FirstState.Start(given, onDisk.isPresent(),
             given.isPresent() && config.stateHashEvery() > 0 ? onDisk.map(MarkedState::checksum).orElse(0L) : 0,
             versions.oldest());

@@ -93,9 +93,42 @@ class FirstDatabaseTest {
     }
 
     @Test
-    void databasesThatDifferAreKeptAndACopyOfTheRightOneCuresThat() {
+    void theFirstSnapshotIsWrittenAfterACrashAndGoesWithTheFrontOfTheLog() {
+        found(ROWS);
+        group.offLoop(1).hold();
+        group.runsUntil(() -> databases[1].committed.index() > 0, "the checkpoint before the snapshot");
+        group.agent(1).fail("killed");
+        start(1, MemoryStorage::reopened);
+        group.runsFor(10_000);
+        assertTrue(group.snapshots(1).first().isPresent());
+        group.log(1).keepsAll = false;
+        add();
+        group.runsFor(10_000);
+        assertEquals(Optional.empty(), group.snapshots(1).newest());
+    }
+
+    @Test
+    void anEmptyDatabaseInPlaceOfALostOneIsNotTrustedAtAnyStart() {
+        writesNoOps = false;
+        found(ROWS);
+        group.winsElection(1);
+        add();
+        group.stops(1);
+        put(1, Commit.EMPTY);
+        for (int start = 0; start < 2; start++) {
+            start(1, MemoryStorage::reopened);
+            group.runsFor(3_000);
+            assertTrue(group.agent(1).status().quorumTrouble().orElseThrow().contains("lacks the state"));
+            assertEquals(0, counters[1].applied);
+        }
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {true, false})
+    void databasesThatDifferAreKeptAndACopyOfTheRightOneCuresThat(boolean withNoOps) {
+        writesNoOps = withNoOps;
         found(ROWS, 0, 0);
-        group.elect(1);
+        group.winsElection(1);
         group.runsFor(10_000);
         final String said = group.agent(2).status().stateCheck().mismatch().orElseThrow();
         assertTrue(said.contains("first states differ") && said.contains("checksum"), said);
@@ -104,7 +137,7 @@ class FirstDatabaseTest {
             put(id, databases[1].committed);
             start(id, MemoryStorage::reopened);
         }
-        group.elect(1);
+        group.winsElection(1);
         assertEquals(ROWS + 1, add());
     }
 

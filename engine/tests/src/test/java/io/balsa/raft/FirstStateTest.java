@@ -15,6 +15,7 @@ import java.util.function.UnaryOperator;
 import java.util.stream.IntStream;
 
 import io.balsa.raft.spi.Levels;
+import io.balsa.raft.spi.RaftLog;
 import io.balsa.raft.spi.Storage.Standing;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -200,6 +201,34 @@ class FirstStateTest {
     }
 
     @Test
+    void withoutAHashARestartedLeaderYieldsToFoundersThatStillHoldTheData() {
+        hasHash = false;
+        found(LOADED, LOADED, LOADED);
+        ALL.forEach(id -> group.offLoop(id).hold());
+        group.elect(1);
+        group.runsFor(200);
+        restartEmpty(1);
+        group.winsElection(1);
+        group.runsFor(200);
+        ALL.forEach(id -> group.offLoop(id).release());
+        assertEquals(LOADED + 1, add());
+        assertSums(LOADED + 1, ALL);
+    }
+
+    @Test
+    void withoutAHashAFounderThatMissedTheFoundingAndItsDataGetsTheLeaders() {
+        hasHash = false;
+        found(LOADED, LOADED, LOADED);
+        group.log(3).room = RaftLog.Room.DISK_FULL;
+        group.winsElection(1);
+        group.runsUntil(() -> group.snapshots(2).newest().isPresent(), "the others store");
+        assertEquals(0, group.log(3).lastIndex());
+        group.log(3).room = RaftLog.Room.YES;
+        restartEmpty(3);
+        assertSums(LOADED, ALL);
+    }
+
+    @Test
     void foundersThatHaveAllLostTheirDataSaySoAndGoOnOnceOneHasThem() {
         found(LOADED, LOADED, LOADED);
         ALL.forEach(id -> group.offLoop(id).hold());
@@ -208,7 +237,9 @@ class FirstStateTest {
         ALL.forEach(this::restartEmpty);
         group.runsFor(5_000);
         assertTrue(group.agent(2).status().quorumTrouble().orElseThrow().contains("lacks the state"));
+        final CompletableFuture<LookOutcome<Long>> stale = group.agent(1).look(() -> balances[1].sum, Reading.STALE);
         start(2, LOADED, MemoryStorage::reopened);
+        assertEquals(LOADED, assertInstanceOf(LookOutcome.Seen.class, await(stale)).value());
         assertEquals(LOADED + 1, add());
         assertSums(LOADED + 1, ALL);
     }

@@ -342,7 +342,7 @@ class SubmitTest {
         foundAt(Levels.FLOOR);
         final String entry = "0c000000" + "07" + "0900000000000000" + "0100" + "2a";
         final byte[] frame = runOf(entry + entry);
-        assertEquals("20001200bd020300", HexFormat.of().formatHex(frame, 0, MessageHeaderEncoder.ENCODED_LENGTH));
+        assertEquals("20001200bd020400", HexFormat.of().formatHex(frame, 0, MessageHeaderEncoder.ENCODED_LENGTH));
         final RaftStatus before = group.agent(1).status();
         final List<String> malformed = List.of("", entry + "0c00", entry + "0d" + entry.substring(2),
             entry + "ffffffff", entry + "00000000", entry + entry.replace("0100", "0101"),
@@ -565,6 +565,9 @@ class SubmitTest {
 
     @Test
     void aNewLeaderAsksForNoUpgradeBeforeItsFirstCommit() {
+        for (int id = 1; id <= 3; id++) { // a first snapshot would tell the level
+            group.restarts(id, machine(id), storage -> storage.reopened().withoutFirstState());
+        }
         foundAt(Levels.FLOOR);
         final CommandId id = new CommandId(openSession(), 1);
         group.restarts(1, machine(1));
@@ -671,7 +674,7 @@ class SubmitTest {
 
     @Test
     void theFrameKeepsItsBytes() {
-        assertEquals("30000e00bd020300" + "4d00000000000000" + "0200000002000000" + "0100000002000000"
+        assertEquals("30000e00bd020400" + "4d00000000000000" + "0200000002000000" + "0100000002000000"
             + "0200010000000000" + "0100000000000000" + "0300000000000000" + "03000000010203",
             HexFormat.of().formatHex(frameOf(COMMAND)));
     }

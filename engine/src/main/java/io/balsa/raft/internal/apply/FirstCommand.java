@@ -12,8 +12,8 @@ import io.balsa.raft.wire.FirstStateStage;
 
 /**
  * Decides when a leader may append its group's first command. A command is worth no more than the {@link FirstState}
- * under it, so a majority must have stored that. The leader gives the other founders an election timeout more, since
- * one that is overtaken may need a copy of the whole state.
+ * under it, so a majority must have stored that or have none. The leader gives the other founders an election timeout
+ * more, since one that is overtaken may need a copy of the whole state.
  */
 final class FirstCommand {
     private static final long SELF = 1L << Rows.MAX;

@@ -9,6 +9,8 @@ final class FirstHold {
     boolean isOn;
     /** Whether the next entry waits for that. */
     boolean isReached;
+    /** Whether the given state may not be the group's, so that even a stale read waits. */
+    boolean isHidden;
     boolean isMeasureDue;
     // The results of the measurement.
     long hash;
@@ -30,5 +32,6 @@ final class FirstHold {
     void release() {
         isOn = false;
         isReached = false;
+        isHidden = false;
     }
 }

@@ -16,6 +16,7 @@ import io.balsa.raft.spi.Levels;
 import io.balsa.raft.spi.SnapshotStore.Snapshot;
 import io.balsa.raft.spi.Storage.Founding;
 import io.balsa.raft.wire.FirstStateStage;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Stores a founder's <i>first state</i>: what its state machine holds before the first command. The paper's members
@@ -35,8 +36,8 @@ public final class FirstState {
     static final long UNKNOWN_INDEX = 1;
 
     private static final Optional<String> LOST = Optional.of("this founder lacks the state that its group was founded"
-        + " with, and applies nothing: start a member that has stored it, or start this one with the data of its first"
-        + " start. If the group has taken no command, it may be founded anew on empty directories");
+        + " with, and applies nothing: let a member lead that has stored it, or start this one with the data of its"
+        + " first start. If the group has taken no command, it may be founded anew on empty directories");
 
     private final RaftConfig config;
     private final RaftCore core;
@@ -50,8 +51,7 @@ public final class FirstState {
     private final FirstCommand firstCommand;
     private final LongPredicate mayRise;
     private final Start start;
-    /** Whether nothing proves that this run was given the state of an earlier one. */
-    private boolean isUnproven;
+    private boolean hasNoteFailed;
 
     /**
      * Holds what the start has found.
@@ -79,12 +79,16 @@ public final class FirstState {
         firstCommand = new FirstCommand(core, links, claims, config.electionTimeout().toNanos());
         if (start.given().isPresent()) {
             hold.isOn = true;
+            hold.isHidden = start.given().get().isRepeated();
             hold.isMeasureDue = true;
             snapshots.awaitFirst();
             claims.setOwn(config.nodeId(), FirstStateClaim.NONE.at(FirstStateStage.UNMEASURED));
         } else if (note.get().firstIndex() > 0) {
             snapshots.onFirst(index());
             claims.setOwn(config.nodeId(), noted(FirstStateStage.STORED));
+            if (applier.appliedIndex() == index() && snapshots.newest().isEmpty()) {
+                snapshots.storeFirst(0); // the last run ended between the checkpoint and the snapshot
+            }
         }
     }
 
@@ -95,12 +99,7 @@ public final class FirstState {
 
     /** Returns whether this member takes a snapshot even if its log covers that. */
     public boolean isLost() {
-        return claims.own().stage() == FirstStateStage.LOST;
-    }
-
-    /** Returns whether the state machine may hold what the group never had, so that not even a stale read may see it. */
-    public boolean isInDoubt() {
-        return hold.isVoid || start.given().filter(GivenState::isRepeated).isPresent();
+        return stage() == FirstStateStage.LOST;
     }
 
     /** Returns the index up to which the log holds no command, as far as the first state shows it; otherwise 0. */
@@ -127,46 +126,52 @@ public final class FirstState {
      * @param isTick whether this is the cycle of a tick. Steps that only time makes due wait for one
      */
     public void poll(long nowNs, boolean isTick) {
-        if (!hold.isMeasureDue && claims.own().stage() == FirstStateStage.UNMEASURED) {
+        if (!hold.isMeasureDue && stage() == FirstStateStage.UNMEASURED && (isTick || !hasNoteFailed)) {
             onMeasured();
         }
-        if (!hold.isOn || hold.isMeasureDue || snapshots.isWriting()) {
+        if (!hold.isOn || stage() == FirstStateStage.UNMEASURED || isLost() || snapshots.isWriting()) {
             return;
         }
         if (snapshots.newest().isPresent()) {
             onStored(snapshots.newest().get().index(), claims.own());
-        } else if (snapshots.isFirstUnstorable() || (!isLost() && hold.isReached && applier.appliedIndex() == 0)) {
-            goOnWithoutSnapshot();
-        } else if (!isLost() && isOvertaken()) {
+        } else if (isOvertaken()) {
             lose();
-        } else if (!isLost() && (isTick || !snapshots.hasFailed()) && isDue(nowNs, isTick)) {
+        } else if (!start.given().orElseThrow().getsMembership() && start.isOnDisk()) {
+            if (claims.areCompared() || hold.isReached) {
+                goOnWithoutSnapshot();
+            }
+        } else if (snapshots.isFirstUnstorable() || (hold.isReached && applier.appliedIndex() == 0)) {
+            goOnWithoutSnapshot();
+        } else if ((isTick || !snapshots.hasFailed()) && isDue(nowNs, isTick)) {
             snapshots.storeFirst(nowNs);
         }
     }
 
+    private FirstStateStage stage() {
+        return claims.own().stage();
+    }
+
     private void onMeasured() {
         final GivenState given = start.given().orElseThrow();
-        final boolean compares = config.stateHashEvery() > 0;
-        final FirstStateClaim measured = new FirstStateClaim(FirstStateStage.GIVEN, 0, compares ? hold.hash : 0,
-            start.checksum(), start.oldestVersion());
+        final FirstStateClaim measured = new FirstStateClaim(FirstStateStage.GIVEN, 0,
+            config.stateHashEvery() > 0 ? hold.hash : 0, start.checksum(), start.oldestVersion());
         final FirstStateClaim former = noted(FirstStateStage.GIVEN);
-        // Before the first membership a founder may still get other data, so any measure that peers can compare will do.
-        isUnproven = given.isRepeated() && !given.isMarked()
-            && !measured.confirms(given.wasCompared() ? former : measured);
-        if (isUnproven && given.wasCompared() && (measured.contradicts(former) || given.wasUsed())) {
+        // Before the first membership a founder may still be given other data.
+        final boolean isUnproven = given.wasCompared() && !given.isMarked() && !measured.confirms(former);
+        hold.isHidden = isUnproven;
+        if (isUnproven && (measured.contradicts(former) || given.wasUsed())) {
             lose();
-        } else if (!hold.hasView) {
+        } else if (!hold.hasView || (given.wasCompared() && !given.getsMembership() && start.isOnDisk())) {
+            claims.setOwn(config.nodeId(), measured);
             goOnWithoutSnapshot();
-        } else if (start.isOnDisk() && !given.getsMembership()) { // the mark has to serve in place of a snapshot
-            end(new FirstStateClaim(FirstStateStage.BUILT_ON, UNKNOWN_INDEX, measured.hash(), measured.checksum(),
-                measured.oldestVersion()));
-            note.keep();
         } else {
             if (!given.wasCompared() || note.get().firstIndex() == 0) {
                 note.setFirstState(Founding.UNSTORED, measured.hash(), measured.checksum());
-                note.keep();
             }
-            announce(measured);
+            hasNoteFailed = !note.keep();
+            if (!hasNoteFailed) {
+                announce(isUnproven ? measured.at(FirstStateStage.UNPROVEN) : measured);
+            }
         }
     }
 
@@ -176,21 +181,35 @@ public final class FirstState {
             start.oldestVersion());
     }
 
-    /** Returns whether a peer has stored a first state that this member's own is not known to equal. */
+    /** Returns whether the leader, or at a leader any member, has a better right to the first state than this one. */
     private boolean isOvertaken() {
-        final GivenState given = start.given().orElseThrow();
+        if (core.role() != Role.LEADER) {
+            return yieldsTo(claims.of(links.rowOf(core.leaderId())));
+        }
         for (int row = 0; row < links.rows().count(); row++) {
-            final FirstStateClaim claim = claims.of(row);
-            if (claim != null && claim.isStored() && claims.isMember(row) && !claims.own().confirms(claim)
-                && (claim.stage() == FirstStateStage.BUILT_ON || (given.isRepeated() && !given.isMarked()))) {
+            if (claims.isMember(row) && yieldsTo(claims.of(row))) {
                 return true;
             }
         }
         return false;
     }
 
+    private boolean yieldsTo(@Nullable FirstStateClaim other) {
+        if (other == null || claims.own().confirms(other)) {
+            return false;
+        }
+        final GivenState given = start.given().orElseThrow();
+        return switch (other.stage()) {
+            case BUILT_ON -> true;
+            case STORED -> (given.isRepeated() && !given.isMarked()) || core.belonging().awaitsNaming();
+            case GIVEN -> stage() == FirstStateStage.UNPROVEN;
+            case NONE, UNMEASURED, UNPROVEN, LOST, NULL_VAL -> false;
+        };
+    }
+
     private void lose() {
         hold.isReached = true;
+        hold.isHidden = true;
         announce(FirstStateClaim.NONE.at(FirstStateStage.LOST));
     }
 
@@ -208,13 +227,13 @@ public final class FirstState {
                 && firstCommand.hasWaited(nowNs) && !mayRise.test(nowNs));
         }
         final FirstStateClaim leader = claims.of(links.rowOf(core.leaderId()));
-        return leader != null && !(leader.isPending() && isUnproven)
+        return leader != null && !(leader.isPending() && stage() == FirstStateStage.UNPROVEN)
             && (isAtPlace || (leader.isStored() && applier.appliedIndex() >= leader.index()));
     }
 
     /**
-     * Gives up the snapshot, since the view has failed or entry 1 is a command. A database holds the state without one,
-     * and writes one when a follower needs it.
+     * Gives up the snapshot, since the view has failed or entry 1 may be a command. A database holds the state without
+     * one, and writes one when a follower needs it.
      */
     private void goOnWithoutSnapshot() {
         if (start.isOnDisk()) {
@@ -229,10 +248,10 @@ public final class FirstState {
      * known to be the one that the group was founded with.
      */
     public boolean goOnAlone() {
-        if (isLost() || (hold.isOn && isUnproven)) {
+        if (isLost() || stage() == FirstStateStage.UNPROVEN) {
             return false;
         }
-        if (claims.own().stage() == FirstStateStage.GIVEN) {
+        if (stage() == FirstStateStage.GIVEN) {
             goOnWithoutSnapshot();
         }
         return true;
@@ -257,6 +276,7 @@ public final class FirstState {
             return false;
         }
         onStored(leader.index(), leader);
+        note.keep();
         return true;
     }
 
@@ -288,7 +308,7 @@ public final class FirstState {
     }
 
     private void noteCommands() {
-        if (claims.own().stage() == FirstStateStage.STORED && applier.changedIndex() > index()) {
+        if (stage() == FirstStateStage.STORED && applier.changedIndex() > index()) {
             claims.setOwn(config.nodeId(), claims.own().at(FirstStateStage.BUILT_ON));
         }
     }

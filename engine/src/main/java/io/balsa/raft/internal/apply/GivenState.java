@@ -18,7 +18,7 @@ import io.balsa.raft.spi.Storage.Founding;
  *
  * @param getsMembership whether the group may leave level 1. Otherwise no entry is sure to precede its first command,
  *     and only a state on disk is kept
- * @param isRepeated whether an earlier run took entries with a given state. The program may have loaded that only once
+ * @param isRepeated whether an earlier run had a given state. The program may have loaded that only once
  * @param isMarked whether the state is on disk, and has this directory's mark of index 0, so that it is that run's
  * @param wasCompared whether the log holds more than no-ops, so that the founders have agreed on that run's state
  * @param wasUsed whether that state was stored, and the log holds commands for it
@@ -54,9 +54,14 @@ public record GivenState(boolean getsMembership, boolean isRepeated, boolean isM
         final boolean wasCompared = !FirstVersion.holdsOnlyNoOps(log);
         final boolean isNew = mayBeLoaded && votes && !(note.isDurable() ? wasCompared : hasCommands);
         return isNew || isMarked || noted.firstIndex() != 0
-            ? Optional.of(new GivenState(getsMembership, log.lastIndex() > 0, isMarked, wasCompared,
-                noted.firstIndex() > 0 && hasCommands))
+            ? Optional.of(new GivenState(getsMembership, log.lastIndex() > 0 || noted.firstIndex() != 0, isMarked,
+                wasCompared, noted.firstIndex() > 0 && hasCommands))
             : Optional.empty();
+    }
+
+    /** Returns false for a database that has replaced the compared one, since a mark would vouch for it next time. */
+    public boolean mayBeMarked() {
+        return isMarked || !wasCompared;
     }
 
     private static boolean holdsNoCommand(RaftLog log, long upTo) {

@@ -85,7 +85,7 @@ public final class MarkedState {
      * machine offers them.
      *
      * @param mark the checkpoint to resume from
-     * @param isGiven whether the state is a {@link GivenState}. It then gets a durable mark of index 0
+     * @param isGiven whether the state gets a durable mark of index 0, as a {@link GivenState}
      * @throws RaftException when the state contradicts the mark, or the state machine offers no view
      */
     public void begin(Optional<StateMark> mark, boolean isGiven) {

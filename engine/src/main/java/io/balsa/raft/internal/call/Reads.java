@@ -34,7 +34,7 @@ public final class Reads {
     private final ReadIndexRequests requests;
     private final ReadAnswers answers;
     /** The commit index at the start. Stale reads wait in {@code early} until it is applied. */
-    private long recoveredIndex;
+    private final long recoveredIndex;
     private final IntArrayQueue early = new IntArrayQueue();
     private long count;
     private long confirmedRound;
@@ -52,11 +52,6 @@ public final class Reads {
         aged = new AgedReads(freshness, callers);
         requests = new ReadIndexRequests(core, links, outbox, callers, freshness, heartbeatNs, 2 * electionTimeoutNs);
         answers = new ReadAnswers(core, links, outbox);
-    }
-
-    /** Makes stale reads wait for entry 1 at least, since the state before it may not be the group's. */
-    public void awaitEntry() {
-        recoveredIndex = Math.max(recoveredIndex, 1);
     }
 
     /** Grows the queues to hold {@code capacity} reads, which must be a power of two. */

@@ -171,8 +171,8 @@ public final class Snapshots {
         first.isUnstorable = true;
         first.isDue = false;
         final String why = "the state before the first command cannot be stored (" + Stop.oneLine(cause) + ")";
-        tell(why + ": the group goes on, but what was loaded before the start reaches no other member"
-            + (onDemand == null ? " and no restart" : "") + "; fix the state machine's view");
+        tell(why + ": the group goes on, but " + (onDemand == null ? "loses what was loaded before the start"
+            : "no new member can catch up") + "; fix the state machine's view");
         refuseDue(why);
     }
 
