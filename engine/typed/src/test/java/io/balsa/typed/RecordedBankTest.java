@@ -18,6 +18,7 @@ import java.util.logging.Logger;
 import java.util.regex.Pattern;
 
 import com.fasterxml.jackson.annotation.JsonPropertyOrder;
+import io.balsa.harness.Poll;
 import io.balsa.node.BalsaNode;
 import io.balsa.raft.CommandId;
 import io.balsa.raft.shared.GuardedLogger;
@@ -128,7 +129,9 @@ class RecordedBankTest {
     private static void assertStops(Supplier<TypedNode<Open, Account>> start) {
         final String stop = assertThrows(RuntimeException.class, () -> {
             try (TypedNode<Open, Account> node = start.get()) {
-                node.read(() -> 0, PATIENCE);
+                // A restore that fails behind the start shows in the status, and a read only says that it stopped.
+                throw new IllegalStateException(
+                    Poll.awaitValue("the member stops", () -> node.raft().status().failure()));
             }
         }).getMessage();
         assertTrue(stop.contains("its digest is"), stop);
