@@ -29,7 +29,7 @@ public final class Strangers {
         }
     }
 
-    /** {@code served} lists the peers whose publications the transport keeps open. A stranger is in it while it lasts. */
+    /** {@code served} lists the peers whose publications the transport keeps open. Strangers are added to it. */
     public Strangers(List<Peer> served) {
         this.served = served;
     }

@@ -26,6 +26,7 @@ import io.balsa.raft.SubmitOutcome;
 import io.balsa.raft.core.Role;
 import io.balsa.raft.spi.Codec;
 import io.balsa.raft.spi.Membership;
+import io.balsa.raft.spi.StateMachine;
 import io.balsa.raft.spi.Transport;
 import io.balsa.raft.wire.HelloDecoder;
 import io.balsa.raft.wire.MessageHeaderDecoder;
@@ -63,6 +64,7 @@ class ReusedAddressesTest {
         private final Map<Integer, Transport> transports = new TreeMap<>();
         /** Whether node 3 gets only the heartbeats of this group. */
         private boolean losesEntries;
+        private boolean takesSnapshots = true;
 
         SimDisk format(int id) {
             disks.put(id,
@@ -84,8 +86,9 @@ class ReusedAddressesTest {
                     return isLost ? ACCEPTED : super.offer(to, stream, buffer, offset, length);
                 }
             });
+            final StateMachine<Long> machine = takesSnapshots ? new Registers() : (index, term, command, offset, length) -> 0L;
             members.put(id, new RaftAgent<>(config, disks.get(id).open(), transports.get(id),
-                ExactlyOnce.of(new Registers(), Codec.LONG), Runnable::run, random, schedule.now()));
+                ExactlyOnce.of(machine, Codec.LONG), Runnable::run, random, schedule.now()));
         }
 
         void crash(int id) {
@@ -185,6 +188,7 @@ class ReusedAddressesTest {
 
     @Test
     void aMemberThatWasKilledKnowsItsGroupBeforeItHearsIt() {
+        newer.takesSnapshots = false; // a snapshot would hold the id too
         foundOlder(4);
         foundNewer(Set.of(0, 1, SHARED));
         List.of(0, 1, SHARED).forEach(newer::crash);
