@@ -242,7 +242,7 @@ public final class Rescue {
     private void runCycle(RaftAgent<?> agent) {
         if (!MemberAccess.of(agent).goOnAlone()) {
             throw new RaftException("directory " + survivor + " has not stored the state that its group was founded"
-                + " with; rescue another survivor, or give a state machine with a stateHash and the data of that start");
+                + " with; rescue another survivor, or give a machine with a stateHash and the data of that start");
         }
         agent.doWork(0);
     }

@@ -293,7 +293,8 @@ final class BackupsTest {
     @Test
     void aFounderThatHasNotStoredItsFirstStateIsRescuedOnlyWithThatState() throws IOException {
         final Path old = dir.resolve("old");
-        try (RaftNode<Long> node = BalsaNode.development(old).start(ExactlyOnce.of(Counter.loadedWith(7), Codec.LONG))) {
+        final StateMachine<Long> loaded = ExactlyOnce.of(Counter.loadedWith(7), Codec.LONG);
+        try (RaftNode<Long> node = BalsaNode.development(old).start(loaded)) {
             node.submit(ONE, PATIENCE).orElseThrow();
         }
         try (MmapStorage storage = MmapStorage.open(old, MmapConfig.defaults())) {

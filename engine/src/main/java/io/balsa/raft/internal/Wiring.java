@@ -140,7 +140,8 @@ public final class Wiring<R> {
         identity = new IdentityParts(config, storage, transport, startup, core, peers, state.snapshots::storedVersion,
             nowNs);
         firstState = new FirstState(config, core, state.applier, state.snapshots, startup.note,
-            peers.credentials.firstStates(), peers.links, peers.outbox, identity.registrar::mayRise, startup.firstState);
+            peers.credentials.firstStates(), peers.links, peers.outbox, identity.registrar::mayRise,
+            startup.firstState);
         trust = new ReplayTrust(core, peers, startup, nowNs);
         calls = new CallParts<>(config, storage, transport, stateMachine, core, configurations, peers, state, identity,
             firstState, loopOwner, () -> this.nowNs, resources);

@@ -110,8 +110,8 @@ public final class MarkedState {
 
     /**
      * Reads the whole view, and returns its length and CRC32C in one number. That compares given states better than the
-     * hash: a running sum leaves out the rows that were there before it. It is 0 if the view fails, as it may before the
-     * group's first version.
+     * hash: a running sum leaves out the rows that were there before it. It is 0 if the view fails, as it may before
+     * the group's first version.
      */
     public long checksum() {
         final StateMachine.View view = machine.freeze().orElseThrow();

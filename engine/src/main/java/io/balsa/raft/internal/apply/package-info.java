@@ -11,8 +11,8 @@
  * <li>{@code LookScheduler} goes by time: by number, one slow look would cost each short command its whole length.
  * <li>Each restore compares the state hash, which exposes an incomplete {@code freeze} or {@code restore} at its first
  * use.
- * <li>{@code FirstState} is measured before the first membership, so that founders which differ have stored nothing, and
- * written after it, so that a release without version 0 can restore it.
+ * <li>{@code FirstState} is measured before the first membership, so that founders which differ have stored nothing,
+ * and written after it, so that a release without version 0 can restore it.
  * </ul>
  *
  * <h2>The feed</h2>
