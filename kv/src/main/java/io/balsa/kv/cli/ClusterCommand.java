@@ -101,8 +101,9 @@ final class ClusterCommand implements Callable<Integer> {
         pages.choose(layout);
         layout.createDirectories();
 
-        final List<NodeProcess> processes = start(layout);
-        if (!awaitReady(layout, probe, processes)) {
+        final boolean isNew = layout.isFresh();
+        final List<NodeProcess> processes = start(layout, isNew);
+        if (!awaitReady(layout, probe, processes, isNew ? processes.size() : processes.size() / 2 + 1)) {
             awaitReports();
             Messages.error("the cluster cannot serve: too few of its nodes run; see their messages above");
             stop(processes);
@@ -118,8 +119,7 @@ final class ClusterCommand implements Callable<Integer> {
         return ExitStatus.FAILED;
     }
 
-    private List<NodeProcess> start(ClusterLayout layout) {
-        final boolean bootstrap = layout.isFresh();
+    private List<NodeProcess> start(ClusterLayout layout, boolean bootstrap) {
         final List<NodeProcess> processes = new ArrayList<>();
         Runtime.getRuntime().addShutdownHook(new Thread(() -> stop(processes), "stop-nodes"));
         final NodeOutput.Console console = new NodeOutput.Console(System.err::println, verbose, this::isStopping);
@@ -169,12 +169,12 @@ final class ClusterCommand implements Callable<Integer> {
     }
 
     /**
-     * Waits until a linearizable read is answered, and a new cluster has all its commands. False when too few nodes are
-     * left to ever answer one.
+     * Waits until a linearizable read is answered, and a new cluster has all its commands. False when fewer than
+     * {@code needed} nodes are left: all at the founding, and later a majority.
      */
-    private boolean awaitReady(ClusterLayout layout, ClusterProbe probe, List<NodeProcess> processes)
+    private boolean awaitReady(ClusterLayout layout, ClusterProbe probe, List<NodeProcess> processes, int needed)
         throws InterruptedException {
-        while (processes.stream().filter(NodeProcess::isAlive).count() > processes.size() / 2) {
+        while (processes.stream().filter(NodeProcess::isAlive).count() >= needed) {
             final Optional<ClusterProbe.Leader> leader = probe.askForLeader();
             final boolean allRun = processes.stream().filter(NodeProcess::isAlive).count() == layout.nodes();
             if (leader.isPresent() && (leader.get().isRaised() || !allRun || !layout.upgradesByItself())) {
