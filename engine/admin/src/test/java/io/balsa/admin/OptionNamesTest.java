@@ -16,6 +16,7 @@ import java.util.regex.MatchResult;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
+import io.balsa.raft.shared.ChangeRefusals;
 import io.balsa.raft.shared.WrongDurability;
 import io.balsa.raft.spi.Durability;
 import org.junit.jupiter.api.Test;
@@ -43,6 +44,14 @@ final class OptionNamesTest {
         assertTrue(OptionNames.translate(WrongDurability.start(Durability.FORCED)).contains(" --durability forced,"));
         assertTrue(OptionNames.translate(WrongDurability.start(Durability.MEMORY_QUORUM))
             .contains(" --durability memory-quorum, and with --rebuild "));
+    }
+
+    @Test
+    void onlyTheStoreAdvisesItsCommandForMissingFounders() {
+        final String ofCoordinators = OptionNames.translate(ChangeRefusals.BOOTSTRAP_EACH);
+        assertEquals("give each founder --bootstrap", ofCoordinators);
+        assertTrue(OptionNames.translateForStore(ChangeRefusals.BOOTSTRAP_EACH).contains("'balsa init DIR'"));
+        assertTrue(OptionNames.translateForStore(ofCoordinators).contains("'balsa init DIR'"));
     }
 
     @Test

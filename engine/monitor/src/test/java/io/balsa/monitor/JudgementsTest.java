@@ -14,6 +14,7 @@ import io.balsa.raft.RaftEvent;
 import io.balsa.raft.RaftMetrics;
 import io.balsa.raft.RaftStatus;
 import io.balsa.raft.core.Role;
+import io.balsa.raft.shared.ChangeRefusals;
 import io.balsa.raft.spi.Durability;
 import io.balsa.raft.spi.DurationRecorder;
 import io.balsa.raft.spi.Membership;
@@ -29,6 +30,7 @@ class JudgementsTest {
     private final HealthCheck check = new HealthCheck();
     private RaftMetrics.PendingForce force = RaftMetrics.PendingForce.NONE;
     private Optional<String> mismatch = Optional.empty();
+    private Optional<String> quorumTrouble = Optional.empty();
     private long checkIndex;
     private boolean votes = true;
     private boolean namedVoter = true;
@@ -40,6 +42,12 @@ class JudgementsTest {
         assertEquals("catching up", judge(2, 1_000, 900));
         assertEquals("ready", judge(3, 2_000, 1_900));
         assertEquals("catching up", judge(8, 7_000, 1_950));
+    }
+
+    @Test
+    void aNewGroupThatLacksAFounderSaysSo() {
+        quorumTrouble = Optional.of(ChangeRefusals.AWAITS_FOUNDERS + ", and lacks node 2");
+        assertEquals("a founder is missing", judge(1, NO_LEADER, 0));
     }
 
     @Test
@@ -143,7 +151,7 @@ class JudgementsTest {
         final Membership group =
             Membership.of(2, List.of(new Membership.Member(0, namedVoter, false, false, 1, "", 0)));
         final RaftStatus status = new RaftStatus(0, Role.FOLLOWER, 1, 1, applied, applied, applied, applied, votes, 1,
-            Durability.FORCED, Optional.empty(), 0, List.of(), 0, 0, RaftStatus.Snapshots.NONE,
+            Durability.FORCED, quorumTrouble, 0, List.of(), 0, 0, RaftStatus.Snapshots.NONE,
             new RaftStatus.StateCheck(checkIndex, 0, 0, 0, mismatch),
             RaftStatus.SlowApplies.NONE, List.of(), Optional.empty(),
             new Membership.Entry(1, group), false);

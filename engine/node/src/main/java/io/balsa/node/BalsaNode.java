@@ -192,6 +192,9 @@ public final class BalsaNode {
      * vote. Otherwise an empty directory may have forgotten votes: its member follows and never votes. A directory that
      * was formatted before is opened as it is. A start refuses this setting together with {@code joining} or
      * {@code rebuild}. A founder keeps the data that its state {@link OnDisk} holds at its first start.
+     *
+     * <p>A new group elects a leader only once all its founders have started. So this setting founds a second, empty
+     * group only if all of them have lost their directories.
      */
     public BalsaNode bootstrap(boolean bootstrap) {
         this.bootstrap = bootstrap;

@@ -91,7 +91,7 @@ class LivingClusterTest {
     @Test
     @DisplayName("removed founders that are wiped and found the group again stop, and leave its members alone")
     void aSecondFoundingUnderRemovedIdsStaysApart() {
-        assertTrue(simulation.run(14).changes() > 0);
+        assertTrue(simulation.run(15).changes() > 0);
     }
 
     @Test

@@ -56,7 +56,7 @@ final class Outsiders<R> {
                 }
             }
             if (!areRunning() && random.nextBoolean()) {
-                refoundBeside(proof);
+                refoundBeside(proof, random.nextBoolean());
             }
         });
         if (areRunning()) {
@@ -85,7 +85,7 @@ final class Outsiders<R> {
     }
 
     /** Founds the group again on empty disks: under all removed ids, and under others until they are a majority. */
-    private void refoundBeside(LogEntry proof) {
+    private void refoundBeside(LogEntry proof, boolean isElected) {
         final int founders = world.setup().founders();
         final List<Integer> ids = new ArrayList<>(removedFounders(proof));
         for (int id = 0; id < founders && ids.size() <= founders / 2; id++) {
@@ -97,7 +97,6 @@ final class Outsiders<R> {
             && isAbsentOrNamed(before(proof), id))) {
             return;
         }
-        final boolean isElected = random.nextBoolean();
         for (final int id : ids) {
             world.note(id, "is founded again at another address, as one of ", ids);
             refound(world.nodes().get(id), isElected, ids, proof);
@@ -158,7 +157,7 @@ final class Outsiders<R> {
      */
     void requireSecondFoundingToStop(long timeoutNs) {
         proof().filter(proof -> removedFounders(proof).size() > world.setup().founders() / 2)
-            .ifPresent(this::refoundBeside);
+            .ifPresent(proof -> refoundBeside(proof, true));
         final long deadlineNs = world.schedule().now() + TIMEOUTS_TO_LEARN * timeoutNs;
         while (!running.stream().allMatch(Outsider::hasStoppedServing)) {
             if (world.schedule().now() > deadlineNs) {
