@@ -59,8 +59,8 @@ class LateFounderIT {
 
     private static String troubleAt(int port) {
         try {
-            return String.valueOf(
-                NodeStatus.parse(KvClient.status("127.0.0.1:" + port, Poll.PATIENCE, Credentials.NONE)).quorumTrouble());
+            final String json = KvClient.status("127.0.0.1:" + port, Poll.PATIENCE, Credentials.NONE);
+            return String.valueOf(NodeStatus.parse(json).quorumTrouble());
         } catch (KvException stillStarting) {
             return "";
         }
