@@ -101,8 +101,9 @@ public final class PeerAddresses {
     void configured(Members before, Members now, int leader) {
         final boolean isOutdated = isOutdated(now);
         for (final Member member : now.membership().members()) {
-            if (!isOutdated && member.id() != leader && rows.rowOf(member.id()) >= 0 && before.membership().find(member.id())
-                .filter(one -> one.address().equals(member.address())).isEmpty()) {
+            if (!isOutdated && member.id() != leader && rows.rowOf(member.id()) >= 0
+                && before.membership().find(member.id())
+                    .filter(one -> one.address().equals(member.address())).isEmpty()) {
                 move(member);
             }
         }
