@@ -8,6 +8,7 @@ import io.balsa.raft.internal.identity.FoundingNote;
 import io.balsa.raft.shared.StartsEmpty;
 import io.balsa.raft.spi.Levels;
 import io.balsa.raft.spi.RaftLog;
+import io.balsa.raft.spi.SnapshotStore.Snapshot;
 import io.balsa.raft.spi.StateMachine;
 import io.balsa.raft.spi.Storage;
 import io.balsa.raft.spi.Storage.Founding;
@@ -40,7 +41,8 @@ public record GivenState(boolean getsMembership, boolean isRepeated, boolean isM
             !StartsEmpty.is(machine) && !StartsEmpty.is(storage) && (getsMembership || machine.onDisk().isPresent());
         if (originIndex > 0) {
             if (noted.firstIndex() == Founding.UNSTORED || (mayBeLoaded && !note.isDurable())) {
-                note.setFirstState(holdsNoCommand(log, originIndex) ? originIndex : FirstState.UNKNOWN_INDEX,
+                final long index = storage.snapshots().newest().map(Snapshot::index).orElse(originIndex);
+                note.setFirstState(holdsNoCommand(log, index) ? index : FirstState.UNKNOWN_INDEX,
                     noted.firstHash(), noted.firstChecksum());
             }
             return Optional.empty();
