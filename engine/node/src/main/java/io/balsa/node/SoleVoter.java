@@ -74,7 +74,8 @@ record SoleVoter(Path dir, int id, Set<Integer> given, boolean isOnDisk, Optiona
     }
 
     private String cure() {
-        final String fact = "node " + id + " is its group's only voter, so no peer can restore it; put its files back, ";
+        final String fact =
+            "node " + id + " is its group's only voter, so no peer can restore it; put its files back, ";
         if (mark.isPresent()) {
             return fact + "or rescue its state on disk with an empty folder as the survivor, and restore that backup";
         }

@@ -44,7 +44,7 @@ public final class ReadableMembers {
     }
 
     /**
-     * Returns the newest members in {@code dir} and {@code mark}, or nothing where the group still goes by its founders.
+     * Returns the newest members in {@code dir} and {@code mark}; empty while the group goes by its founders.
      *
      * @param check sees each segment before it is read, and may throw
      */
