@@ -208,7 +208,7 @@ final class RemoteCoordinationTest {
             timer.pass(timeout);
             assertEquals("none of the coordinators [" + coordinator.address() + "] leads, for 300 ms; "
                 + "is a majority of them running, and can they reach each other? A new service needs them all",
-            failure(refused));
+                failure(refused));
         }
     }
 
