@@ -22,6 +22,7 @@ import io.balsa.raft.RaftConfig;
 import io.balsa.raft.RaftStatus;
 import io.balsa.raft.core.Role;
 import io.balsa.raft.spi.RaftException;
+import io.balsa.raft.spi.StateMachine;
 import io.balsa.raft.spi.Transport;
 import org.agrona.concurrent.UnsafeBuffer;
 import org.junit.jupiter.api.Test;
@@ -48,12 +49,15 @@ class WipedFoundersTest {
     private List<Integer> ids = List.of(0, 1, 2);
     private boolean isHosted;
     private boolean writesNoOps = true;
+    /** The snapshot of the first state shows a killed member that its membership is committed. */
+    private boolean hasSnapshots = true;
 
     @ParameterizedTest(name = "{0} founders, hosted: {1}, the survivors were killed: {2}")
     @CsvSource({"3, false, false", "3, false, true", "3, true, false", "3, true, true", "5, false, true"})
     void aWipedMajorityWaitsForTheSurvivorsAndThenNamesTheRescue(int size, boolean hosted, boolean killed) {
         ids = IntStream.range(0, size).boxed().toList();
         isHosted = hosted;
+        hasSnapshots = !killed;
         final List<Integer> survivors = ids.subList(0, size / 2);
         final List<Integer> wiped = ids.subList(size / 2, size);
         foundAndCommit();
@@ -84,6 +88,7 @@ class WipedFoundersTest {
 
     @Test
     void killedSurvivorsThatAreAMajorityRefillAWipedFounder() {
+        hasSnapshots = false;
         final long hash = foundAndCommit();
         ids.forEach(id -> end(id, true));
         found(2);
@@ -228,8 +233,9 @@ class WipedFoundersTest {
             .build();
         final Registers machine = new Registers();
         machines.put(id, machine);
+        final StateMachine<Long> given = hasSnapshots ? machine : machine::apply;
         members.put(id, new RaftAgent<>(config, disks.get(id).open(),
-            isHosted ? new WatchedTransport.Shared(transport) : transport, machine, Runnable::run, random,
+            isHosted ? new WatchedTransport.Shared(transport) : transport, given, Runnable::run, random,
             schedule.now()));
     }
 
