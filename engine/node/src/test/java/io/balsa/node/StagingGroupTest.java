@@ -75,6 +75,7 @@ final class StagingGroupTest {
         original.add(learner.start(BackupsTest.counter()));
         Poll.await("the learner is added",
             () -> first.change(Change.addLearner(LEARNER, learnerAddress), PATIENCE) instanceof ChangeOutcome.Done);
+        Poll.await("the learner catches up", () -> addressesAt(original.getLast()).equals(all));
         return learner;
     }
 

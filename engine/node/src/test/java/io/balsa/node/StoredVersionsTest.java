@@ -197,7 +197,7 @@ final class StoredVersionsTest {
         try (LocalGroup<RaftNode<String>> group = LocalGroup.start(3, dir, member -> release[0] == null
             ? withSmallLog(member).start(knowing(0, 1))
             : withSmallLog(member).bootstrap(false).rebuild(true).start(ExactlyOnce.of(release[0], Codec.STRING)))) {
-            raise(group.leader());
+            final long raise = raise(group.leader());
             final int follower = (group.leaderId() + 1) % 3;
             for (final int oldest : List.of(0, 1)) {
                 group.stop(follower);
@@ -206,7 +206,9 @@ final class StoredVersionsTest {
                 group.restart(follower);
                 Poll.await("the member is rebuilt",
                     () -> release[0].notes.equals(RAISED) && group.member(follower).status().voter());
-                assertEquals(oldest, group.member(follower).status().snapshots().installed());
+                assertEquals(1, group.member(follower).status().snapshots().installed());
+                assertEquals(oldest == 0, group.member(follower).status().snapshots().firstIndex() < raise,
+                    "it got the first snapshot, and the log after that");
             }
         }
     }

@@ -54,7 +54,7 @@ final class TimedNodesTest {
     private final class Alarm implements StateMachine<Long>, Timed {
         private final long clockError;
         private volatile State state = new State(0, 0, NEVER, 0, 0);
-        private volatile boolean restored;
+        private volatile long restoredRings;
         private long toldDate;
 
         Alarm(long clockError) {
@@ -118,7 +118,7 @@ final class TimedNodesTest {
         public void restore(InputStream snapshot) throws IOException {
             final DataInputStream in = new DataInputStream(snapshot);
             state = new State(in.readLong(), in.readLong(), in.readLong(), in.readLong(), in.readLong());
-            restored = true;
+            restoredRings = state.rings;
         }
     }
 
@@ -173,7 +173,7 @@ final class TimedNodesTest {
         final State after = agreedState();
         assertEquals(new State(after.now, after.date, before.due, before.rings, before.rungIndex), after);
         assertTrue(after.now >= before.now, after::toString);
-        machines.forEach(machine -> assertEquals(fromSnapshot, machine.restored));
+        machines.forEach(machine -> assertEquals(fromSnapshot ? before.rings : 0, machine.restoredRings));
     }
 
     /** Turns the clocks to the timer's hour. No command follows, so the leader must tell the time by itself. */
