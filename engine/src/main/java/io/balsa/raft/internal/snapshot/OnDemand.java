@@ -64,9 +64,13 @@ final class OnDemand {
         final boolean isWanted = isMissing && nowNs >= retryNs;
         isMissing = false;
         if (nowNs >= heldUntilNs) {
-            heldIndex = NONE;
+            endHold();
         }
         return isWanted;
+    }
+
+    void endHold() {
+        heldIndex = NONE;
     }
 
     /** Returns the index after which entries are needed, or {@link Long#MAX_VALUE} if none are. */

@@ -185,6 +185,9 @@ public final class Snapshots {
     public void onFirst(long index) {
         first.isAwaited = false;
         first.index = index;
+        if (onDemand != null) {
+            onDemand.endHold(); // no follower has asked for that snapshot
+        }
     }
 
     /** Returns whether the snapshot of this entry holds the first state. */
