@@ -12,6 +12,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.function.Supplier;
 import java.util.random.RandomGenerator;
+import java.util.stream.LongStream;
 
 import com.fasterxml.jackson.annotation.JsonProperty;
 import io.balsa.raft.shared.StoredValues;
@@ -299,7 +300,9 @@ class NextReleaseTest {
             final Simulation<Till.Receipt> upgrade =
                 Simulation.of(() -> TypedNode.stateMachine(release.get()), commands).withGroupSizes(3)
                     .withUpgradeFrom(() -> TypedNode.stateMachine(new FormerTill()));
-            final String message = assertThrows(Violation.class, () -> upgrade.run(1)).getMessage();
+            // A wrong empty state shows only in a seed that it founds, since other members restore the first snapshot.
+            final String message =
+                assertThrows(Violation.class, () -> LongStream.rangeClosed(1, 20).forEach(upgrade::run)).getMessage();
             assertTrue(message.contains(words), message);
         });
     }
