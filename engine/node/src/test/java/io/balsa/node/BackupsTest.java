@@ -201,9 +201,8 @@ final class BackupsTest {
 
     @Test
     void anOpenSnapshotIsSavedOnlyIfItsBytesAreThoseAnnounced() throws IOException {
-        // Such a group stores no first state, so it begins without a snapshot.
-        final BalsaNode member = BalsaNode.development(dir.resolve("plain")).raft(raft -> raft.noOpPerTerm(false));
-        try (RaftNode<Long> node = member.start(new Counter())) {
+        final StateMachine<Long> withoutView = (index, term, command, offset, length) -> index;
+        try (RaftNode<Long> node = BalsaNode.development(dir.resolve("plain")).start(withoutView)) {
             assertTrue(NodeAccess.of(node).openSnapshot().isEmpty());
         }
         try (RaftNode<Long> node = BalsaNode.development(dir.resolve("old")).start(counter())) {
