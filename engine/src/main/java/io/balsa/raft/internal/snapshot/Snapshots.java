@@ -245,6 +245,9 @@ public final class Snapshots {
             return;
         }
         final long index = newest.get().index();
+        if (isFirst(index) && index >= log.firstIndex() - 1) {
+            return; // the store may not know yet that it is the first, since the note of the founding waits for a tick
+        }
         if (index <= markIndex && !newest.equals(store.first())) {
             newest = store.first(); // it stays, until the log has moved on
             lane.run(() -> {
