@@ -211,11 +211,16 @@ final class FeeGroup implements AutoCloseable {
 
     /** Removes all present entries from the logs of the running members, unless the state is kept in the log. */
     void compact() {
-        running.keySet().forEach(this::compact);
+        // One index serves all, since a leader holds the later entries for a member that is down.
+        final long last = running.keySet().stream().mapToLong(id -> status(id).lastIndex()).max().orElseThrow();
+        running.keySet().forEach(id -> compact(id, last));
     }
 
     void compact(int id) {
-        final long last = status(id).lastIndex();
+        compact(id, status(id).lastIndex());
+    }
+
+    private void compact(int id, long last) {
         if (kept != Kept.LOG) {
             workUntil("the compaction", any -> {
                 store(id);
