@@ -82,7 +82,7 @@ public final class LeaderHandler {
         final int level = before.members().membership().level();
         if (level < Levels.MEMBERS) {
             return new Verdict.Refused(before.quorumTrouble().orElse("the group is at level " + level
-                + ", which cannot transfer leadership; upgrade it first, when all members run the newest program"));
+                + ", which cannot transfer leadership; start all its founders on this release"));
         }
         final long deadlineNs = System.nanoTime() + timeout.toNanos();
         final Optional<String> failure = handOvers.apply(to, timeout);

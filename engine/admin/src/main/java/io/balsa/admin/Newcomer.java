@@ -23,8 +23,8 @@ public record Newcomer(int id, SortedMap<Integer, String> places, OptionalInt re
      */
     public Optional<String> refusal(GroupMembers group, String where, String program) {
         if (group.level() < Levels.MEMBERS) {
-            return Optional.of("the cluster of " + where + " takes no new members yet: when all members run this "
-                + "program, run '" + program + " member upgrade'");
+            return Optional.of("the cluster of " + where + " takes no new members yet: start all its founders on "
+                + "this release, and check with '" + program + " member list' that it has left level 1");
         }
         if (votesIn(group)) {
             return Optional.of("node " + id + " is a member already: start it on its own directory, with --rebuild "

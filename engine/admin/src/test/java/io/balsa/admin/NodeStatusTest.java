@@ -100,6 +100,6 @@ final class NodeStatusTest {
         assertEquals(Optional.empty(), newcomer.refusal(group, "a:7400", "balsa"));
         assertEquals(Map.of(0, "a:1", 2, "c:1", 3, "d:1", 4, "b:1"), newcomer.placesIn(group));
         final GroupMembers old = new GroupMembers(0, 1, "1", Durability.FORCED, 1, 0, false, group.members(), false);
-        assertTrue(newcomer.refusal(old, "a:7600", "mr").orElseThrow().endsWith("run 'mr member upgrade'"));
+        assertTrue(newcomer.refusal(old, "a:7600", "mr").orElseThrow().contains("start all its founders"));
     }
 }

@@ -22,6 +22,9 @@ public final class ChangeRefusals {
     public static final String LEVEL_STAYS = "the group stays at level ";
     /** Marks a member in that list whose program is too old. */
     public static final String KNOWS_LEVEL = " knows level ";
+    /** Says how a group gets a level up to the floor. */
+    public static final String HOW_TO_RISE = "start all members on this release, with a Storage of level 9; only with"
+        + " noOpPerTerm(false), then run `member upgrade` or ask for Change.upgrade()";
     /** Begins the refusal of a raise, which goes on to list the members that are silent or unfit. */
     public static final String VERSION_STAYS = "the group stays at version ";
     /** Marks an unfit member in that list. */

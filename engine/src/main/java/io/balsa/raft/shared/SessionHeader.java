@@ -25,7 +25,7 @@ import org.agrona.DirectBuffer;
  * {@code origin} names the incarnation of the member where a caller waits, and {@code ticket} that caller. In a
  * member's own session, the session stands for the origin and the sequence for the ticket. A
  * varint {@code v} has 1 to 9 bytes of 7 bits, the lowest first; the top bit announces another byte. Operations 3 and 4
- * are written from {@linkplain Levels level} 5 on, 5 to 7 from level 6 on, 8 from level 8 on, and 9 from level 9 on.
+ * are written from {@linkplain Levels level} 5 on, 8 from level 8 on, and 9 from level 9 on; 5 to 7 at any level.
  * Operation 9 takes its header from the entry before it.
  */
 public class SessionHeader {

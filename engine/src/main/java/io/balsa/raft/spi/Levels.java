@@ -22,12 +22,6 @@ public final class Levels {
     public static final int MONOTONIC_TIME = 4;
     /** The store's streams. */
     public static final int STREAMS = 4;
-    /** Scripts of the store that read the predicted effects of entries which are not applied yet. */
-    public static final int PIPELINED_SCRIPTS = 4;
-    /** Entries of the store that count their work as they do it, and name the memory that they may take. */
-    public static final int COUNTED_WORK = 4;
-    /** Connections to the store's leader that the clients of another node share. */
-    public static final int SHARED_FORWARDING = 4;
     /** State hashes that carry their version. */
     public static final int HASH_VERSIONS = 4;
     /** Typed values in a form that keeps every component, whatever its annotations. */

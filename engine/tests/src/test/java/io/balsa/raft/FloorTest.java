@@ -1,7 +1,6 @@
 package io.balsa.raft;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
-import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertInstanceOf;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
@@ -15,6 +14,7 @@ import java.util.stream.IntStream;
 
 import io.balsa.raft.spi.Codec;
 import io.balsa.raft.spi.Levels;
+import io.balsa.raft.spi.RaftLog;
 import io.balsa.raft.spi.StateMachine;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -69,25 +69,51 @@ class FloorTest {
     }
 
     @Test
-    void aLiveMemberBelowTheFloorHoldsAllCommandsAndIsNamed() {
+    void aLiveMemberBelowTheFloorStopsCommandsButNoReadsAndIsNamed() {
         foundAt(OLD);
         assertInstanceOf(SubmitOutcome.Applied.class, await(submit(3)));
         runs(Levels.FLOOR, 1, 2);
         group.elect(1);
         final long opened = group.log(1).lastIndex();
         final AgentGroup.Answers proposed = AgentGroup.offer(group.agent(1), 1, 8);
-        final CompletableFuture<SubmitOutcome<Long>> forwarded = submit(3);
+        final CompletableFuture<SubmitOutcome<Long>> forwarded =
+            group.agent(3).submit(COMMAND, Duration.ofMillis(timeoutMs));
         assertEquals(new SubmitOutcome.Rejected<>(SubmitOutcome.Reason.NOT_UPGRADED),
             await(group.agent(2).submit(COMMAND, Duration.ofMillis(timeoutMs))));
-        assertEquals("commands wait until the group rises from level 2 to 9, and node 3 knows level 2 only: stop that"
+        assertEquals("commands need the group to rise from level 2 to 9, and node 3 knows level 2 only: stop that"
             + " node, and start it on this release with a Storage of level 9", awaitTrouble(1));
+        assertEquals(new SubmitOutcome.Unknown<>(SubmitOutcome.Cause.TIMEOUT), await(forwarded));
         assertEquals(opened, group.log(1).lastIndex());
-        assertFalse(forwarded.isDone());
+        assertEquals(Outcome.Reason.OVERLOADED, proposed.lastReason);
+        assertEquals(Optional.empty(), await(readBehindACommand(1)));
+        assertTrue(awaitTrouble(2).endsWith("with a Storage of level 9"), trouble(2)::toString);
 
         assertInstanceOf(ChangeOutcome.Done.class, await(group.agent(1).change(Change.remove(3))));
         group.stops(3);
-        group.runsUntil(() -> proposed.committed == 1 && trouble(1).isEmpty(), "the group serves");
-        assertEquals(Levels.FLOOR, level(1));
+        group.runsUntil(() -> level(1) == Levels.FLOOR && trouble(1).isEmpty(), "the group rises");
+        proposes(1);
+    }
+
+    @Test
+    void aLeaderBelowTheFloorReportsItsFullDisk() {
+        foundAt(OLD);
+        runs(Levels.FLOOR, 1, 2);
+        group.elect(1);
+        group.logs.forEach(log -> log.room = RaftLog.Room.DISK_FULL);
+        final AgentGroup.Answers proposed = AgentGroup.offer(group.agent(1), 1, 8);
+        assertEquals(new SubmitOutcome.Rejected<>(SubmitOutcome.Reason.DISK_FULL),
+            await(group.agent(1).submit(COMMAND, Duration.ofMillis(timeoutMs))));
+        assertEquals(Outcome.Reason.DISK_FULL, proposed.lastReason);
+    }
+
+    @ParameterizedTest
+    @ValueSource(ints = {2, 8})
+    void storagesBelowTheFloorRiseToTheirLevelAfterACommandAtLevelOne(int level) {
+        runs(Levels.FIRST, 1, 2, 3);
+        group.elect(1);
+        proposes(1);
+        foundAt(level);
+        assertServesAt(level);
     }
 
     @Test
@@ -172,6 +198,24 @@ class FloorTest {
     private void proposes(int leader) {
         final AgentGroup.Answers answers = AgentGroup.offer(group.agent(leader), 1, 8);
         group.runsUntil(() -> answers.committed == 1, "the command is committed");
+    }
+
+    /** Completes with the reason for which the read fails, if it does. */
+    private CompletableFuture<Optional<Outcome.Reason>> readBehindACommand(int leader) {
+        final CompletableFuture<Optional<Outcome.Reason>> failure = new CompletableFuture<>();
+        AgentGroup.offer(group.agent(leader), 1, 8);
+        assertEquals(RaftNode.ACCEPTED, group.agent(leader).offerRead(Reading.LEADER, new ReadCompletion() {
+            @Override
+            public void onReadable(long readIndex) {
+                failure.complete(Optional.empty());
+            }
+
+            @Override
+            public void onNotReadable(Outcome.Reason reason, int leaderHint) {
+                failure.complete(Optional.of(reason));
+            }
+        }));
+        return failure;
     }
 
     private CompletableFuture<SubmitOutcome<Long>> submit(int id) {

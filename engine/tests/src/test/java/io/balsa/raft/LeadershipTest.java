@@ -19,6 +19,7 @@ import io.balsa.raft.internal.call.HandOvers;
 import io.balsa.raft.internal.peer.Links;
 import io.balsa.raft.internal.peer.PublishedLeadership;
 import io.balsa.raft.internal.status.Members;
+import io.balsa.raft.spi.Levels;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
@@ -34,12 +35,13 @@ class LeadershipTest {
         return group.agent(id).leadership();
     }
 
-    /** Node 1 leads a group at level 1 whose members all know level 2. */
+    /** Node 1 leads a group at level 1 that rises to 2 only on request, since node 2 alone knows the floor. */
     private void becomeUpgradable() {
         AgentGroup.offer(group.elect(1), 1, 8);
         group.runsFor(200);
         for (int id = 1; id <= 3; id++) {
-            group.restarts(id, new Ledger(0), storage -> storage.reopenedAtLevel(2));
+            final int level = id == 2 ? Levels.FLOOR : 2;
+            group.restarts(id, new Ledger(0), storage -> storage.reopenedAtLevel(level));
         }
         group.elect(1);
         group.runsFor(500);

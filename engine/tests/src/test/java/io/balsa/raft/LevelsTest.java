@@ -50,7 +50,7 @@ class LevelsTest {
     }
 
     @Test
-    @DisplayName("a group that has served at level 1 rises to no level below the floor")
+    @DisplayName("a group that has served at level 1 serves on there while only some founders know the floor")
     void anOlderGroupStays() {
         runs(Levels.newest(), 1, 2);
         worksWithoutTheThird();

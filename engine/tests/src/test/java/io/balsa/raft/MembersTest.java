@@ -51,13 +51,13 @@ class MembersTest {
         return group;
     }
 
-    /** Node 1 leads a group that was founded by older programs, whose successors raise it only on request. */
+    /** Node 1 leads a group at level 1 that rises only on request, since node 2 alone knows the floor. */
     private static AgentGroup replaced() {
         final AgentGroup group = group(1, 1, 1);
         final AgentGroup.Answers answers = AgentGroup.offer(group.elect(1), 1, MAX_COMMAND_BYTES);
         group.runsUntil(() -> answers.committed == 1, "it is not new");
         for (int id = 1; id <= 3; id++) {
-            runsLevel(group, id, Levels.FLOOR - 1);
+            runsLevel(group, id, id == 2 ? Levels.FLOOR : Levels.FLOOR - 1);
         }
         group.elect(1);
         group.runsFor(500);

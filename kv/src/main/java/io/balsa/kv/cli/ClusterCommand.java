@@ -30,6 +30,7 @@ import picocli.CommandLine.Option;
         + "has its data. Node i writes its messages to DIR/node-i.log; the console shows those that need attention.")
 final class ClusterCommand implements Callable<Integer> {
     private static final int DEFAULT_NODES = 3;
+    private static final Duration RISE_TIMEOUT = Duration.ofSeconds(30);
     private static final Duration STOP_TIMEOUT = Duration.ofSeconds(10);
     /** For the last lines of a node to reach its file; below the time for which its report is awaited. */
     private static final Duration LOG_TIMEOUT = STOP_TIMEOUT.dividedBy(2);
@@ -169,15 +170,19 @@ final class ClusterCommand implements Callable<Integer> {
     }
 
     /**
-     * Waits until a linearizable read is answered, and a new cluster has all its commands. False when fewer than
-     * {@code needed} nodes are left: all at the founding, and later a majority.
+     * Waits until a linearizable read is answered and, while all nodes run, up to {@link #RISE_TIMEOUT} for the cluster
+     * to leave level 1. False when fewer than {@code needed} nodes are left: all at the founding, and later a majority.
      */
     private boolean awaitReady(ClusterLayout layout, ClusterProbe probe, List<NodeProcess> processes, int needed)
         throws InterruptedException {
+        long leaderlessNs = System.nanoTime();
         while (processes.stream().filter(NodeProcess::isAlive).count() >= needed) {
             final Optional<ClusterProbe.Leader> leader = probe.askForLeader();
             final boolean allRun = processes.stream().filter(NodeProcess::isAlive).count() == layout.nodes();
-            if (leader.isPresent() && (leader.get().isRaised() || !allRun || !layout.upgradesByItself())) {
+            if (leader.isEmpty()) {
+                leaderlessNs = System.nanoTime();
+            } else if (leader.get().isRaised() || !allRun
+                || System.nanoTime() - leaderlessNs > RISE_TIMEOUT.toNanos()) {
                 pages.announce(Math.toIntExact(leader.get().id()), tls.files().isPresent());
                 System.out.println("ready leader=" + leader.get().id() + " term=" + leader.get().term());
                 System.out.flush();

@@ -93,13 +93,6 @@ record ClusterLayout(Path dir, int nodes, int port, int raftPort) {
         return IntStream.range(0, nodes).filter(node -> fresh || Files.isDirectory(nodeDir(node))).boxed().toList();
     }
 
-    /** Whether this version founded the cluster, which then gains all its commands once every node has started. */
-    boolean upgradesByItself() {
-        final long founders =
-            IntStream.range(0, nodes).filter(node -> MmapStorage.upgradesByItself(nodeDir(node))).count();
-        return founders > nodes / 2;
-    }
-
     /** How many nodes a folder was made for, by the highest there is; 0 where there is none. */
     static int nodesIn(Path dir) {
         return IntStream.iterate(MAX_NODES - 1, i -> i >= 0, i -> i - 1)

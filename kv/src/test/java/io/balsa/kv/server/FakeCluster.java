@@ -85,6 +85,7 @@ public final class FakeCluster implements AutoCloseable {
     volatile IntConsumer beforeVerdict = member -> {};
     /** By member: the level that it knows to be committed, where it lags behind {@link #level}. */
     final Map<Integer, Integer> lagging = new ConcurrentHashMap<>();
+    volatile Optional<String> trouble = Optional.empty();
     volatile Runnable onStatus = () -> {};
     /** Runs before each command is applied, on the thread that applies. */
     volatile Runnable beforeApply = () -> {};
@@ -331,7 +332,7 @@ public final class FakeCluster implements AutoCloseable {
         final List<Membership.Member> members = IntStream.range(0, listsMembers ? machines.size() : 0)
             .mapToObj(member -> new Membership.Member(member, true, false, false, 0, "member-" + member, 0)).toList();
         return new RaftStatus(id, leader == id ? Role.LEADER : Role.FOLLOWER, term, leader, applied, applied, applied,
-            applied, true, this.id, Durability.FORCED, Optional.empty(), 1,
+            applied, true, this.id, Durability.FORCED, trouble, 1,
             Collections.unmodifiableList(peers), 0, 0,
             RaftStatus.Snapshots.NONE, RaftStatus.StateCheck.NONE, RaftStatus.SlowApplies.NONE, List.of(),
             Optional.empty(), new Membership.Entry(0, Membership.of(level, members)), false);

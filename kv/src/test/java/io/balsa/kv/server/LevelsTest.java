@@ -7,6 +7,7 @@ import java.io.IOException;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 
 import io.balsa.harness.Poll;
 import io.balsa.kv.command.FutureCommand;
@@ -18,7 +19,7 @@ import org.junit.jupiter.api.Test;
 /** Sends a command of the newest level to groups that are below it. */
 class LevelsTest extends AtLevel2 {
     private static final String NEEDS = " needs level " + FutureCommand.LEVEL + ", and the group is at level 2; not "
-        + "executed. Run 'balsa member upgrade' when all nodes are up and run this program";
+        + "executed. It rises by itself unless 'balsa status' names an obstacle";
     private static final String SCRIPT =
         "redis.call('SET','before','1') pcall(redis.pcall,'FUTURE','k','v') return redis.call('GET','k')";
     private static final Duration BRIEFLY = Duration.ofMillis(400);
@@ -92,6 +93,16 @@ class LevelsTest extends AtLevel2 {
         cluster.beforeVerdict = member -> {};
         assertEquals("-ERR this command" + NEEDS, say(follower, "FUTURE k v"));
         assertEquals("1", say(follower, "INCR k"));
+    }
+
+    @Test
+    void aWriteThatABlockedRaiseRefusesNamesTheCause() throws IOException {
+        try (FakeNodes older = new FakeNodes(1, BRIEFLY); RespSocket client = older.client(0)) {
+            older.cluster.level = Levels.STORE_TYPES;
+            older.cluster.usualFate = FakeCluster.Fate.REFUSE_OVERLOADED;
+            older.cluster.trouble = Optional.of("node 3 knows level 2 only");
+            assertEquals("-OVERLOADED node 3 knows level 2 only; not executed", say(client, "SET k v"));
+        }
     }
 
     @Test

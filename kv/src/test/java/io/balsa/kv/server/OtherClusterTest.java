@@ -60,7 +60,7 @@ class OtherClusterTest {
     }
 
     @ParameterizedTest
-    @ValueSource(ints = {1, Levels.SHARED_FORWARDING})
+    @ValueSource(ints = {1, Levels.FLOOR})
     void aFollowerForwardsNothingUntilTheAddressIsRight(int level) throws IOException {
         staging.cluster.level = level;
         try (RespSocket client = staging.client(1)) {

@@ -38,7 +38,7 @@ final class PipelinedScriptsTest extends AtLevel2 {
     @BeforeEach
     void upgrade() throws IOException {
         cluster.tellTime(START + 1, START + 1);
-        cluster.level = Levels.PIPELINED_SCRIPTS;
+        cluster.level = Levels.FLOOR;
         for (int i = 0; i < 4; i++) {
             clients.add(nodes.client(0));
             say(clients.getLast(), "DEL opens-its-session");
@@ -181,7 +181,7 @@ final class PipelinedScriptsTest extends AtLevel2 {
         cluster.shutGate();
         final RespSocket first = propose(0, "EVAL", "redis.call('set', 'k', 7, 'px', 5)", "0");
         final CompletableFuture<Void> told = cluster.offerTime(START + 6);
-        cluster.level = Levels.PIPELINED_SCRIPTS;
+        cluster.level = Levels.FLOOR;
         final RespSocket second = propose(1, "EVAL", ADD, "0");
         cluster.openGate();
         told.join();
@@ -194,7 +194,7 @@ final class PipelinedScriptsTest extends AtLevel2 {
         cluster.machines.forEach(machine -> machine.onDate(START + 4));
         cluster.shutGate();
         final CompletableFuture<Void> told = cluster.offerTime(START + 4);
-        cluster.level = Levels.PIPELINED_SCRIPTS;
+        cluster.level = Levels.FLOOR;
         final RespSocket first = propose(0, "EVAL", "redis.call('set', 'k', 7, 'px', 100)", "0");
         final RespSocket second = sendAndLetRun("return redis.call('pexpiretime', 'k')");
         cluster.openGate();

@@ -21,13 +21,13 @@ final class SharedForwardingTest extends ForwardingTest {
     private final List<RespSocket> clients = new ArrayList<>();
 
     SharedForwardingTest() {
-        cluster.level = Levels.SHARED_FORWARDING;
+        cluster.level = Levels.FLOOR;
     }
 
     /** Opens the clients' sessions, and has the follower reach the leader through a new proxy. */
     private CuttingProxy connect() throws IOException {
         cluster.tellTime(AtLevel2.START);
-        cluster.level = Levels.SHARED_FORWARDING;
+        cluster.level = Levels.FLOOR;
         while (clients.size() < CLIENTS) {
             clients.add(nodes.client(1));
             clients.getLast().ask("DEL", "opens-its-session");
@@ -115,7 +115,7 @@ final class SharedForwardingTest extends ForwardingTest {
     @Test
     void repliesThatAreLongerThanExpectedArriveWhole() throws IOException {
         cluster.tellTime(AtLevel2.START);
-        cluster.level = Levels.SHARED_FORWARDING;
+        cluster.level = Levels.FLOOR;
         final RespSocket client = nodes.client(1);
         clients.add(client);
         final String value = "v".repeat(100_000);
@@ -130,7 +130,7 @@ final class SharedForwardingTest extends ForwardingTest {
     @Test
     void eachClientStaysItsUser() throws IOException {
         try (GuardedNodes guarded = new GuardedNodes(GuardedNodes.keyed(GuardedNodes.CHEAP))) {
-            guarded.cluster.level = Levels.SHARED_FORWARDING;
+            guarded.cluster.level = Levels.FLOOR;
             final RespSocket admin = guarded.lock();
             final RespSocket shop = guarded.login(GuardedNodes.FOLLOWER, "shop");
             final RespSocket other = guarded.login(GuardedNodes.FOLLOWER, "admin");

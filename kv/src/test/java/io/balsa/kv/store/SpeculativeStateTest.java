@@ -21,7 +21,7 @@ class SpeculativeStateTest {
         final ScriptRun run = new ScriptRun(before, (script, host) -> {
             Stream.of(calls.split(";")).forEach(call -> host.call(words(call)));
             return KvReply.Ok.OK;
-        }, new ScriptRun.Bounds(1 << 20, Levels.PIPELINED_SCRIPTS, () -> false), 0);
+        }, new ScriptRun.Bounds(1 << 20, Levels.FLOOR, () -> false), 0);
         final Command eval = new Command(OpCode.CALL, words("EVAL script 0"), Needs.READ_RIGHT | Needs.WRITE_RIGHT);
         final Command effects = run.effectsOf(eval, Long.MAX_VALUE);
 

@@ -45,7 +45,8 @@ public sealed interface Request {
      *
      * @param number from 1, counted by the slot whenever it was given something; asked again under the same number it
      *               gets the same task, and {@link Answer.Heard#STALE} once that has ended
-     * @param level  the newest that the worker knows; {@link #UNSAID} in a log below level 7
+     * @param level  the newest that the worker knows; {@link #UNSAID} in an entry that a release before 2.0.0
+     *               wrote below level 7
      */
     record Claim(Claimant claimant, long number, int level) implements Command {
         public static final int UNSAID = 0;

@@ -417,15 +417,14 @@ public final class Changes {
         final Optional<String> wait = upgrades.foundingTrouble();
         refuseIf(newest.level() == Levels.FIRST && wait.isPresent(), wait.orElse(""));
         refuseIf(newest.level() == Levels.FIRST && upgrades.awaitsFounders(newest.voters(), nowNs),
-            ChangeRefusals.AWAITS_FOUNDERS + ": start the newest program on all nodes, and ask again; if the group is"
-                + " at level 1 even then, upgrade it first");
+            ChangeRefusals.AWAITS_FOUNDERS + ": start the newest program on all nodes, and ask again");
         if (one.change.isRaise()) {
             beginRaise(one, newest, nowNs);
             return;
         }
         if (one.change.isPolicy()) {
             refuseIf(newest.level() < Levels.LEADER_POLICY, "a lease and priorities need level " + Levels.LEADER_POLICY
-                + ": start the newest program on all nodes, then run `member upgrade` or ask for Change.upgrade()");
+                + ": " + ChangeRefusals.HOW_TO_RISE);
             final Members wanted = new Members(one.change.from(newest.membership()));
             refuseIf(one.change.kind() == ChangeKind.LEASE && wanted.leaseNs() > electionTimeout.toNanos(),
                 "a lease of " + wanted.membership().lease().toMillis() + " ms would delay elections; choose at most the"
@@ -434,7 +433,7 @@ public final class Changes {
             return;
         }
         refuseIf(newest.level() < Levels.MEMBERS, "the group is at level " + newest.level()
-            + ", which knows no change of members; upgrade it first, when all members run the newest program");
+            + ", which knows no change of members; " + ChangeRefusals.HOW_TO_RISE);
         final boolean waits = newest.next().length > 0;
         refuseIf(waits && one.change.kind() != ChangeKind.CANCEL && !sameEnd(one.change, newest),
             ChangeRefusals.UNDER_WAY + ", from voters " + Arrays.toString(newest.voters()) + " to "

@@ -17,10 +17,11 @@ import io.balsa.raft.internal.identity.Upgrades;
 import io.balsa.raft.internal.peer.ChangeFields;
 import io.balsa.raft.internal.peer.Links;
 import io.balsa.raft.internal.status.Members;
+import io.balsa.raft.shared.ChangeRefusals;
 import io.balsa.raft.spi.Levels;
 
 /**
- * Raises a group that has a membership entry to {@link Levels#FLOOR}, and holds its commands until then. A group at
+ * Raises a group that has a membership entry to {@link Levels#FLOOR}, and admits no command until then. A group at
  * level 1 is left to {@link Upgrades}, since its first membership needs all founders. Only the loop thread uses this
  * class.
  *
@@ -76,7 +77,7 @@ public final class FloorRaise {
         heartbeatNs = config.heartbeatInterval().toNanos();
     }
 
-    /** Returns whether commands must wait. The raise may be uncommitted, since later entries commit only with it. */
+    /** Returns whether the log lacks the raise. It need not be committed, since later entries commit only with it. */
     public boolean holdsCommands() {
         return newest().level() < Levels.FLOOR && reaches(Levels.FLOOR);
     }
@@ -88,7 +89,7 @@ public final class FloorRaise {
 
     /** Returns whether this leader has yet to write the raise, and no member keeps it from that. */
     boolean isImminent() {
-        return holdsCommands() && lowRow == NO_ROW;
+        return holdsCommands() && lowRow == NO_ROW && credentials.firstStates().difference().isEmpty();
     }
 
     /** Writes the raise as leader, or asks for it as follower. It is called in every cycle, before other changes. */
@@ -114,7 +115,7 @@ public final class FloorRaise {
         for (int row = 0; row < links.rows().count() && lowRow == NO_ROW; row++) {
             lowRow = isLowMember(row) && isLive(row, nowNs) ? row : NO_ROW;
         }
-        if (lowRow == NO_ROW && nowNs - attemptNs >= 0 && core.administration().mayChange()
+        if (isImminent() && nowNs - attemptNs >= 0 && core.administration().mayChange()
             && precedeUpgrade.test(nowNs - termSinceNs)) {
             attemptNs = nowNs + heartbeatNs; // each attempt that the core refuses costs a time entry
             core.administration().change(registrar.at(Levels.FLOOR), nowNs);
@@ -154,13 +155,15 @@ public final class FloorRaise {
         if (!holdsCommands() || (lowRow == NO_ROW && refusal == null)) {
             return Optional.empty();
         }
-        final String wait =
-            "commands wait until the group rises from level " + newest().level() + " to " + Levels.FLOOR;
-        return Optional.of(lowRow == NO_ROW ? wait + ", which the leader refuses (" + refusal
-            + "): start the members that are down, or stop that leader and start it on this release"
-            : wait + ", and node " + links.id(lowRow) + " knows level " + credentials.speaks(lowRow)
-                + " only: stop that"
-                + " node, and start it on this release with a Storage of level " + Levels.FLOOR);
+        final String need = "commands need the group to rise from level " + newest().level() + " to " + Levels.FLOOR;
+        final String restart = "start it on this release with a Storage of level " + Levels.FLOOR;
+        if (lowRow != NO_ROW) {
+            return Optional.of(need + ", and node " + links.id(lowRow) + " knows level " + credentials.speaks(lowRow)
+                + " only: stop that node, and " + restart);
+        }
+        return Optional.of(need + ", which the leader refuses (" + refusal + "): "
+            + (refusal.contains(ChangeRefusals.KNOWS_LEVEL) ? "stop each node that knows a lower level, and " + restart
+                : "start the members that are down, or stop that leader and start it on this release"));
     }
 
     private Members newest() {

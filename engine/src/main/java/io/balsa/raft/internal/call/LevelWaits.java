@@ -191,7 +191,7 @@ public final class LevelWaits {
             if (newest.level() > Levels.FIRST) {
                 return Verdict.OPEN; // the rise has yet to commit
             }
-            final boolean isAboutToRise = upgrades.levelOfNewGroup(newest.voters(), nowNs) > Levels.FIRST;
+            final boolean isAboutToRise = upgrades.levelOfFirstMembership(newest.voters(), nowNs) > Levels.FIRST;
             aboutToRiseNs = isAboutToRise ? Math.min(aboutToRiseNs, nowNs) : NEVER;
             // Bounded, since a follower may count on a founder that the leader does not hear.
             if (isAboutToRise && nowNs - aboutToRiseNs < upgrades.riseNs()) {

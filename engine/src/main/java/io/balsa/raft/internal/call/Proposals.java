@@ -274,7 +274,7 @@ public class Proposals<R> {
         founding = verdicts;
     }
 
-    /** Lets {@code raise} hold back the commands of an older group. It is called before the first cycle. */
+    /** Lets {@code raise} hold back or refuse the commands of an older group. It is called before the first cycle. */
     public void awaitFloor(FloorRaise raise) {
         floor = raise;
     }
@@ -438,18 +438,21 @@ public class Proposals<R> {
 
     /**
      * Returns whether the leader can append a command of this length now, or null if the log lacks the memory or the
-     * group a version. If the log has room, it asks {@code admission}, whose refusal gives {@code BUSY}.
+     * group a version or level. If the log has room, it asks {@code admission}, whose refusal gives {@code BUSY}.
      */
     public RaftLog.@Nullable Room roomFor(int commandLength) {
         final FirstVersion.Admission verdict = founding == null ? FirstVersion.Admission.TAKE : founding.get();
         if (verdict != FirstVersion.Admission.TAKE) {
             return verdict == FirstVersion.Admission.HOLD ? RaftLog.Room.BUSY : null;
         }
-        if (isHeld.getAsBoolean() || (floor != null && floor.holdsCommands())) {
+        if (isHeld.getAsBoolean()) {
             return RaftLog.Room.BUSY;
         }
         try {
             final RaftLog.Room room = log.roomFor(commandLength);
+            if (room != RaftLog.Room.DISK_FULL && floor != null && floor.holdsCommands()) {
+                return floor.isImminent() ? RaftLog.Room.BUSY : null; // a command that waits holds up the reads
+            }
             wasLogBusy |= room == RaftLog.Room.BUSY;
             return admission == null || room != RaftLog.Room.YES || admission.getAsBoolean() ? room : RaftLog.Room.BUSY;
         } catch (OutOfMemoryError e) { // nothing is appended yet, so a leader can refuse what a follower must take

@@ -110,8 +110,7 @@ public final class MemberVersions {
                 + (isOneSilent ? "or remove those that are gone, " : "") + "then ask again");
         }
         return members.level() >= Levels.VERSIONS ? Optional.empty() : Optional.of("versions need level "
-            + Levels.VERSIONS + ", and the group is at level " + members.level() + ": run `member upgrade` or ask for"
-            + " Change.upgrade() first");
+            + Levels.VERSIONS + ", and the group is at level " + members.level() + ": " + ChangeRefusals.HOW_TO_RISE);
     }
 
     /**

@@ -63,14 +63,14 @@ public final class Registrar {
             if (newest.level() >= Levels.MEMBERS) {
                 writeChanges(newest, nowNs);
             } else if (mayRise(nowNs)) {
-                core.administration().change(at(upgrades.levelOfNewGroup(newest.voters(), nowNs)), nowNs);
+                core.administration().change(at(upgrades.levelOfFirstMembership(newest.voters(), nowNs)), nowNs);
             }
         }
     }
 
     /** Returns whether a group at level 1 is about to get its first membership without an operator. */
     public boolean mayRise(long nowNs) {
-        final int level = upgrades.levelOfNewGroup(newest().voters(), nowNs);
+        final int level = upgrades.levelOfFirstMembership(newest().voters(), nowNs);
         return level > Levels.FIRST && firstVersion.choose(level).isPresent()
             && credentials.firstStates().areCompared();
     }

@@ -71,22 +71,26 @@ public final class Upgrades {
 
     /**
      * Returns the level to which a group at level 1 may now rise without an operator; 1 if it must stay. A group that
-     * is {@linkplain #isJustFounded new} gets the newest level that all founders know. Any other gets the floor, so
-     * that it can return to the release before.
+     * is {@linkplain #isJustFounded new} gets the newest level that all founders know. Any other gets at most the
+     * floor, so that it can return to the release before. It stays while only some founders know the floor, since at
+     * a level in between those would take no command.
      */
-    public int levelOfNewGroup(int[] founders, long nowNs) {
+    public int levelOfFirstMembership(int[] founders, long nowNs) {
         int common = target();
+        int highest = target();
         for (final int founder : founders) {
             final int row = links.rowOf(founder);
             if (row >= 0 && credentials.committedLevel(row) > Levels.FIRST) {
                 return Levels.FIRST; // it belongs to an earlier founding, and naming it would let this one grow
             }
             common = Math.min(common, levelOf(founder, nowNs));
+            highest = Math.max(highest, levelOf(founder, nowNs));
         }
         if (common > Levels.FIRST && isJustFounded()) {
             return common;
         }
-        return hasFloor() && common >= Levels.FLOOR ? Levels.FLOOR : Levels.FIRST;
+        final boolean wouldServe = common >= Levels.FLOOR || highest < Levels.FLOOR;
+        return writesOwnEntries && wouldServe ? Math.clamp(common, Levels.FIRST, Levels.FLOOR) : Levels.FIRST;
     }
 
     /** Returns whether a group at level 1 seems new, and only silent founders keep it from rising. */

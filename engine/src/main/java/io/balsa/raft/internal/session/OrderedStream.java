@@ -17,6 +17,7 @@ import io.balsa.raft.SubmitOutcome;
 import io.balsa.raft.SubmitOutcome.Cause;
 import io.balsa.raft.SubmitOutcome.Reason;
 import io.balsa.raft.shared.Causes;
+import io.balsa.raft.shared.ChangeRefusals;
 import io.balsa.raft.shared.HeapReserve;
 import io.balsa.raft.spi.RaftException;
 import org.agrona.BitUtil;
@@ -366,8 +367,7 @@ public final class OrderedStream<R extends @Nullable Object> {
             if (session.onPrepared(outcome)) {
                 pauseNs = 0;
             } else if (outcome instanceof SubmitOutcome.Rejected<?> no && no.reason() == Reason.NOT_UPGRADED) {
-                fail(route.foundingTrouble().orElse("a stream needs a group of level 5: run this version on all"
-                    + " members, then ask for Change.upgrade() or `member upgrade`"),
+                fail(route.foundingTrouble().orElse("a stream needs a group of level 5: " + ChangeRefusals.HOW_TO_RISE),
                     new SubmitOutcome.Rejected<>(Reason.NOT_UPGRADED));
             } else {
                 backOff();

@@ -156,12 +156,22 @@ public final class LevelGate {
         return !isDefinite ? explain(NOT_YET) : KvReply.Failure.error(what + ErrorWords.NEEDS_LEVEL + needed
             + ", and the group is at level " + level + "; not executed. "
             + (level == Levels.FIRST ? "Start all its founders with this program"
+                : needed <= Levels.FLOOR ? "It rises by itself unless 'balsa status' names an obstacle"
                 : "Run 'balsa member upgrade' when all nodes are up and run this program"));
     }
 
-    /** Returns {@code failure}, or in the place of UNAVAILABLE the founders for which this new cluster waits. */
+    /**
+     * Returns {@code failure} with its cause, where that is known: for UNAVAILABLE the founders for which this new
+     * cluster waits, and for OVERLOADED what keeps an older cluster below the floor.
+     */
     public KvReply.Failure explain(KvReply.Failure failure) {
-        return failure.code() != KvReply.Code.UNAVAILABLE ? failure : replica.foundingTrouble()
+        final Optional<String> cause = switch (failure.code()) {
+            case UNAVAILABLE -> replica.foundingTrouble();
+            case OVERLOADED ->
+                level() > Levels.FIRST && level() < Levels.FLOOR ? replica.status().quorumTrouble() : Optional.empty();
+            default -> Optional.empty();
+        };
+        return cause
             .map(why -> new KvReply.Failure(failure.code(), OptionNames.translateForStore(why) + "; not executed"))
             .orElse(failure);
     }

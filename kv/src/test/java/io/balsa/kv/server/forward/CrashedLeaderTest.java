@@ -145,7 +145,7 @@ class CrashedLeaderTest {
 
     @Test
     void waitingClientsShareTheirConnectionsToTheNewLeader() throws Exception {
-        nodes.cluster.level = Levels.SHARED_FORWARDING;
+        nodes.cluster.level = Levels.FLOOR;
         final Router router = new Router(follower, nodes.cluster.machines.get(1), forwarder);
         final List<FutureTask<List<KvReply>>> clients = new ArrayList<>();
         for (int client = 0; client < 20; client++) {
@@ -168,7 +168,7 @@ class CrashedLeaderTest {
 
     @Test
     void aWriteThatTheOldLeaderCommittedIsNotExecutedAgain() throws IOException {
-        nodes.cluster.level = Levels.SHARED_FORWARDING;
+        nodes.cluster.level = Levels.FLOOR;
         nodes.cluster.advertise(0, nodes.address(0));
         nodes.cluster.lead(0);
         try (RespSocket client = nodes.client(1)) {

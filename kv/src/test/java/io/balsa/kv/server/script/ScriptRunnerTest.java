@@ -78,7 +78,7 @@ final class ScriptRunnerTest implements ScriptRunner.Driver {
     @BeforeEach
     void activate() throws Exception {
         cluster.tellTime(START, START);
-        cluster.level = Levels.PIPELINED_SCRIPTS;
+        cluster.level = Levels.FLOOR;
         session = ((KvReply.Int) reply(route.submit(new Call.OpenSession()))).value();
         final Attempt first = submit(script("return 1"));
         stepUntilPause();
