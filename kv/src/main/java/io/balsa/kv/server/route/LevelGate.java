@@ -157,7 +157,7 @@ public final class LevelGate {
             + ", and the group is at level " + level + "; not executed. "
             + (level == Levels.FIRST ? "Start all its founders with this program"
                 : needed <= Levels.FLOOR ? "It rises by itself unless 'balsa status' names an obstacle"
-                : "Run 'balsa member upgrade' when all nodes are up and run this program"));
+                    : "Run 'balsa member upgrade' when all nodes are up and run this program"));
     }
 
     /**
