@@ -111,10 +111,8 @@ class PeersTest {
             final String peerAddress = group.node(0).addressOf(1);
             final long heardByPeer = group.heard[1];
             final UnsafeBuffer frame = new UnsafeBuffer(new byte[64]);
-            group.turnUntil("the stranger hears", () -> {
-                group.node(0).offerAt(1, group.node(2).addressOf(2), frame, 0, frame.capacity());
-                return group.heard[2] > 0;
-            });
+            group.node(0).offerAt(1, group.node(2).addressOf(2), frame, 0, frame.capacity());
+            group.turnUntil("the stranger hears", () -> group.heard[2] > 0);
             assertEquals(peerAddress, group.node(0).addressOf(1));
             assertEquals(heardByPeer, group.heard[1]);
             group.turnUntil("its log is gone", () -> files(logs) == logsBefore);

@@ -56,11 +56,13 @@ final class IdentityParts {
         firstVersion = new FirstVersion(config, core, configurations, storage.log(), versions, upgrades.riseNs());
         final StorageFence fence =
             new StorageFence(core, configurations, peers.links, peers.credentials, electionTimeoutNs, isFounder);
+        note = startup.note;
+        foundingId = new FoundingId(core, configurations, peers.links, note);
         // The storage id is random. The incarnation and the time tell copies of one directory apart.
         final long chance = StateHash.of(StateHash.of(identity.storeId(), storage.boot()), nowNs);
         registrar = new Registrar(core, configurations, peers.links, peers.credentials, fence, peers.addresses,
             new Membership.Member(config.nodeId(), false, false, false, identity.storeId(), address, 0), upgrades,
-            firstVersion, Foundings.idOf(identity.clusterId(), chance));
+            firstVersion, foundingId, Foundings.idOf(identity.clusterId(), chance));
         final boolean isHosted = transport instanceof SharedTransport;
         final Optional<FoundingFence> founding = !isHosted ? Optional.empty()
             : Optional.of(new FoundingFence(storage, config.members(), configurations, peers.links, peers.trouble));
@@ -70,8 +72,6 @@ final class IdentityParts {
         missingFounders = new MissingFounders(core, configurations, peers.links, peers.credentials, fence,
             peers.trouble, isHosted, isFounder && identity.voter() && config.noOpPerTerm(), electionTimeoutNs);
         reinstatement = startup.reinstatement;
-        note = startup.note;
-        foundingId = new FoundingId(core, configurations, peers.links, note);
         otherGroups = new OtherGroups(config, foundingId, configurations, peers.links, peers.credentials, peers.outbox,
             peers.trouble, transport);
         missingVotes = new MissingVotes(core, configurations, peers.links, fence, reinstatement, startup.recovers(),

@@ -323,7 +323,8 @@ public final class Changes {
 
     /**
      * Throws {@code IllegalArgumentException} if the change names a node of another group. If it waits for that node to
-     * catch up already, the leader cancels it first, so that the refusal leaves the members as they were.
+     * catch up already, the leader cancels it first. A former learner then stays one, and gets its former address back
+     * if the log still shows that.
      */
     private void checkGroup(Asked one, Members newest, long nowNs) {
         final ChangeFields change = one.change;
@@ -337,8 +338,12 @@ public final class Changes {
         refuseIf(!one.begun && !waitsForIt, refusal.get());
         if (one.begun && waitsForIt) {
             one.withdrawal = refusal.get();
-            core.administration().change(
-                new Members(ChangeRules.next(Change.cancel(), withLearnersAsBefore(newest.membership()))), nowNs);
+            final Membership cancelled = ChangeRules.next(Change.cancel(), withLearnersAsBefore(newest.membership()));
+            final Optional<Member> before = beforeChange().membership().find(change.member());
+            core.administration().change(new Members(cancelled.withMembers(cancelled.members().stream()
+                .map(member -> member.id() == change.member()
+                    ? member.withAddress(before.orElse(member).address()) : member)
+                .toList())), nowNs);
         }
     }
 
@@ -348,10 +353,13 @@ public final class Changes {
 
     /**
      * Returns false while the node that the change names may yet show that it belongs to another group. A new voter
-     * needs no such wait, since its change ends only after it has caught up.
+     * needs no such wait, since its change ends only after it has caught up. A learner that gets another address with
+     * its vote does: the node there would seem to have taken its place.
      */
-    private boolean probe(Asked one, long nowNs) {
-        if (wantsVote(one.change) || !WantedAddress.namesAddress(one.change)) {
+    private boolean probe(Asked one, Membership now, long nowNs) {
+        final boolean movesMember =
+            now.find(one.change.member()).filter(member -> !member.address().equals(one.change.address())).isPresent();
+        if ((wantsVote(one.change) && !movesMember) || !WantedAddress.namesAddress(one.change)) {
             return true;
         }
         if (one.probe == null) {
@@ -447,7 +455,7 @@ public final class Changes {
         final Membership now = waits ? withLearnersAsBefore(newest.membership()) : newest.membership();
         final Members wanted = new Members(one.change.from(now));
         if (WantedAddress.checkFree(one.change, now, transport)
-            && WantedAddress.checkLeader(one.change, core.leaderId(), transport) && probe(one, nowNs)) {
+            && WantedAddress.checkLeader(one.change, core.leaderId(), transport) && probe(one, now, nowNs)) {
             write(one, wanted, nowNs);
         }
     }
@@ -482,16 +490,21 @@ public final class Changes {
      * learners whose storage id is listed, since a removal could not be taken back.
      */
     private Membership withLearnersAsBefore(Membership learning) {
-        long index = configurations.newestIndex();
-        while (configurations.at(index).next().length > 0 && configurations.indexAt(index - 1) < index) {
-            index = configurations.indexAt(index - 1);
-        }
-        final Members oldest = (Members) configurations.at(index);
+        final Members oldest = beforeChange();
         final Predicate<Member> stays = oldest.next().length == 0 ? member -> oldest.isMember(member.id())
             : member -> oldest.knowsStoreOf(member.id());
         return learning.withMembers(learning.members().stream()
             .map(member -> !member.votes() && stays.test(member) ? member.with(false, false, false) : member)
             .toList());
+    }
+
+    /** Returns the membership before the change under way, or the oldest one that the log still shows. */
+    private Members beforeChange() {
+        long index = configurations.newestIndex();
+        while (configurations.at(index).next().length > 0 && configurations.indexAt(index - 1) < index) {
+            index = configurations.indexAt(index - 1);
+        }
+        return (Members) configurations.at(index);
     }
 
     /** Returns whether the change that is under way in {@code newest} will also fulfil {@code change}. */

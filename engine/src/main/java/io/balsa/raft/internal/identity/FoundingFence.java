@@ -136,9 +136,9 @@ public final class FoundingFence implements Rows.Table {
     }
 
     /** Returns whether to refuse a handshake with this claim, and reports a disagreement to the operator. */
-    boolean checkRefusal(int row, @Nullable Claim claim, long nowNs) {
+    boolean checkRefusal(int peer, @Nullable Claim claim, long nowNs) {
         if (claim != null && isForeign(claim)) {
-            trouble.onOtherFounders(links.id(row), claim.founders, founders, nowNs);
+            trouble.onOtherFounders(peer, claim.founders, founders, nowNs);
             return true;
         }
         return claim == null;

@@ -13,7 +13,10 @@ import io.balsa.raft.spi.Membership;
  *
  * <ul>
  * <li>This member's id is that of its committed membership. Until it knows one, it is the id in its
- * {@link FoundingNote}, or else that of the first leader which it follows. So a newcomer never mixes two logs.
+ * {@link FoundingNote}, or else that of the first leader which it follows. So within one run a newcomer never
+ * mixes two logs.
+ * <li>Without an id, it presumes that of its newest membership. That entry may yet be replaced, so it states none, and
+ * accepts another id once a directory that the entry lists has stated it.
  * <li>The note gets an id only once its entry is forced here. A group that counts entries in memory can lose an
  * unforced one, and then draws another id.
  * <li>A handshake with another id is refused, and a member with an id learns a peer's incarnation only from an accepted
@@ -53,6 +56,23 @@ public final class FoundingId implements Rows.Table {
     long get() {
         learn();
         return own;
+    }
+
+    /** Returns this member's id, or else that of its newest membership. */
+    long presumed() {
+        return own != NONE ? own : ((Members) configurations.newest()).membership().founding();
+    }
+
+    /**
+     * Returns the id for a membership that lacks one: that of this member or of a voter, or else {@code drawn}. An
+     * unsafe recovery can lose the entry with the id while notes keep it, and their members would refuse a new one.
+     */
+    long choose(long drawn) {
+        long id = get();
+        for (long rest = core.voterRows(); rest != 0 && id == NONE; rest &= rest - 1) {
+            id = stated[Long.numberOfTrailingZeros(rest)];
+        }
+        return id == NONE ? drawn : id;
     }
 
     /** Stores the id of the committed membership, if the log is forced that far. Called in every cycle. */
@@ -99,6 +119,15 @@ public final class FoundingId implements Rows.Table {
         return own != NONE && id != NONE && id != own;
     }
 
+    /** Returns whether {@code id} differs from the presumed one, and no accepted peer has stated it. */
+    private boolean contradictsLog(long id) {
+        boolean isKnown = id == NONE || presumed() == NONE || id == presumed();
+        for (int row = 0; row < links.rows().count(); row++) {
+            isKnown |= stated[row] == id;
+        }
+        return !isKnown;
+    }
+
     private void expel(int row) {
         expelledBoot[row] = links.boot(row);
         stated[row] = NONE;
@@ -110,13 +139,15 @@ public final class FoundingId implements Rows.Table {
      * loses the row if it holds it, and any other holder keeps it.
      *
      * @param row that of the sender's node id, or -1
+     * @param isListed whether the newest membership lists the sender's storage id
      */
-    boolean checkRefusal(int row, long boot, long id) {
+    boolean checkRefusal(int row, long boot, long id, boolean isListed) {
         learn();
-        if (row >= 0 && isOther(id) && boot == links.boot(row)) {
+        final boolean isForeign = isOther(id) || (own == NONE && !isListed && contradictsLog(id));
+        if (row >= 0 && isForeign && boot == links.boot(row)) {
             expel(row);
         }
-        return isOther(id) || (row >= 0 && id == NONE && boot != Links.UNKNOWN && boot == expelledBoot[row]);
+        return isForeign || (row >= 0 && id == NONE && boot != Links.UNKNOWN && boot == expelledBoot[row]);
     }
 
     /** Remembers the id in an accepted handshake. A late one of the same incarnation may lack it. */
@@ -131,6 +162,6 @@ public final class FoundingId implements Rows.Table {
         if (own == NONE && stated[row] != NONE) {
             learn(); // the frame before this one may have brought the commit
         }
-        return own != NONE && links.storeId(row) == Links.UNKNOWN;
+        return presumed() != NONE && links.storeId(row) == Links.UNKNOWN;
     }
 }

@@ -10,8 +10,8 @@ import io.balsa.raft.spi.Storage.Founding;
 import io.balsa.raft.spi.StorageException;
 
 /**
- * Holds what this member knows of its group's founding, and stores each change by the next tick. A new group learns the
- * id right before it stores its first state, so one write serves both.
+ * Holds what this member knows of its group's founding, which is its id and its first state. {@link #keep} stores the
+ * changes, if the storage {@linkplain #isDurable keeps a note}. Each tick calls it, so a failed write is repeated.
  */
 public final class FoundingNote {
     private final Storage storage;

@@ -71,27 +71,28 @@ public final class HandshakeReceiver {
 
     /**
      * Returns whether a handshake comes from another group of this cluster id, and is dealt with. Call it first, since
-     * such a handshake must change no row, address or term. A hosted member leaves one with other founders to its
+     * such a handshake must change no row, address or term. A hosted member may leave one with other founders to its
      * {@link FoundingFence}.
      */
     public boolean refusesOtherGroup(MessageHeaderDecoder header, EnvelopeDecoder envelope, DirectBuffer buffer,
                                      int offset, int length, long nowNs) {
         if (!isWellFormed(header, buffer, offset, length)
-            || !foundingId.checkRefusal(links.rowOf(envelope.from()), envelope.fromBoot(), hello.founding())) {
+            || !foundingId.checkRefusal(links.rowOf(envelope.from()), envelope.fromBoot(), hello.founding(),
+                fence.isListed(envelope.from(), hello.storeId()))) {
             return false;
         }
         if (hello.founding() == Membership.NO_FOUNDING) {
             return true; // a late one
         }
-        final boolean hasOtherFounders = hasOtherFounders(offset + length);
+        final boolean hasOtherFounders = hasOtherFounders(offset + length) && founding.orElseThrow()
+            .checkRefusal(envelope.from(), FoundingFence.claimOf(hello, offset + length), nowNs);
         final boolean isTaken = (envelope.reserved() & StorageFence.IS_TAKEN) != 0;
         hello.skipAdvertised();
         final OtherGroups.Handshake refused = new OtherGroups.Handshake(envelope.from(), hello.at(),
             envelope.fromBoot(), hello.storeId(), hello.founding(), hello.answer() == BooleanType.YES,
             !isTaken && !StorageFence.Claim.of(hello, envelope.reserved()).knowsItIsOut());
         if (hasOtherFounders) {
-            otherGroups.remember(refused, nowNs);
-            return false;
+            return otherGroups.onOtherFounders(refused, nowNs);
         }
         // Any two groups refuse each other alike. Only one that has never had a second member gives way.
         if (isTaken && envelope.toBoot() == links.ownBoot() && core.belonging().wasNamed()
@@ -110,8 +111,8 @@ public final class HandshakeReceiver {
     /**
      * Handles the handshake of an unknown server. If either log holds a membership, one of the two may just be stale,
      * so the sender gets a {@linkplain io.balsa.raft.core.Rows row}, as it does if either is a newcomer. Otherwise the
-     * two were started with different members. A hosted member of another founding gets a row too, so that the answer
-     * can show it the conflict.
+     * two were started with different members. A hosted member with other founders gets a row too, so that the answer
+     * can show it the conflict, unless {@link #refusesOtherGroup} has answered it.
      *
      * @return whether that server has a row now
      */
@@ -196,7 +197,7 @@ public final class HandshakeReceiver {
             return false;
         }
         final FoundingFence.Claim founders = founding.isEmpty() ? null : FoundingFence.claimOf(hello, offset + length);
-        if (founding.isPresent() && founding.get().checkRefusal(row, founders, nowNs)) {
+        if (founding.isPresent() && founding.get().checkRefusal(envelope.from(), founders, nowNs)) {
             answerAnyIncarnation(row, nowNs);
             return false;
         }

@@ -15,7 +15,7 @@ import io.balsa.raft.spi.Levels;
 
 /**
  * Explains why a founding does not proceed. A founder names the founders that it {@linkplain FounderWait waits} for or
- * whose silence keeps its group at {@linkplain Levels level} 1, or else those that hold the group already. A member
+ * whose silence keeps its group at {@linkplain Levels level} 1, and those that hold the group already. A member
  * that holds the group names a founder that came back empty.
  */
 public final class MissingFounders {
@@ -84,9 +84,11 @@ public final class MissingFounders {
     private Optional<String> describe(long missingRows, long holderRows) {
         if (holderRows != 0) {
             return Optional.of("this empty directory was to found a group, but that group's log is at "
-                + namesOf(holderRows) + " already: this node waits for a leader, and founds nothing. If it has lost"
-                + " its data, stop it, move its directory away, and start it with BalsaNode.rebuild(true); if a"
-                + " majority has, stop all, and rescue the data of the most complete node");
+                + namesOf(holderRows) + " already: this node waits for a leader, and founds nothing. "
+                + (missingRows == 0 ? "" : "It also lacks " + namesOf(missingRows) + ": first start all founders. ")
+                + "If it has lost its data, stop it, move its directory away, and start it with"
+                + " BalsaNode.rebuild(true); if a majority has, stop all, and rescue the data of the most"
+                + " complete node");
         }
         if (missingRows == 0) {
             return Optional.empty();

@@ -9,6 +9,7 @@ import io.balsa.raft.core.Configurations;
 import io.balsa.raft.core.Rows;
 import io.balsa.raft.internal.peer.Links;
 import io.balsa.raft.internal.peer.Outbox;
+import io.balsa.raft.internal.status.Members;
 import io.balsa.raft.internal.status.QuorumTrouble;
 import io.balsa.raft.shared.SharedTransport;
 import io.balsa.raft.spi.Membership;
@@ -79,16 +80,19 @@ public final class OtherGroups {
 
         /**
          * Sends a handshake if one is due, and returns whether the wait is over: the node was accepted, or seems to be
-         * down. A hosted member does not wait, since a host's id has one address for all groups.
+         * down. A hosted member cannot ask an unknown host. It need not ask a member's, since a host's id has one
+         * address for all groups.
          */
         public boolean poll(long nowNs) {
-            if (nowNs >= endNs || address.isEmpty() || member == selfId || transport instanceof SharedTransport
+            final boolean isHosted = transport instanceof SharedTransport;
+            if (nowNs >= endNs || address.isEmpty() || member == selfId
+                || (isHosted && ((Members) configurations.newest()).isMember(member))
                 || founding.get() == Membership.NO_FOUNDING || isAccepted(nowNs)) {
                 return true;
             }
             if (nowNs >= nextHandshakeNs) {
                 nextHandshakeNs = nowNs + handshakeIntervalNs;
-                outbox.helloAt(member, address, Links.UNKNOWN, 0);
+                return outbox.helloAt(member, address, Links.UNKNOWN, 0) == Transport.NOT_CONNECTED && isHosted;
             }
             return false;
         }
@@ -116,8 +120,8 @@ public final class OtherGroups {
 
     /**
      * Reports the sender of a refused handshake, and answers it. It is told that its id is taken only if it runs at the
-     * address of a member that has another storage id. A change of members with a mistaken address therefore stops no
-     * node.
+     * address of a member that has another storage id, and that is not about to get its vote. That stops a group of one
+     * for good, even if it merely reuses the address of a dead member.
      */
     void onRefused(Handshake hello, long nowNs) {
         final Node node = find(hello, nowNs);
@@ -128,14 +132,18 @@ public final class OtherGroups {
         node.founding = hello.founding();
         final int row = links.rowOf(node.id);
         final boolean isInPlaceOfMember = row >= 0 && configurations.newest().knowsStoreOf(node.id)
-            && isAt(node.address, transport.addressOf(node.id));
+            && !awaitsVote(node.id) && isAt(node.address, transport.addressOf(node.id));
         if (isInPlaceOfMember) {
             trouble.onOtherGroup(node.id, describe(node) + ". The two exchange no votes or entries, so this group lacks"
                 + " that member. If that node was wiped and bootstrapped by mistake, move its directory away and"
-                + " rebuild it. Otherwise move, replace or remove node " + node.id + " in this group", nowNs);
+                + " rebuild it, but keep that directory until you know which group is right. Otherwise move, replace or"
+                + " remove node " + node.id + " in this group", nowNs);
         } else if (isNew) {
             warningToLog = describe(node) + ". Its messages are dropped. If one group lists a node of the other, remove"
                 + " or move that member there. Give each group its own name or key";
+        }
+        if (founding.get() == Membership.NO_FOUNDING) {
+            return; // an answer without an id would pass for a newcomer's
         }
         final boolean isTaken = isInPlaceOfMember && hello.mayBeTold() && credentials.namesAnother(row, hello.store());
         if ((isTaken || !hello.isAnswer()) && nowNs >= node.nextAnswerNs && (row >= 0 || !node.address.isEmpty())) {
@@ -144,12 +152,22 @@ public final class OtherGroups {
         }
     }
 
-    /** Remembers the sender of a handshake that {@link FoundingFence} answers and reports. */
-    void remember(Handshake hello, long nowNs) {
+    private boolean awaitsVote(int member) {
+        return Configurations.contains(configurations.newest().next(), member)
+            && !Configurations.contains(configurations.newest().voters(), member);
+    }
+
+    /**
+     * Remembers the sender of a handshake that {@link FoundingFence} reports, and returns whether it is dealt with. The
+     * others are answered through a row: those that have one, and the hosts that this host does not know.
+     */
+    boolean onOtherFounders(Handshake hello, long nowNs) {
         final Node node = find(hello, nowNs);
         if (node != null) {
             node.founding = hello.founding();
         }
+        return links.rowOf(hello.node()) < 0 && (hello.isAnswer()
+            || outbox.helloAt(hello.node(), hello.address(), hello.boot(), 0) != Transport.NOT_CONNECTED);
     }
 
     /** Returns the sender's record, marked as heard now, or null if there is no room for a new one. */
@@ -199,7 +217,7 @@ public final class OtherGroups {
     private String describe(Node node) {
         return "node " + node.id + (node.address.isEmpty() ? "" : " at " + node.address)
             + " belongs to another group of this name: its founding is " + Long.toHexString(node.founding)
-            + ", and this group's is " + Long.toHexString(founding.get());
+            + ", and this group's is " + Long.toHexString(founding.presumed());
     }
 
     /** Returns the warning about the last node that was new here, or null. Any thread may call it. */

@@ -30,21 +30,23 @@ public final class Registrar {
     private final Member self;
     private final Upgrades upgrades;
     private final FirstVersion firstVersion;
-    private final long founding;
+    private final FoundingId foundingId;
+    private final long drawnId;
     private long movedNs;
     private long polledNs;
     /** Whether the last poll postponed the recording of a storage id. */
     private boolean isNamingDelayed;
 
     /**
-     * {@code self} is this member, with its storage id and address. {@code founding} becomes the id of the group's
-     * founding if this member raises the group to {@link Levels#FOUNDING}.
+     * {@code self} is this member, with its storage id and address. {@code drawnId} becomes the id of the group's
+     * founding if this member raises the group to {@link Levels#FOUNDING}, and no voter has an id.
      */
     public Registrar(RaftCore core, Configurations configurations, Links links, Credentials credentials,
                      StorageFence fence, PeerAddresses addresses, Member self, Upgrades upgrades,
-                     FirstVersion firstVersion, long founding) {
+                     FirstVersion firstVersion, FoundingId foundingId, long drawnId) {
         this.firstVersion = firstVersion;
-        this.founding = founding;
+        this.foundingId = foundingId;
+        this.drawnId = drawnId;
         this.fence = fence;
         this.core = core;
         this.configurations = configurations;
@@ -107,7 +109,7 @@ public final class Registrar {
             .orElseThrow(() -> new IllegalArgumentException(firstVersion.describeFounders()));
         final Membership raised = newest().membership().withLevel(level).withVersion(version);
         final boolean lacksId = level >= Levels.FOUNDING && raised.founding() == Membership.NO_FOUNDING;
-        return updated(new Members(lacksId ? raised.withFounding(founding) : raised), true);
+        return updated(new Members(lacksId ? raised.withFounding(foundingId.choose(drawnId)) : raised), true);
     }
 
     private Members updated(Members members, boolean withAddresses) {

@@ -189,17 +189,19 @@ public final class Outbox implements Rows.Table {
      * Sends a handshake to the node {@code id} at {@code address}, whoever holds the row of that id. It is an answer to
      * the incarnation {@code itsBoot}, unless that is {@link Links#UNKNOWN}. {@code flags} are added to this handshake
      * only.
+     *
+     * @return as {@link Transport#offerAt}
      */
-    public void helloAt(int id, String address, long itsBoot, long flags) {
+    public int helloAt(int id, String address, long itsBoot, long flags) {
         hello.wrapAndApplyHeader(frame, 0, header).envelope().clusterId(clusterId).fromBoot(ownBoot).toBoot(itsBoot)
             .from(selfId).to(id).reserved(helloFlags | handshakeWriter.flags() | flags);
         hello.knownBoot(Links.UNKNOWN).knownStore(Links.UNKNOWN).storeId(storeId)
             .answer(bool(itsBoot != Links.UNKNOWN)).olderCopy(BooleanType.NO).votes(bool(voter));
         handshakeWriter.writeTo(hello, -1, advertise);
         try {
-            count(transport.offerAt(id, address, frame, 0, hello.limit()));
+            return count(transport.offerAt(id, address, frame, 0, hello.limit()));
         } catch (IllegalArgumentException noAddress) { // a peer may have sent a malformed one
-            count(Transport.NOT_CONNECTED);
+            return count(Transport.NOT_CONNECTED);
         }
     }
 

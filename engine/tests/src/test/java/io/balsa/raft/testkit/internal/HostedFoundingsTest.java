@@ -44,6 +44,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /**
  * Founds one hosted group several times, in virtual time. Every test fails as soon as a member grants a vote to another
@@ -129,14 +130,17 @@ class HostedFoundingsTest {
         assertServes(2);
     }
 
-    @Test
-    void aChangeThatNamesAHostOfAnotherFoundingIsRefused() {
+    @ParameterizedTest
+    @ValueSource(booleans = {true, false})
+    void aChangeThatNamesAHostOfAnotherFoundingIsRefused(boolean votes) {
         statesIds = true;
         found(Set.of(0), 0);
         found(Set.of(2, 3), 2, 3);
         assertServes(0);
         assertServes(2);
-        final ChangeOutcome outcome = await(members.get(0).change(Change.add(2, network.addressOf(2))));
+        final ChangeOutcome outcome = await(members.get(0)
+            .change(votes ? Change.add(2, network.addressOf(2)) : Change.addLearner(2, network.addressOf(2))));
+        assertEquals(List.of(3), members.get(2).status().peers().stream().map(peer -> peer.nodeId()).toList());
         assertSays("belongs to another group", assertInstanceOf(ChangeOutcome.Refused.class, outcome).reason());
         assertServes(0);
         assertServes(2);

@@ -25,8 +25,10 @@ import io.balsa.raft.RaftStatus;
 import io.balsa.raft.SubmitOutcome;
 import io.balsa.raft.core.Role;
 import io.balsa.raft.spi.Codec;
+import io.balsa.raft.spi.Durability;
 import io.balsa.raft.spi.Membership;
 import io.balsa.raft.spi.StateMachine;
+import io.balsa.raft.spi.Storage;
 import io.balsa.raft.spi.Transport;
 import io.balsa.raft.wire.HelloDecoder;
 import io.balsa.raft.wire.MessageHeaderDecoder;
@@ -65,6 +67,7 @@ class ReusedAddressesTest {
         /** Whether node 3 gets only the heartbeats of this group. */
         private boolean losesEntries;
         private boolean takesSnapshots = true;
+        private boolean recovers;
 
         SimDisk format(int id) {
             disks.put(id,
@@ -75,7 +78,7 @@ class ReusedAddressesTest {
         void start(int id, Set<Integer> given, Transport transport) {
             final RaftConfig config = RaftConfig.builder(id, given).electionTimeout(TIMEOUT)
                 .heartbeatInterval(TIMEOUT.dividedBy(5)).maxCommandBytes(960).windowBytes(64 << 10)
-                .proposalBytes(8 << 10).maxPending(8).keepLogBytes(0).build();
+                .proposalBytes(8 << 10).maxPending(8).keepLogBytes(0).unsafeRecovery(recovers).build();
             transports.put(id, new WatchedTransport(transport) {
                 @Override
                 public int offer(int to, int stream, DirectBuffer buffer, int offset, int length) {
@@ -260,6 +263,72 @@ class ReusedAddressesTest {
         areConnected = true;
         passUntil(() -> newer.status(SHARED).quorumTrouble().orElse("").contains("existed already"));
         older.assertServes(4);
+    }
+
+    @ParameterizedTest(name = "it is cut off at first: {0}")
+    @ValueSource(booleans = {true, false})
+    void aPromotionToAMistakenAddressDoesNotStopAGroupOfOne(boolean isCutOff) {
+        foundOlder(4);
+        older.format(SHARED).join();
+        older.start(SHARED, Set.of(0, SHARED), network.connectBeside(SHARED, List.of(0), id -> areConnected));
+        assertInstanceOf(ChangeOutcome.Done.class, older.change(4, Change.addLearner(SHARED, olderAddress(SHARED))));
+        pass(3);
+        older.crash(SHARED);
+        final Membership members = older.status(4).members().membership();
+        foundNewer(Set.of(SHARED));
+        final CompletableFuture<ChangeOutcome> added =
+            older.members.get(4).change(Change.add(SHARED, network.addressOf(SHARED)));
+        pass(isCutOff ? 4 : 0);
+        areConnected = true;
+        assertRefused(await(added));
+        pass(15);
+        assertEquals(members, older.status(4).members().membership());
+        newer.assertServes(SHARED);
+    }
+
+    @Test
+    void aGroupThatHasLostTheEntryWithItsIdTakesTheIdFromItsNotes() {
+        final Set<Integer> founders = Set.of(0, 1, SHARED);
+        final long id = 77;
+        for (final int node : List.of(0, 1, SHARED)) {
+            newer.format(node);
+        }
+        for (final int node : List.of(0, 1)) {
+            newer.disks.get(node).rebuild(false);
+            newer.disks.get(node).open().keepFounding(new Storage.Founding(id, 0, 0, 0));
+            newer.disks.get(node).crash();
+        }
+        newer.disks.values().forEach(disk -> disk.format(Durability.MEMORY_QUORUM));
+        newer.recovers = true;
+        List.of(0, 1, SHARED).forEach(node -> startNewer(node, founders));
+        newer.assertServes(SHARED);
+        assertInstanceOf(ChangeOutcome.Done.class, newer.change(SHARED, Change.upgrade()));
+        for (final int node : founders) {
+            newer.assertServes(node);
+            assertEquals(id, newer.status(node).members().membership().founding());
+        }
+    }
+
+    @Test
+    void aMemberWithoutANoteKeepsToTheIdInItsLog() {
+        newer.takesSnapshots = false;
+        foundOlder(4);
+        foundNewer(Set.of(0, 1, SHARED));
+        List.of(0, 1, SHARED).forEach(newer::crash);
+        newer.disks.get(SHARED).open().keepFounding(Storage.Founding.UNKNOWN);
+        newer.disks.get(SHARED).crash();
+        startNewer(SHARED, Set.of(0, 1, SHARED));
+        final RaftStatus before = newer.status(SHARED);
+        areConnected = true;
+        final CompletableFuture<ChangeOutcome> added =
+            older.members.get(4).change(Change.add(SHARED, network.addressOf(SHARED)));
+        pass(10);
+        final RaftStatus after = newer.status(SHARED);
+        assertEquals(List.of(before.term(), before.lastIndex(), before.members()),
+            List.of(after.term(), after.lastIndex(), after.members()));
+        startNewer(0, Set.of(0, 1, SHARED));
+        newer.assertServes(SHARED);
+        assertRefused(await(added));
     }
 
     /** Founds the older group on node 0, adds a second voter, and lets {@code leader} lead in a late term. */
