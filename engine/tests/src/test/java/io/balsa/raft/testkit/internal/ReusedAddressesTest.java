@@ -89,7 +89,8 @@ class ReusedAddressesTest {
                     return isLost ? ACCEPTED : super.offer(to, stream, buffer, offset, length);
                 }
             });
-            final StateMachine<Long> machine = takesSnapshots ? new Registers() : (index, term, command, offset, length) -> 0L;
+            final StateMachine<Long> machine =
+                takesSnapshots ? new Registers() : (index, term, command, offset, length) -> 0L;
             members.put(id, new RaftAgent<>(config, disks.get(id).open(), transports.get(id),
                 ExactlyOnce.of(machine, Codec.LONG), Runnable::run, random, schedule.now()));
         }

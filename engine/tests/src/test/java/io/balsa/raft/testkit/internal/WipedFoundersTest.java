@@ -99,6 +99,18 @@ class WipedFoundersTest {
         assertEquals("", trouble(2));
     }
 
+    @Test
+    void aWipedFounderNamesTheMissingFounderBesideTheSurvivor() {
+        writesNoOps = false;
+        foundAndCommit();
+        ids.forEach(id -> end(id, true));
+        found(2);
+        start(0);
+        pass(5);
+        assertSays("log is at node 0", trouble(2));
+        assertSays("also lacks node 1", trouble(2));
+    }
+
     /** Such a group stays at level 1, so its handshakes never show a membership. */
     @ParameterizedTest(name = "seed {0}")
     @ValueSource(ints = {1, 2, 3})
