@@ -221,7 +221,7 @@ public final class BalsaHost implements AutoCloseable {
      * @throws IllegalArgumentException when {@code name} is invalid
      */
     public BalsaNode group(String name) {
-        return group(name, hosts().keySet());
+        return group(name, hosts().keySet()).withDefaultMembers();
     }
 
     /**
@@ -278,7 +278,8 @@ public final class BalsaHost implements AutoCloseable {
      * looks for its group on all hosts, since the founders may all have left it.
      */
     BalsaNode storedMember(String name, Set<Integer> founders) {
-        return founders.contains(id) && !MmapStorage.isEmpty(dir.resolve(name)) ? group(name, founders) : group(name);
+        return founders.contains(id) && !MmapStorage.isEmpty(dir.resolve(name))
+            ? group(name, founders).withDefaultMembers() : group(name);
     }
 
     private static void requireValidName(String name) {

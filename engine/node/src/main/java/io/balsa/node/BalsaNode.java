@@ -13,6 +13,7 @@ import java.util.SortedSet;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.function.Consumer;
+import java.util.function.IntFunction;
 
 import io.balsa.aeron.AeronConfig;
 import io.balsa.aeron.AeronTransport;
@@ -26,6 +27,7 @@ import io.balsa.raft.RaftConfig;
 import io.balsa.raft.RaftNode;
 import io.balsa.raft.shared.GroupId;
 import io.balsa.raft.shared.GuardedLogger;
+import io.balsa.raft.shared.JointMove;
 import io.balsa.raft.shared.Refusals;
 import io.balsa.raft.shared.StateMark;
 import io.balsa.raft.shared.ThreadGuard;
@@ -68,6 +70,7 @@ public final class BalsaNode {
     private boolean bootstrap;
     private boolean joining;
     private boolean rebuild;
+    private boolean areMembersNamed = true;
     private Optional<Durability> durability = Optional.empty();
     private Optional<ClusterKey> clusterKey = Optional.empty();
     private MmapConfig log = MmapConfig.defaults();
@@ -119,6 +122,12 @@ public final class BalsaNode {
     /** Sets a callback that validates the configured members. It runs only if the directory stores no members. */
     BalsaNode withoutStoredMembers(Runnable check) {
         checkGivenMembers = check;
+        return this;
+    }
+
+    /** Notes that the host has chosen the configured members, so that they say nothing about the present voters. */
+    BalsaNode withDefaultMembers() {
+        areMembersNamed = false;
         return this;
     }
 
@@ -416,7 +425,7 @@ public final class BalsaNode {
             try {
                 directory.requireFiles(rebuild);
             } catch (RaftException e) {
-                throw new SoleVoter(dir, id, members.keySet(), false, Optional.empty()).advise(e);
+                throw new SoleVoter(dir, id, members.keySet(), areMembersNamed, false, Optional.empty()).advise(e);
             }
             if (givenRaftConfig().unsafeRecovery()) {
                 directory.requireNeedOfRecovery();
@@ -520,8 +529,8 @@ public final class BalsaNode {
             directory.requireNeedOfRecovery();
         }
         final Optional<StateMark> mark = state.flatMap(disk -> directory.markOf(disk, bootstrap));
-        final SoleVoter sole =
-            new SoleVoter(dir, id, members.keySet(), state.isPresent(), mark.filter(found -> found.index() > 0));
+        final SoleVoter sole = new SoleVoter(dir, id, members.keySet(), areMembersNamed, state.isPresent(),
+            mark.filter(found -> found.index() > 0));
         try {
             final OpenNode.Preparation preparation = rebuild ? directory.rebuild(state.isPresent(), mark, sole)
                 : directory.formatIfEmpty(standingOfNew(), mark);
@@ -540,7 +549,7 @@ public final class BalsaNode {
                 && found.term() <= storage.votes().currentTerm());
             final NamedMembers named = NamedMembers.in(storage, usable);
             final SortedMap<Integer, Endpoint> places = named.addTo(members, id);
-            leaveBehind(named, places);
+            leaveBehind(named.newest(), places);
             if (!places.containsKey(id)) {
                 throw new RaftException("directory " + dir + " does not say where node " + id
                     + " is found by its peers; name its address" + (named.isEmpty() ? " and all other members'" : ""));
@@ -568,16 +577,24 @@ public final class BalsaNode {
     }
 
     /** Takes the stored addresses out of {@code places} that may be those of a copied directory's original. */
-    private void leaveBehind(NamedMembers named, SortedMap<Integer, Endpoint> places) {
+    private void leaveBehind(Map<Integer, String> stored, SortedMap<Integer, Endpoint> places) {
         final Map<Integer, String> given = new TreeMap<>();
-        hosting.ifPresent(on -> given.putAll(on.host().knownHosts()));
         members.forEach((member, place) -> given.put(member, place.toString()));
-        final List<Integer> left = named.leftBehind(given, id);
-        if (!left.isEmpty()) {
+        hosting.ifPresent(on -> {
+            given.keySet().retainAll(Set.of(id)); // the others may be hosts that a copied group has introduced
+            given.putAll(on.host().namedHosts());
+        });
+        final IntFunction<String> addressOf = member -> given.getOrDefault(member, "");
+        final boolean isJoint = hosting.map(on -> on.host().isJointMove(id, addressOf.apply(id), stored))
+            .orElseGet(() -> JointMove.isMade(id, stored, addressOf));
+        final List<Integer> left = stored.keySet().stream().filter(member -> !given.containsKey(member)).toList();
+        if (isJoint && !left.isEmpty()) {
             places.keySet().removeAll(left);
-            warn(groupName + "-" + id + ": several members have new addresses, as in a copied group, so this node does"
-                + " not call the members " + left + " at their stored ones; if the group has moved, give this node"
-                + " their addresses, or give them the new ones");
+            final List<Integer> moved = JointMove.moved(stored, addressOf);
+            warn(groupName + "-" + id + ": the given addresses of the members " + moved + " differ from the stored ones"
+                + (moved.size() > 1 ? "" : ", as does another host's in another group") + ", so this node may be a"
+                + " copy, and does not call the members " + left + "; if only this node has moved, drop or correct the"
+                + " stale addresses of the others; if several have, give it the addresses of all members");
         }
     }
 

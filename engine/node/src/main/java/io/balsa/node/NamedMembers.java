@@ -54,16 +54,9 @@ record NamedMembers(List<SortedMap<Integer, String>> configurations) {
         return configurations.isEmpty();
     }
 
-    /**
-     * Returns the members whose stored addresses a {@link JointMove} must leave unused, in the order of their ids.
-     *
-     * @param given the addresses by member id that the start was configured with, or that its host knows
-     */
-    List<Integer> leftBehind(Map<Integer, String> given, int self) {
-        final boolean isJoint =
-            !isEmpty() && JointMove.isMade(self, configurations.getLast(), id -> given.getOrDefault(id, ""));
-        return isJoint ? configurations.getLast().keySet().stream().filter(id -> !given.containsKey(id)).toList()
-            : List.of();
+    /** Returns the addresses of the newest membership; none if the directory stores no membership. */
+    Map<Integer, String> newest() {
+        return isEmpty() ? Map.of() : configurations.getLast();
     }
 
     /**

@@ -19,9 +19,10 @@ import io.balsa.raft.spi.StorageException;
  * Keeps a group's only voter from a rebuild. No leader could refill that member, so its state may be the last copy.
  *
  * @param given the ids of the members that the start was configured with
+ * @param areNamed whether the program has chosen {@code given}, which is otherwise a host's default
  * @param mark the mark of the member's state on disk, if that covers an entry
  */
-record SoleVoter(Path dir, int id, Set<Integer> given, boolean isOnDisk, Optional<StateMark> mark)
+record SoleVoter(Path dir, int id, Set<Integer> given, boolean areNamed, boolean isOnDisk, Optional<StateMark> mark)
     implements RebuildGuard {
     /** Matches the end of a refusal that advises a rebuild. The storage and the engine do not know who else votes. */
     private static final Pattern ADVICE =
@@ -61,8 +62,9 @@ record SoleVoter(Path dir, int id, Set<Integer> given, boolean isOnDisk, Optiona
     }
 
     /**
-     * Judges by the newest membership that can be read. A damaged log may have named more voters, so a given member
-     * that the membership lacks counts as one. A mark is at most seconds old, and needs no such doubt.
+     * Judges by the newest membership that can be read. A damaged log may have named more voters, so a named member
+     * that the membership lacks then counts as one. A mark may be outdated too, but nothing sets its state aside, so
+     * that step is left to the operator.
      */
     private boolean isSoleIn(Optional<Membership> stored) {
         if (stored.isEmpty()) {
@@ -70,18 +72,23 @@ record SoleVoter(Path dir, int id, Set<Integer> given, boolean isOnDisk, Optiona
         }
         final Membership members = stored.get();
         return members.members().stream().allMatch(member -> (member.votes() || member.voted()) == (member.id() == id))
-            && (mark.isPresent() || given.stream().allMatch(member -> members.find(member).isPresent()));
+            && (mark.isPresent() || !areNamed || given.stream().allMatch(member -> members.find(member).isPresent())
+                || !GuardedRebuild.hasDamagedLog(dir));
     }
 
     private String cure() {
-        final String fact =
-            "node " + id + " is its group's only voter, so no peer can restore it; put its files back, ";
+        return "node " + id + " is its group's only voter, so no peer can restore it; if its files were only moved, put"
+            + " them back; else " + lastResort() + ". If the group has other voters, or another group is the real one,"
+            + " move this node's directory" + (isOnDisk ? " and its state on disk" : "") + " away, and rebuild it with"
+            + " those voters among the members";
+    }
+
+    private String lastResort() {
         if (mark.isPresent()) {
-            return fact + "or rescue its state on disk with an empty folder as the survivor, and restore that backup";
+            return "rescue its state on disk with an empty folder as the survivor, and restore that backup";
         }
-        return fact + (isOnDisk && MmapStorage.isEmpty(dir)
-            ? "or found a new group with BalsaNode.bootstrap(true), which keeps the state on disk"
-            : "or restore a backup or its newest sound snapshot")
-            + ". If the group has other voters, name them among the members";
+        return isOnDisk && MmapStorage.isEmpty(dir)
+            ? "found a new group with BalsaNode.bootstrap(true), which keeps the state on disk"
+            : "restore a backup or its newest sound snapshot";
     }
 }

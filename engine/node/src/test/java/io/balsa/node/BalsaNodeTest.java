@@ -17,6 +17,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.TreeMap;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.logging.Level;
@@ -373,26 +374,34 @@ final class BalsaNodeTest {
     @Test
     void aSoleVoterRefusesARebuildAndIsNotAdvisedOne() throws IOException {
         final BalsaNode sole = BalsaNode.of(0, alone, dir(0));
-        assertEquals(1, commitAlone(sole.bootstrap(true)));
+        try (RaftNode<Long> node = sole.bootstrap(true).start(new Counter())) {
+            assertEquals(1, commit(List.of(node)));
+            Poll.await("the log names the members", () -> node.leadership().level() > Levels.FIRST);
+        }
         Files.move(dir(0).resolve("vote"), temp.resolve("vote"));
         final List<String> before = files(dir(0));
-        final String cure = "node 0 is its group's only voter, so no peer can restore it; put its files back";
+        final String cure = "node 0 is its group's only voter, so no peer can restore it; if its files were only moved";
         assertRefused("term and vote are lost; " + cure, sole.bootstrap(false)::open);
         assertTrue(sole.check().getFirst().contains(cure), sole.check()::toString);
         assertRefused("last copy of the state: " + cure, sole.rebuild(true)::open);
+        assertRefused("last copy", BalsaNode.of(0, Loopback.members(3), dir(0)).rebuild(true)::open);
         assertEquals(before, files(dir(0)));
         Files.move(temp.resolve("vote"), dir(0).resolve("vote"));
         assertEquals(2, commitAlone(sole));
     }
 
     @Test
-    void aDamagedMemberThatIsGivenOtherMembersMayHaveLostTheirEntries() throws IOException {
-        try (RaftNode<Long> node = BalsaNode.of(0, alone, dir(0)).bootstrap(true).start(new Counter())) {
-            Poll.await("the log names the members", () -> node.leadership().level() > Levels.FIRST);
+    void aDamagedLogMayHideTheMembersThatTheProgramNames() throws IOException {
+        try (RaftNode<Long> node = BalsaNode.of(0, alone, dir(0)).cluster("node0").bootstrap(true)
+            .start(BackupsTest.counter())) {
+            Poll.await("a snapshot names the members", () -> node.status().snapshots().index() > 0);
         }
-        Files.delete(dir(0).resolve("vote"));
-        try (OpenNode rebuilt = BalsaNode.of(0, Loopback.members(3), dir(0)).rebuild(true).open()) {
-            assertEquals(OpenNode.Preparation.EMPTIED, rebuilt.preparation());
+        Files.move(dir(0).resolve("log"), temp.resolve("lost"));
+        try (BalsaHost host = BalsaHost.of(0, Loopback.members(3), temp).open()) {
+            assertRefused("last copy", host.group("node0").rebuild(true)::open);
+            try (OpenNode rebuilt = host.group("node0", Set.of(0, 1, 2)).rebuild(true).open()) {
+                assertEquals(OpenNode.Preparation.EMPTIED, rebuilt.preparation());
+            }
         }
     }
 

@@ -1,5 +1,6 @@
 package io.balsa.raft.shared;
 
+import java.util.List;
 import java.util.Map;
 import java.util.SortedMap;
 import java.util.TreeMap;
@@ -23,8 +24,13 @@ public final class JointMove {
      * @param given returns the address that the start was given for a member, or an empty string
      */
     public static boolean isMade(int selfId, Map<Integer, String> stored, IntFunction<String> given) {
-        return differ(stored.getOrDefault(selfId, ""), given.apply(selfId)) && stored.keySet().stream()
-            .anyMatch(id -> id != selfId && differ(stored.get(id), given.apply(id)));
+        final List<Integer> moved = moved(stored, given);
+        return moved.contains(selfId) && moved.size() > 1;
+    }
+
+    /** Returns the sorted ids of the members whose stored and given addresses are both known, and differ. */
+    public static List<Integer> moved(Map<Integer, String> stored, IntFunction<String> given) {
+        return stored.keySet().stream().filter(id -> differ(stored.get(id), given.apply(id))).sorted().toList();
     }
 
     private static boolean differ(String stored, String given) {

@@ -1,5 +1,6 @@
 package io.balsa.raft.shared;
 
+import java.util.Map;
 import java.util.Optional;
 
 import io.balsa.raft.spi.Transport;
@@ -14,6 +15,12 @@ import io.balsa.raft.spi.Transport;
 public interface SharedTransport extends Transport {
     /** Returns the member's access to its host's memory budget, or empty if there is no budget. */
     Optional<MemoryShares.Source> hostMemory();
+
+    /**
+     * Returns whether the member that starts with these stored addresses makes a {@link JointMove}, as its host judges
+     * it. If so, the member reaches only the hosts that the program has registered, and those that it locates itself.
+     */
+    boolean beginJointMove(Map<Integer, String> stored);
 
     /** Returns the {@link #hostMemory} of a shared transport, and empty for any other. */
     static Optional<MemoryShares.Source> hostMemoryOf(Transport transport) {

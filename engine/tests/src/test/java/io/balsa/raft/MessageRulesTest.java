@@ -148,7 +148,10 @@ final class MessageRulesTest {
     /** Only a member with a shared transport has the founding fence. */
     private static Transport shared(Transport port) {
         return (Transport) Proxy.newProxyInstance(Transport.class.getClassLoader(),
-            new Class<?>[] {SharedTransport.class}, (proxy, method, arguments) -> method.getName().equals("hostMemory")
-                ? Optional.empty() : method.invoke(port, arguments));
+            new Class<?>[] {SharedTransport.class}, (proxy, method, arguments) -> switch (method.getName()) {
+                case "hostMemory" -> Optional.empty();
+                case "beginJointMove" -> false;
+                default -> method.invoke(port, arguments);
+            });
     }
 }

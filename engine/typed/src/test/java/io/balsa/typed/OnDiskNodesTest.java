@@ -112,6 +112,20 @@ class OnDiskNodesTest {
         }
     }
 
+    private void damageLastRecord() throws IOException {
+        final Path segment;
+        try (Stream<Path> files = Files.walk(directory().resolve("log"))) {
+            segment = files.filter(file -> file.toString().endsWith(".cq4")).max(Path::compareTo).orElseThrow();
+        }
+        final byte[] bytes = Files.readAllBytes(segment);
+        int last = bytes.length - 1;
+        while (bytes[last] == 0) {
+            last--;
+        }
+        bytes[last] ^= 1;
+        Files.write(segment, bytes);
+    }
+
     private void replaceMark(StateMark mark, long clusterId, long term, Optional<Membership.Entry> members) {
         database.set(new Commit(Optional.of(new StateMark(clusterId, 0, mark.storeId(), mark.index(), term,
             mark.stateHash(), mark.time(), mark.date(), members, mark.sessions()).encode()), 10));
@@ -169,7 +183,7 @@ class OnDiskNodesTest {
     }
 
     @Test
-    void aDamagedMarkIsRefusedUntilItsStateIsDeletedAndRebuilt() {
+    void aDamagedMarkIsRefusedUntilItsStateIsDeletedAndRebuilt() throws IOException {
         runsAlone();
         database.set(new Commit(Optional.of(new byte[100]), 10));
         assertRefused(member(), "is damaged");
@@ -177,6 +191,8 @@ class OnDiskNodesTest {
         assertEquals(Standing.VOTER, MmapStorage.identityOf(directory()).orElseThrow().standing());
         database.set(Commit.EMPTY);
         assertKeptAsLastCopy("covers entries up to 0");
+        assertRefused(small(BalsaNode.of(0, pair, directory())).rebuild(true), "last copy"); // the log hides no voter
+        damageLastRecord();
         assertRebuiltAs(Standing.REBUILDING);
     }
 
@@ -219,6 +235,16 @@ class OnDiskNodesTest {
         try (OpenNode open = small(BalsaNode.of(0, Map.of(), directory())).open(new Sum(database))) {
             assertEquals(pair, open.members(), "as the mark had named them");
         }
+    }
+
+    @Test
+    void aSecondFounderIsRebuiltOnceItsStateIsMovedAwayToo() throws IOException {
+        runsAlone();
+        Files.move(directory(), dir.resolve("gone"));
+        assertRefused(small(BalsaNode.of(0, pair, directory())).rebuild(true),
+            "another group is the real one, move this node's directory and its state on disk away");
+        database.set(Commit.EMPTY);
+        assertRebuiltAs(Standing.VOTE_LOST);
     }
 
     @Test

@@ -1,5 +1,7 @@
 package io.balsa.raft.internal.host;
 
+import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 
 import io.balsa.raft.shared.MemoryShares;
@@ -43,6 +45,8 @@ public final class GroupTransport implements SharedTransport, MemoryShares.Sourc
     private int delivered;
     /** Records whether the frame that the member handles now is a handshake. */
     private boolean isInHandshake;
+    /** Is set if the hosts that other groups have introduced may be those of this group's original. */
+    private boolean hasMovedJointly;
     private boolean closed;
     /** Is set once a close has run to its end. One that a full heap has cut short is repeated. */
     private boolean isReleased;
@@ -141,7 +145,7 @@ public final class GroupTransport implements SharedTransport, MemoryShares.Sourc
      */
     private @Nullable Route routeTo(int peer) {
         final Route route = routes.get(peer);
-        final PeerHost host = route == null && !closed ? shared.hosts.acquire(peer) : null;
+        final PeerHost host = route == null && !closed ? shared.hosts.acquire(peer, hasMovedJointly) : null;
         return host == null ? route : addRoute(host);
     }
 
@@ -258,6 +262,16 @@ public final class GroupTransport implements SharedTransport, MemoryShares.Sourc
     @Override
     public Optional<MemoryShares.Source> hostMemory() {
         return Optional.of(this);
+    }
+
+    @Override
+    public boolean beginJointMove(Map<Integer, String> stored) {
+        hasMovedJointly = shared.hosts.isJointMove(shared.selfId, shared.address, stored);
+        if (hasMovedJointly) {
+            final Map<Integer, String> named = shared.hosts.named();
+            List.copyOf(routes.keySet()).stream().filter(peer -> !named.containsKey(peer)).forEach(this::forget);
+        }
+        return hasMovedJointly;
     }
 
     @Override

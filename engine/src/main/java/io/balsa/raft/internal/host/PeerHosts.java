@@ -2,15 +2,18 @@ package io.balsa.raft.internal.host;
 
 import java.util.Collection;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
+import java.util.function.IntFunction;
 import java.util.function.IntPredicate;
 import java.util.function.Predicate;
 import java.util.function.UnaryOperator;
 import java.util.stream.Stream;
 
+import io.balsa.raft.shared.JointMove;
 import io.balsa.raft.spi.Membership;
 import io.balsa.raft.spi.Transport;
 import org.jspecify.annotations.Nullable;
@@ -42,6 +45,8 @@ public final class PeerHosts {
     private final UnaryOperator<String> addressCheck;
     private final Runnable wakeLoop;
     private volatile List<PeerHost> all;
+    /** Records whether any group's stored addresses have shown a {@link JointMove}. */
+    private boolean hasMovedJointly;
 
     /** {@code addressCheck} returns an address in the form to store, or throws if it is malformed. */
     PeerHosts(Transport transport, Collection<Integer> configured, UnaryOperator<String> addressCheck,
@@ -96,6 +101,19 @@ public final class PeerHosts {
         return addressesOf(host -> !host.isRetired);
     }
 
+    /**
+     * Returns whether a group with these stored addresses makes a {@link JointMove}. Only the named hosts count as
+     * given. Hosts are copied whole, so once one group shows such a move, each group that lists this host elsewhere
+     * makes it.
+     */
+    public synchronized boolean isJointMove(int selfId, String ownAddress, Map<Integer, String> stored) {
+        final Map<Integer, String> given = named();
+        given.put(selfId, ownAddress);
+        final IntFunction<String> addressOf = id -> given.getOrDefault(id, "");
+        hasMovedJointly |= JointMove.isMade(selfId, stored, addressOf);
+        return hasMovedJointly && JointMove.moved(stored, addressOf).contains(selfId);
+    }
+
     /** Returns the named hosts that were heard within the last second or so, and are neither starting nor closing. */
     public Set<Integer> heard() {
         return addressesOf(host -> host.isConfigured && host.isHeard).keySet();
@@ -118,11 +136,11 @@ public final class PeerHosts {
 
     /**
      * Returns the host and increments its reference count, or returns null if the id is unknown. The caller must
-     * {@link #release} the host later.
+     * {@link #release} the host later. With {@code onlyNamed}, a host that is not named counts as unknown.
      */
-    synchronized @Nullable PeerHost acquire(int id) {
+    synchronized @Nullable PeerHost acquire(int id, boolean onlyNamed) {
         for (final PeerHost host : all) {
-            if (host.id == id) {
+            if (host.id == id && (host.isConfigured || !onlyNamed)) {
                 host.users++;
                 return host;
             }
@@ -137,7 +155,7 @@ public final class PeerHosts {
      * @throws IllegalArgumentException when the host is new, and its address is malformed or it is one too many
      */
     synchronized PeerHost introduce(int id, String address) {
-        final PeerHost known = acquire(id);
+        final PeerHost known = acquire(id, false);
         if (known != null) {
             return known;
         }

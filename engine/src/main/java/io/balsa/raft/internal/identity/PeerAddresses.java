@@ -66,8 +66,9 @@ public final class PeerAddresses {
         while (listsOwnAddress((Members) recovered.at(index)) && recovered.indexAt(index - 1) < index) {
             index = recovered.indexAt(index - 1);
         }
-        hasMovedJointly = JointMove.isMade(selfId, JointMove.addressesIn(((Members) recovered.at(index)).membership()),
-            id -> id == selfId || rows.rowOf(id) >= 0 ? transport.addressOf(id) : "");
+        final Map<Integer, String> stored = JointMove.addressesIn(((Members) recovered.at(index)).membership());
+        hasMovedJointly = transport instanceof SharedTransport shared ? shared.beginJointMove(stored)
+            : JointMove.isMade(selfId, stored, id -> id == selfId || rows.rowOf(id) >= 0 ? addressOf(id) : "");
         fillIn((Members) recovered.newest());
     }
 

@@ -26,9 +26,10 @@ public final class QuorumTrouble implements Rows.Table {
         + "join on an empty directory");
     private static final Optional<String> SECOND_FOUNDING = Optional.of("this directory founded a group that existed "
         + "already, whose members have removed this node or know another directory for it: it serves no calls, and "
-        + "keeps its data, which the group lacks. Stop it and move the directory away. If the node is still a member, "
-        + "start it with BalsaNode.rebuild(true) in place of BalsaNode.bootstrap(true); else let it join. Keep the "
-        + "directory: if this node only reuses the address of a member of another group, it holds this group's data");
+        + "keeps its data, which the group lacks. Stop it and move the directory away, with any state on disk. If the "
+        + "node is still a member, start it with BalsaNode.rebuild(true) in place of BalsaNode.bootstrap(true); else "
+        + "let it join. Keep the directory: if this node only reuses the address of a member of another group, it "
+        + "holds this group's data");
 
     private final Rows rows;
     private final Durability durability;

@@ -85,6 +85,14 @@ public final class RaftHost {
         return runner.hosts().known();
     }
 
+    /**
+     * Returns whether a group with these stored addresses may be a copy, and so must use none of them. The host
+     * remembers what they show for the groups that open later.
+     */
+    public boolean isJointMove(int selfId, String ownAddress, Map<Integer, String> stored) {
+        return runner.hosts().isJointMove(selfId, ownAddress, stored);
+    }
+
     /** Returns the ids of the registered hosts from which messages currently arrive. */
     public Set<Integer> heardHosts() {
         return runner.hosts().heard();

@@ -7,6 +7,7 @@ import java.util.Optional;
 import java.util.OptionalInt;
 import java.util.function.Consumer;
 
+import io.balsa.mmap.internal.directory.VoteFile;
 import io.balsa.mmap.internal.disk.Disk;
 import io.balsa.mmap.internal.segment.RecordBodies;
 import io.balsa.mmap.internal.segment.RecordEntries;
@@ -16,6 +17,7 @@ import io.balsa.mmap.internal.segment.SegmentView;
 import io.balsa.mmap.internal.segment.UnreadableException;
 import io.balsa.mmap.internal.snapshot.SnapshotDirectory;
 import io.balsa.mmap.internal.snapshot.SnapshotReader;
+import io.balsa.mmap.shared.Presence;
 import io.balsa.raft.shared.FileFailures;
 import io.balsa.raft.shared.GuardedLogger;
 import io.balsa.raft.shared.StateMark;
@@ -68,6 +70,23 @@ public final class ReadableMembers {
             }
         }
         return members.newest;
+    }
+
+    /** Returns whether the log is missing or damaged. Without a vote file to check it by, any log counts as sound. */
+    public static boolean hasDamagedLog(Path dir, Disk disk) throws IOException {
+        try {
+            final Optional<VoteFile.Slot> slot =
+                Presence.exists(VoteFile.path(dir)) ? VoteFile.readableSlots(dir, disk).newest() : Optional.empty();
+            if (slot.isPresent()) {
+                Recovery.scan(dir, slot.get(), disk);
+            }
+            return SegmentFiles.list(dir, disk).isEmpty();
+        } catch (LogCorruptException damaged) {
+            return true;
+        } catch (IOException unreadable) {
+            FileFailures.rethrowUnlessDamage(unreadable);
+            return true;
+        }
     }
 
     /** Takes the members of a snapshot or of a {@linkplain StateMark mark}, unless newer ones are known. */

@@ -41,8 +41,24 @@ public record GuardedRebuild(Path dir, long clusterId, int nodeId, Durability du
             return ReadableMembers.of(dir, MmapStorage.identityOf(dir).map(Identity::storeId), mark, segment -> {},
                 RealDisk.REAL);
         } catch (IOException e) {
-            throw new RaftException("directory " + dir + " cannot be read: "
-                + FileFailures.explain(e, "check its path and rights"), e);
+            throw unreadable(dir, e);
         }
+    }
+
+    /**
+     * Returns whether the log is missing or shows damage, and so may hide a later membership than {@link #membersIn}
+     * finds. It changes nothing, and throws as that method does.
+     */
+    public static boolean hasDamagedLog(Path dir) {
+        try {
+            return ReadableMembers.hasDamagedLog(dir, RealDisk.REAL);
+        } catch (IOException e) {
+            throw unreadable(dir, e);
+        }
+    }
+
+    private static RaftException unreadable(Path dir, IOException cause) {
+        return new RaftException("directory " + dir + " cannot be read: "
+            + FileFailures.explain(cause, "check its path and rights"), cause);
     }
 }

@@ -287,6 +287,22 @@ class SwitchboardTest {
     }
 
     @Test
+    void aGroupThatMayBeACopyReachesNoHostThatAnotherHasIntroduced() {
+        wire.addresses.put(0, "new");
+        final Switchboard moved = new Switchboard(0, wire, hosts, counts, HostMemory.ofHeap());
+        final GroupTransport copy = moved.open("copy", 3, () -> {});
+        first.locate(2, "original");
+        assertTrue(copy.hasPeer(2));
+        assertTrue(copy.beginJointMove(Map.of(0, "former", PEER, "former too", 2, "original")));
+        assertTrue(copy.hasPeer(PEER));
+        assertFalse(copy.hasPeer(2));
+        hosts.add(2, "given");
+        assertEquals("given", copy.addressOf(2));
+        assertTrue(moved.open("pair", 4, () -> {}).beginJointMove(Map.of(0, "former", 3, "original too")));
+        assertFalse(moved.open("recorded", 5, () -> {}).beginJointMove(Map.of(0, "new", 3, "here")));
+    }
+
+    @Test
     void aRetiredHostIsCalledWhileItAnswersOrHasAMember() {
         assertTrue(first.hasPeer(PEER));
         hosts.retire(PEER);

@@ -1,5 +1,6 @@
 package io.balsa.raft.testkit.internal;
 
+import java.util.Map;
 import java.util.Optional;
 
 import io.balsa.raft.shared.MemoryShares;
@@ -99,6 +100,11 @@ abstract class WatchedTransport implements Transport {
         @Override
         public Optional<MemoryShares.Source> hostMemory() {
             return SharedTransport.hostMemoryOf(super.watched);
+        }
+
+        @Override
+        public boolean beginJointMove(Map<Integer, String> stored) {
+            return super.watched instanceof SharedTransport shared && shared.beginJointMove(stored);
         }
     }
 }
