@@ -23,10 +23,12 @@ import io.balsa.raft.spi.Storage.Founding;
 import io.balsa.raft.spi.Storage.Standing;
 import org.agrona.concurrent.UnsafeBuffer;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Checks that the snapshot of a group's first state stays while the log continues it, and that its loss is found. */
+@Tag("system")
 class FirstSnapshotTest {
     private static final long CLUSTER = Directories.IDENTITY.clusterId();
     private static final int NODE = Directories.IDENTITY.nodeId();

@@ -98,6 +98,7 @@ class VersionGuardTest {
     }
 
     @Test
+    @Tag("system")
     void everyRecordOfSeveralEntriesHasItsVersionInEveryRun() {
         run();
         run();
@@ -121,6 +122,7 @@ class VersionGuardTest {
 
     /** A rebuild writes the vote file before it moves the log aside, and may be cut short in between. */
     @Test
+    @Tag("system")
     void theMarkOutlivesRebuilds() {
         run();
         for (int rebuild = 0; rebuild < 2; rebuild++) {
