@@ -54,10 +54,10 @@ class SimulatorTest {
      */
     @ParameterizedTest(name = "seed {0}: {1}")
     @CsvSource({
-        "54, an entry of an older term must not be committed by counting (Figure 8)",
-        "532, the same once more, later in a longer chain of leaders",
-        "776, a leader without a majority must not serve reads",
-        "3094, the same once more, soon after the start",
+        "1018, an entry of an older term must not be committed by counting (Figure 8)",
+        "1577, the same once more",
+        "76, a leader without a majority must not serve reads",
+        "340, the same once more",
     })
     @Tag("slow")
     void rareSeed(long seed, String finding) {
