@@ -19,8 +19,10 @@ public final class DirectoryLock implements AutoCloseable {
 
     private final Path directory;
     private final FileChannel channel;
+    private final FileLock lock;
 
-    private DirectoryLock(Path directory, FileChannel channel) {
+    private DirectoryLock(Path directory, FileChannel channel, FileLock lock) {
+        this.lock = lock;
         this.directory = directory;
         this.channel = channel;
     }
@@ -47,7 +49,7 @@ public final class DirectoryLock implements AutoCloseable {
                 throw new RaftException("directory " + dir + " is in use by another process; "
                     + "stop that node or choose another directory");
             }
-            return new DirectoryLock(directory, channel);
+            return new DirectoryLock(directory, channel, lock);
         } catch (IOException | RuntimeException | Error e) {
             try {
                 if (channel != null) {
@@ -62,8 +64,10 @@ public final class DirectoryLock implements AutoCloseable {
 
     @Override
     public void close() throws IOException {
-        try {
-            channel.close();
+        try (channel) {
+            if (lock.isValid()) {
+                lock.release(); // the channel's close needs heap for that, and cannot be repeated
+            }
         } finally {
             HELD.remove(directory);
         }

@@ -32,7 +32,7 @@ import org.agrona.DirectBuffer;
  * decides.
  */
 public final class ReadableMembers {
-    private static final System.Logger LOGGER = GuardedLogger.of(ReadableMembers.class);
+    private static final System.Logger LOGGER = GuardedLogger.of(Rebuild.class);
 
     private final Optional<Long> storeId;
     private final RecordEntries entries = new RecordEntries();
