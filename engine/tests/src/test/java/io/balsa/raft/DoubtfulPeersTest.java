@@ -183,6 +183,7 @@ class DoubtfulPeersTest {
         compact(2);
         group.elect(1);
 
+        final Optional<Snapshot> kept = replaced.snapshots.newest();
         final Loopback.Port port = group.network.openBeside(3, "old3");
         port.locate(1, "at1");
         port.locate(2, "at2");
@@ -197,7 +198,7 @@ class DoubtfulPeersTest {
         assertEquals(storages.get(3).identity().storeId(), storeOf(3, 1));
         assertFalse(status(3).removed());
         assertEquals(knew, former.status().removed());
-        assertTrue(replaced.snapshots.newest().isEmpty(), "its data was overwritten");
+        assertEquals(kept, replaced.snapshots.newest(), "its data was overwritten");
         former.close();
     }
 
@@ -221,14 +222,16 @@ class DoubtfulPeersTest {
     @ParameterizedTest(name = "the second founding has a newer configuration: {0}")
     @ValueSource(booleans = {false, true})
     void twoWipedFoundersDoNotLeadTheLastMemberAfterItsCrash(boolean isNewer) {
+        // A first snapshot would tell the last member that its membership is committed.
+        IntStream.rangeClosed(1, 3).forEach(id -> start(id, storage -> storage.reopened().withoutFirstState()));
         found();
         final long kept = status(3).lastIndex();
         final Membership.Entry members = status(3).members();
         group.network.cut(1, 3);
         group.network.cut(2, 3);
         group.runsFor(1);
-        start(1, storage -> storage.refoundedInTerm(1));
-        start(2, storage -> storage.refoundedInTerm(1));
+        start(1, storage -> storage.refoundedInTerm(1).withoutFirstState());
+        start(2, storage -> storage.refoundedInTerm(1).withoutFirstState());
         start(3, MemoryStorage::reopened);
         group.network.heal();
         if (isNewer) {
