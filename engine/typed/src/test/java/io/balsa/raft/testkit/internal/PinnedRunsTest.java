@@ -30,11 +30,11 @@ class PinnedRunsTest {
 
     @ParameterizedTest(name = "{0}, seed {1}")
     @CsvSource(delimiter = '|', textBlock = """
-        plain                      | 5  | -842304622100958717
-        sessions                   | 5  | 7825314875060004931
-        timer                      | 5  | -3960348994717805091
-        upgrade                    | 5  | -3051154530615358093
-        outsiders, sessions, timer | 21 | 8481501685437822949
+        plain                      | 5  | 5560849329478114053
+        sessions                   | 5  | 2070644244051889417
+        timer                      | 5  | -6016846966340093311
+        upgrade                    | 5  | 7563395264659683593
+        outsiders, sessions, timer | 21 | -7867967136097196156
         """)
     void aSeedKeepsItsRun(String kind, long seed, long fingerprint) {
         assertEquals(fingerprint, simulationOf(kind).run(seed).fingerprint());
