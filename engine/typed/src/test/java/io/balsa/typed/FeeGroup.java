@@ -182,6 +182,8 @@ final class FeeGroup implements AutoCloseable {
 
     /** Lets a member whose program shares its state write a snapshot, while {@code charge} changes that state. */
     void storeDuring(int id, Runnable charge) {
+        // A member that has applied nothing since its last snapshot writes none.
+        Poll.await("a reply", () -> running.get(id).submit(new Add(0), PATIENCE) instanceof SubmitOutcome.Applied);
         final CompletableFuture<Void> writing = new CompletableFuture<>();
         final CompletableFuture<Void> charged = new CompletableFuture<>();
         machines.get(id).beforeWrite.set(() -> {

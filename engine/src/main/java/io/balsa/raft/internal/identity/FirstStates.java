@@ -20,9 +20,9 @@ import org.jspecify.annotations.Nullable;
  * decides it, since the odd founder may be the only one with the data. A claim outlasts its founder's silence.
  */
 public final class FirstStates implements Rows.Table {
-    private static final String CURE = "so the group takes no command and no read. Nothing is stored yet: check which"
-        + " node has the right data, and restart the others with a copy of those. If equal data give different hashes"
-        + " or views, correct that, or found the group with stateHashEvery(0)";
+    private static final String CURE = "so the group takes no command and no read. Check which node has the right data,"
+        + " and restart the others with a copy of those. If equal data give different hashes or views, correct that, or"
+        + " found the group with stateHashEvery(0)";
 
     private final Links links;
     private final Configurations configurations;

@@ -290,8 +290,9 @@ public final class HandshakeReceiver {
         if (isTaken && core.lastIndex() == 0) {
             NodeThread.awaitForce(() -> storage.votes().demote(links.ownBoot() >>> 32));
             throw new RaftException("this empty directory was to found a group, but node " + witness
-                + " knows that group with another directory for node " + selfId + ". This node stops; it may be "
-                + "started again, and is then rebuilt by its peers before it votes");
+                + " knows that group with another directory for node " + selfId + ". This node stops. If it was meant"
+                + " for another group, correct the address of node " + witness + " and use a new directory, or it takes"
+                + " the place of that member. Otherwise start it again: it is then rebuilt, if a majority still votes");
         }
         if (isTaken || core.role() == Role.LEADER) {
             core.belonging().onSecondFounding();
