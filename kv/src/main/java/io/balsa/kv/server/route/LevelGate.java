@@ -161,19 +161,22 @@ public final class LevelGate {
     }
 
     /**
-     * Returns {@code failure} with its cause, where that is known: for UNAVAILABLE the founders for which this new
-     * cluster waits, and for OVERLOADED what keeps an older cluster below the floor.
+     * Returns {@code failure} with its cause, where that is known: the founders for which this new cluster waits, or
+     * what keeps an older one below the floor. Retries of the latter end as OVERLOADED, or at the deadline.
      */
     public KvReply.Failure explain(KvReply.Failure failure) {
         final Optional<String> cause = switch (failure.code()) {
-            case UNAVAILABLE -> replica.foundingTrouble();
-            case OVERLOADED ->
-                level() > Levels.FIRST && level() < Levels.FLOOR ? replica.status().quorumTrouble() : Optional.empty();
+            case UNAVAILABLE -> replica.foundingTrouble().or(this::findFloorTrouble);
+            case OVERLOADED -> findFloorTrouble();
             default -> Optional.empty();
         };
         return cause
             .map(why -> new KvReply.Failure(failure.code(), OptionNames.translateForStore(why) + "; not executed"))
             .orElse(failure);
+    }
+
+    private Optional<String> findFloorTrouble() {
+        return level() > Levels.FIRST && level() < Levels.FLOOR ? replica.status().quorumTrouble() : Optional.empty();
     }
 
     /** Tells whether another member is known to lead. */
