@@ -33,6 +33,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Checks that the vote file shuts out the programs that know no records of several entries. */
+@Tag("system")
 class VersionGuardTest {
     private static final List<Integer> UNMARKED = List.of(1, 1);
     private static final List<Integer> MARKED = List.of(2, 2);
@@ -99,7 +100,6 @@ class VersionGuardTest {
     }
 
     @Test
-    @Tag("system")
     void everyRecordOfSeveralEntriesHasItsVersionInEveryRun() {
         run();
         run();
@@ -123,7 +123,6 @@ class VersionGuardTest {
 
     /** A rebuild writes the vote file before it moves the log aside, and may be cut short in between. */
     @Test
-    @Tag("system")
     void theMarkOutlivesRebuilds() {
         run();
         for (int rebuild = 0; rebuild < 2; rebuild++) {

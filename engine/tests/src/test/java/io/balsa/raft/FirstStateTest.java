@@ -28,11 +28,12 @@ class FirstStateTest {
 
     private final Balance[] balances = new Balance[4];
     private boolean hasHash = true;
+    private int hashEvery = 8;
     private AgentGroup group;
 
     private void found(long... loaded) {
         group = new AgentGroup(loaded.length, 4096, 256, 64 << 10, id -> new Balance(0, false),
-            config -> config.snapshotEveryBytes(0).stateHashEvery(8));
+            config -> config.snapshotEveryBytes(0).stateHashEvery(hashEvery));
         group.cyclesTake(2);
         for (int id = 1; id <= loaded.length; id++) {
             start(id, loaded[id - 1], MemoryStorage::foundedToday);
@@ -118,6 +119,7 @@ class FirstStateTest {
 
     @Test
     void foundersThatDifferTakeNothingAndNameEachOtherUntilTheyAreEqual() {
+        hashEvery = 1; // no check may outvote node 3
         found(0, 0, LOADED);
         group.elect(1);
         group.runsFor(5_000);

@@ -213,15 +213,15 @@ final class GroupCommandTest {
         final String itsAddress = "127.0.0.1:" + (first + 6);
         final String check = remote("status --check --all").replace(address, itsAddress);
         try (RaftNode<Long> leader = member.apply(0).start(state.apply(0));
+             RaftNode<Long> third = member.apply(2).start(state.apply(0));
              ClientPort itsPort = ClientPort.on(itsAddress).keys(ClientKeys.read(dir.resolve("keys"))).start()) {
             itsPort.add(more -> more.serve(leader));
             try (RaftNode<Long> diverged = member.apply(1).start(state.apply(1))) {
                 Poll.await("the check names the states", () -> run(check) == ExitStatus.NEGATIVE
-                    && out.toString(UTF_8).contains("node 0 reports that the voters' states differ"));
+                    && out.toString(UTF_8).contains("node 0 reports that the founders' first states differ"));
                 assertTrue(diverged.status().failure().isEmpty());
             }
-            try (RaftNode<Long> cured = member.apply(1).start(state.apply(0));
-                 RaftNode<Long> third = member.apply(2).start(state.apply(0))) {
+            try (RaftNode<Long> cured = member.apply(1).start(state.apply(0))) {
                 Poll.await("the check passes",
                     () -> cured.status().voter() && third.status().voter() && run(check) == ExitStatus.OK);
             }

@@ -10,6 +10,7 @@ import java.util.random.RandomGenerator;
 import io.balsa.raft.RaftAgent;
 import io.balsa.raft.RaftStatus;
 import io.balsa.raft.core.Role;
+import io.balsa.raft.shared.StartsEmpty;
 import io.balsa.raft.shared.StateContents;
 import io.balsa.raft.spi.OnDisk;
 import io.balsa.raft.spi.RaftException;
@@ -30,7 +31,7 @@ import org.agrona.concurrent.UnsafeBuffer;
  * Runs one incarnation (a <i>life</i>) of a {@link SimNode}: it connects a real {@link RaftAgent} to the simulated disk
  * and network, and schedules its duty cycles. It also wraps the state machine, so that the checks see its calls.
  */
-public final class SimProcess<R> implements StateMachine<R>, StateContents.Source {
+public final class SimProcess<R> implements StateMachine<R>, StateContents.Source, StartsEmpty {
     /** How late a thread may wake for work that is due. */
     private static final long LATE_NS = 1_000_000;
 
@@ -447,6 +448,11 @@ public final class SimProcess<R> implements StateMachine<R>, StateContents.Sourc
     @Override
     public Optional<OnDisk> onDisk() {
         return machine.onDisk();
+    }
+
+    @Override
+    public boolean startsEmpty() {
+        return StartsEmpty.is(machine);
     }
 
     @Override

@@ -4,6 +4,7 @@ import java.io.IOException;
 import java.io.InputStream;
 import java.util.Optional;
 
+import io.balsa.raft.shared.StartsEmpty;
 import io.balsa.raft.shared.StateContents;
 import io.balsa.raft.spi.OnDisk;
 import io.balsa.raft.spi.StateMachine;
@@ -12,7 +13,7 @@ import io.balsa.raft.spi.Versioned;
 import org.agrona.DirectBuffer;
 
 /** Presents a {@link SimProcess} to its node as a {@link Timed} machine that reads the simulated wall clock. */
-final class TimedProcess<R> implements StateMachine<R>, Timed, StateContents.Source {
+final class TimedProcess<R> implements StateMachine<R>, Timed, StateContents.Source, StartsEmpty {
     private final SimProcess<R> process;
     private final Timed machine;
     private final SimNode<R> node;
@@ -61,6 +62,11 @@ final class TimedProcess<R> implements StateMachine<R>, Timed, StateContents.Sou
     @Override
     public Optional<Versioned> versioned() {
         return process.versioned();
+    }
+
+    @Override
+    public boolean startsEmpty() {
+        return StartsEmpty.is(process);
     }
 
     @Override

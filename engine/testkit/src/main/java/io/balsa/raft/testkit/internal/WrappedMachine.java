@@ -4,6 +4,7 @@ import java.io.IOException;
 import java.io.InputStream;
 import java.util.Optional;
 
+import io.balsa.raft.shared.StartsEmpty;
 import io.balsa.raft.spi.StateMachine;
 import io.balsa.raft.spi.Versioned;
 import org.agrona.DirectBuffer;
@@ -13,11 +14,16 @@ import org.agrona.DirectBuffer;
  *
  * @param <I> the result of the inner machine
  */
-abstract class WrappedMachine<I, R> implements StateMachine<R> {
+abstract class WrappedMachine<I, R> implements StateMachine<R>, StartsEmpty {
     final StateMachine<I> machine;
 
     WrappedMachine(StateMachine<I> machine) {
         this.machine = machine;
+    }
+
+    @Override
+    public boolean startsEmpty() {
+        return StartsEmpty.is(machine);
     }
 
     @Override
