@@ -24,6 +24,7 @@ import io.balsa.raft.core.Role;
 import io.balsa.raft.spi.RaftException;
 import io.balsa.raft.spi.StateMachine;
 import io.balsa.raft.spi.Transport;
+import org.agrona.DirectBuffer;
 import org.agrona.concurrent.UnsafeBuffer;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -245,7 +246,7 @@ class WipedFoundersTest {
             .build();
         final Registers machine = new Registers();
         machines.put(id, machine);
-        final StateMachine<Long> given = hasSnapshots ? machine : machine::apply;
+        final StateMachine<Long> given = hasSnapshots ? machine : new WithoutView(machine);
         members.put(id, new RaftAgent<>(config, disks.get(id).open(),
             isHosted ? new WatchedTransport.Shared(transport) : transport, given, Runnable::run, random,
             schedule.now()));
@@ -301,6 +302,13 @@ class WipedFoundersTest {
 
     private String trouble(int id) {
         return status(id).quorumTrouble().orElse("");
+    }
+
+    private record WithoutView(Registers machine) implements StateMachine<Long> {
+        @Override
+        public Long apply(long index, long term, DirectBuffer command, int offset, int length) {
+            return machine.apply(index, term, command, offset, length);
+        }
     }
 
     private static void assertSays(String part, String words) {
