@@ -89,6 +89,10 @@ record GenericLab(int clients, boolean unreliable, boolean restarts, boolean par
         for (int client = 0; client < clients && !sharedKeys; client++) {
             reader.requireGet(Integer.toString(client), KvTester.tokens(client, round.appended[client]));
         }
+        if (restarts) {
+            // The check of the hash after a start appends up to 1,023 no-ops at once. A snapshot of them takes time.
+            tester.sleep(ELECTION_MS);
+        }
         tester.requireSmallLogs();
     }
 
