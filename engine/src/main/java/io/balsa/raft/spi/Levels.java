@@ -47,6 +47,14 @@ public final class Levels {
     public static final int RUNS = 9;
     /** A {@linkplain Versioned version} above 0 in the membership, which only members that declare it are sent. */
     public static final int VERSIONS = 9;
+    /** The store's forwarding under the cluster key, and the key that coordinators on loopback make themselves. */
+    public static final int KEYED_LINKS = 10;
+    /** The store's lifetimes count the time in which all nodes were down. */
+    public static final int GAPS = 10;
+    /** The store's scripts print whole numbers exactly. */
+    public static final int EXACT_NUMBERS = 10;
+    /** MapReduce jobs that fail at a crash within a pipeline, and at bytes that are not of their encoding. */
+    public static final int STRICT_JOBS = 10;
 
     /**
      * The level to which an older group rises by itself. A member writes the forms up to it at any level, unless a
@@ -54,7 +62,7 @@ public final class Levels {
      */
     public static final int FLOOR = 9;
 
-    private static final int NEWEST = RUNS;
+    private static final int NEWEST = KEYED_LINKS;
 
     private Levels() {
     }
