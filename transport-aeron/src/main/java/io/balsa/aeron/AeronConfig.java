@@ -32,7 +32,8 @@ import org.jspecify.annotations.NullMarked;
  * @param advertised    where new peers are told to find this node; empty where that is {@code bind}. A node that
  *                      listens on all of its host and says nothing here is found at the address from which it speaks to
  *                      the others
- * @param clusterKey    encrypts every datagram; if empty, every host that reaches the ports is trusted
+ * @param clusterKey    encrypts every datagram; if empty, {@code bind} must be on loopback or {@code insecure} be set
+ * @param insecure      whether a node without a key may bind beyond loopback, and trust every host that reaches it
  * @param mtu           the longest IP packet that this node sends to another host, 576 to 65535; longer ones cost less
  *                      processor time, up to about 8 KiB. Every path to a peer must carry it
  * @param udpOffload    whether one system call may send or read a run of datagrams between hosts, by Linux's
@@ -42,7 +43,7 @@ import org.jspecify.annotations.NullMarked;
 public record AeronConfig(long clusterId, int nodeId, Endpoint bind, SortedMap<Integer, Endpoint> peers,
                           Path directoryBase, Path dataDirectory, Optional<Profile> profile,
                           Optional<LinkFaults> faults, Optional<Endpoint> advertised,
-                          Optional<ClusterKey> clusterKey, int mtu, boolean udpOffload) {
+                          Optional<ClusterKey> clusterKey, boolean insecure, int mtu, boolean udpOffload) {
     /** The default MTU in bytes: the minimum that IPv6 guarantees, which tunnels and overlays also carry. */
     public static final int DEFAULT_MTU = 1280;
     private static final int MIN_MTU = 576;
@@ -104,7 +105,7 @@ public record AeronConfig(long clusterId, int nodeId, Endpoint bind, SortedMap<I
         faults.ifPresent(builder::faults);
         advertised.ifPresent(builder::advertised);
         clusterKey.ifPresent(builder::clusterKey);
-        return builder.mtu(mtu).udpOffload(udpOffload);
+        return builder.insecure(insecure).mtu(mtu).udpOffload(udpOffload);
     }
 
     /** Returns {@code /dev/shm} if it is writable, and otherwise the directory for temporary files. */
@@ -178,6 +179,7 @@ public record AeronConfig(long clusterId, int nodeId, Endpoint bind, SortedMap<I
         private Optional<LinkFaults> faults = Optional.empty();
         private Optional<Endpoint> advertised = Optional.empty();
         private Optional<ClusterKey> clusterKey = Optional.empty();
+        private boolean insecure;
         private int mtu = DEFAULT_MTU;
         private boolean udpOffload = true;
 
@@ -215,12 +217,15 @@ public record AeronConfig(long clusterId, int nodeId, Endpoint bind, SortedMap<I
             return this;
         }
 
-        /**
-         * Sets the key that encrypts and authenticates datagrams. Without a key, every host that reaches the ports is
-         * trusted.
-         */
+        /** Sets the key that encrypts and authenticates datagrams. A node needs it to bind beyond loopback. */
         public Builder clusterKey(ClusterKey clusterKey) {
             this.clusterKey = Optional.of(clusterKey);
+            return this;
+        }
+
+        /** Sets whether a node without a key may bind beyond loopback. It then trusts every host that reaches it. */
+        public Builder insecure(boolean insecure) {
+            this.insecure = insecure;
             return this;
         }
 
@@ -249,7 +254,7 @@ public record AeronConfig(long clusterId, int nodeId, Endpoint bind, SortedMap<I
          */
         public AeronConfig build() {
             return new AeronConfig(clusterId, nodeId, bind, peers, directoryBase, dataDirectory, profile, faults,
-                advertised.filter(address -> !address.equals(bind)), clusterKey, mtu, udpOffload);
+                advertised.filter(address -> !address.equals(bind)), clusterKey, insecure, mtu, udpOffload);
         }
     }
 }

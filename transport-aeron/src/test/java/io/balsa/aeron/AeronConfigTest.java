@@ -30,11 +30,12 @@ class AeronConfigTest {
     @Test
     void aCopyDiffersInWhatWasSetAlone() {
         final AeronConfig all = AeronConfig.builder(7, 1, Map.of(0, FIRST, 1, SECOND), DATA)
-            .directoryBase(Path.of("base")).profile(Profile.SMALL).faults(new LinkFaults(1)).build();
+            .directoryBase(Path.of("base")).profile(Profile.SMALL).faults(new LinkFaults(1)).insecure(true).build();
         assertEquals(all, all.toBuilder().build());
         final Endpoint elsewhere = Endpoint.parse("0.0.0.0:9010");
         assertEquals(new AeronConfig(7, 1, elsewhere, all.peers(), Path.of("base"), DATA, Optional.of(Profile.SMALL),
-            all.faults(), all.advertised(), Optional.empty(), AeronConfig.DEFAULT_MTU, true), all.withBind(elsewhere));
+            all.faults(), all.advertised(), Optional.empty(), true, AeronConfig.DEFAULT_MTU, true),
+            all.withBind(elsewhere));
         assertEquals(all, all.withBind(elsewhere).withBind(SECOND).withDirectoryBase(Path.of("base"))
             .withProfile(Profile.SMALL).withFaults(all.faults().orElseThrow()));
     }

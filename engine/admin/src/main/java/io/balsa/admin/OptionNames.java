@@ -6,6 +6,7 @@ import java.util.logging.Handler;
 import java.util.logging.LogRecord;
 import java.util.logging.Logger;
 
+import io.balsa.aeron.shared.BindRule;
 import io.balsa.raft.shared.ChangeRefusals;
 import io.balsa.raft.shared.WrongClusterId;
 import org.jspecify.annotations.NullMarked;
@@ -25,6 +26,8 @@ public final class OptionNames {
             .replace(WrongClusterId.REBUILD, "give --rebuild with --join, or with the group's --cluster-id")
             .replace("RaftConfig.unsafeRecovery", "--unsafe-recover")
             .replace("AeronConfig.bind", "--bind").replace("AeronConfig.mtu", "--mtu")
+            .replace(BindRule.ADVICE, "make a key with 'keygen' and give it to all processes with --cluster-key-file, "
+                + "or give --insecure to trust the network")
             .replace("AeronConfig.Builder.udpOffload(false)", "--no-udp-offload")
             .replaceFirst("Make the state machine faster(, or the commands smaller)?",
                 "This host may be busy; if that repeats, give this process more processor time or memory");
@@ -32,8 +35,11 @@ public final class OptionNames {
 
     /** As {@link #translate}, for the store, whose services are founded by a command. */
     public static String translateForStore(String message) {
-        return translate(message).replace(translate(ChangeRefusals.BOOTSTRAP_EACH),
-            "run 'balsa init DIR' at each node, or start each with --bootstrap");
+        return translate(message)
+            .replace(translate(ChangeRefusals.BOOTSTRAP_EACH),
+                "run 'balsa init DIR' at each node, or start each with --bootstrap")
+            .replace(translate(BindRule.ADVICE), "make a key with 'balsa keygen' and give it to all nodes with "
+                + "--cluster-key-file, or trust the network with --insecure or BALSA_NODE_INSECURE=true");
     }
 
     /** Translates all that the present handlers of this logger write. */

@@ -19,6 +19,7 @@ import io.balsa.aeron.AeronConfig;
 import io.balsa.aeron.AeronTransport;
 import io.balsa.aeron.ClusterKey;
 import io.balsa.aeron.Endpoint;
+import io.balsa.aeron.shared.BindRule;
 import io.balsa.aeron.shared.LibraryVersions;
 import io.balsa.mmap.MmapStorage;
 import io.balsa.raft.shared.GroupId;
@@ -79,6 +80,7 @@ public final class BalsaHost implements AutoCloseable {
         private final SortedMap<Integer, Endpoint> hosts = new TreeMap<>();
         private final Path dir;
         private Optional<ClusterKey> clusterKey = Optional.empty();
+        private boolean insecure;
         private Consumer<AeronConfig.Builder> networkChange = network -> {};
 
         private Builder(int id, Map<Integer, String> addresses, Path dir) {
@@ -98,11 +100,21 @@ public final class BalsaHost implements AutoCloseable {
         }
 
         /**
-         * Encrypts and authenticates all messages between the hosts, which need the same key. By default there is no
-         * key, and every computer that reaches the ports is trusted.
+         * Encrypts and authenticates all messages between the hosts, which need the same key. Without a key,
+         * {@link #open} refuses any address but loopback, unless {@link #insecure} is set.
          */
         public Builder clusterKey(ClusterKey key) {
             clusterKey = Optional.of(key);
+            return this;
+        }
+
+        /**
+         * Sets whether a host without a {@linkplain #clusterKey key} may listen beyond loopback. Every computer that
+         * reaches its ports can then read and change all groups, and the start logs a warning. With a key it has no
+         * effect.
+         */
+        public Builder insecure(boolean insecure) {
+            this.insecure = insecure;
             return this;
         }
 
@@ -122,8 +134,9 @@ public final class BalsaHost implements AutoCloseable {
         public BalsaHost open() {
             final AeronConfig.Builder network = AeronConfig.builder(NETWORK_ID, id, hosts, dir.resolve(OWN_FOLDER));
             clusterKey.ifPresent(network::clusterKey);
-            networkChange.accept(network);
+            networkChange.accept(network.insecure(insecure));
             final AeronConfig config = network.build();
+            BindRule.check(config);
             LibraryVersions.require();
             MmapStorage.requireJvmFlags();
             if (Files.isRegularFile(dir)) {

@@ -19,6 +19,7 @@ import io.balsa.aeron.AeronConfig;
 import io.balsa.aeron.AeronTransport;
 import io.balsa.aeron.ClusterKey;
 import io.balsa.aeron.Endpoint;
+import io.balsa.aeron.shared.BindRule;
 import io.balsa.aeron.shared.LibraryVersions;
 import io.balsa.mmap.MmapConfig;
 import io.balsa.mmap.MmapStorage;
@@ -52,8 +53,8 @@ import io.balsa.raft.spi.ThreadOptions;
  * <p>{@code Tally} is a {@code TypedMachine}; for a {@link StateMachine} of raw bytes, call {@link #start}. A start
  * opens everything or nothing. When it fails, the caller gets one exception that says what to do, and may call again. A
  * configuration that cannot work is refused before the directory is touched. For a member of a {@code BalsaHost}, the
- * setters {@code cluster}, {@code clusterKey}, {@code network}, {@code loopThread} and {@code logThread} throw
- * {@code IllegalArgumentException}.
+ * setters {@code cluster}, {@code clusterKey}, {@code insecure}, {@code network}, {@code loopThread} and
+ * {@code logThread} throw {@code IllegalArgumentException}.
  */
 public final class BalsaNode {
     static final long DEFAULT_CLUSTER = idOf("balsa");
@@ -70,6 +71,7 @@ public final class BalsaNode {
     private boolean bootstrap;
     private boolean joining;
     private boolean rebuild;
+    private boolean insecure;
     private boolean areMembersNamed = true;
     private Optional<Durability> durability = Optional.empty();
     private Optional<ClusterKey> clusterKey = Optional.empty();
@@ -282,12 +284,22 @@ public final class BalsaNode {
     }
 
     /**
-     * Encrypts and authenticates all messages between the members, which need the same key. By default there is no key,
-     * and every host that reaches the member's ports is trusted.
+     * Encrypts and authenticates all messages between the members, which need the same key. Without a key, a start
+     * refuses any address but loopback, unless {@link #insecure} is set.
      */
     public BalsaNode clusterKey(ClusterKey clusterKey) {
         refuseOnHost("clusterKey", "give the key to the host, before it opens");
         this.clusterKey = Optional.of(clusterKey);
+        return this;
+    }
+
+    /**
+     * Sets whether a member without a {@linkplain #clusterKey key} may listen beyond loopback. Every host that reaches
+     * its ports can then read and change the state, and the start logs a warning. With a key it has no effect.
+     */
+    public BalsaNode insecure(boolean insecure) {
+        refuseOnHost("insecure", "set it for the host, before it opens");
+        this.insecure = insecure;
         return this;
     }
 
@@ -417,7 +429,7 @@ public final class BalsaNode {
         final Refusals refusals = new Refusals();
         refusals.check(this::givenRaftConfig);
         if (hosting.isEmpty() && members.containsKey(id)) {
-            refusals.check(() -> networkConfig(0, members));
+            refusals.check(() -> BindRule.check(networkConfig(0, members)));
         }
         refusals.check(this::requireOneWayToStart);
         refusals.check(() -> {
@@ -478,7 +490,7 @@ public final class BalsaNode {
             checkGivenMembers.run();
         }
         if (hosting.isEmpty() && members.containsKey(id)) {
-            networkConfig(0, members); // so that wrong addresses show before the directory is touched
+            BindRule.check(networkConfig(0, members)); // so that wrong addresses show before the directory is touched
         }
         requireOneWayToStart();
         LibraryVersions.require();
@@ -642,7 +654,7 @@ public final class BalsaNode {
     }
 
     private AeronConfig networkConfig(long cluster, SortedMap<Integer, Endpoint> places) {
-        final AeronConfig.Builder builder = AeronConfig.builder(cluster, id, places, dir);
+        final AeronConfig.Builder builder = AeronConfig.builder(cluster, id, places, dir).insecure(insecure);
         clusterKey.ifPresent(builder::clusterKey);
         networkChange.ifPresent(change -> change.accept(builder));
         return builder.build();
