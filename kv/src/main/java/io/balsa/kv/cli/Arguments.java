@@ -15,18 +15,13 @@ import io.balsa.raft.spi.RaftException;
 
 /** Keys and values are bytes; a command line is text. */
 final class Arguments {
-    private static final String FROM_STDIN = "-";
     private static final char UNDECODABLE = '\uFFFD';
 
     private Arguments() {
     }
 
-    static boolean isFromStdin(String argument) {
-        return argument.equals(FROM_STDIN);
-    }
-
     static boolean isStdin(Path file) {
-        return Set.of(FROM_STDIN, "/dev/stdin", "/dev/fd/0").contains(file.toString());
+        return Set.of("-", "/dev/stdin", "/dev/fd/0").contains(file.toString());
     }
 
     static byte[] key(String argument) {
@@ -38,11 +33,8 @@ final class Arguments {
         return argument.getBytes(StandardCharsets.UTF_8);
     }
 
-    /** As a key, and {@code -} stands for all of standard input, byte for byte. */
-    static byte[] value(String argument) {
-        if (!isFromStdin(argument)) {
-            return key(argument);
-        }
+    /** Returns all bytes of standard input. */
+    static byte[] stdin() {
         try {
             return read(System.in, "standard input");
         } catch (final IOException e) {
@@ -53,7 +45,7 @@ final class Arguments {
     /** Returns all bytes of a file or pipe. */
     static byte[] valueIn(Path file) {
         if (isStdin(file)) {
-            return value(FROM_STDIN);
+            return stdin();
         }
         try (InputStream in = Files.newInputStream(file)) {
             return read(in, file.toString());

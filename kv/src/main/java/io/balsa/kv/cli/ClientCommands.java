@@ -25,11 +25,11 @@ final class ClientCommands {
     }
 
     @Command(name = "put", description = "Sets a key to a value.")
-    static int put(@Mixin ClientOptions options, @Parameters(paramLabel = "KEY") String key,
+    static int put(@Mixin ClientOptions options, @Mixin DashOption dash, @Parameters(paramLabel = "KEY") String key,
                    @Parameters(paramLabel = "VALUE",
                        description = "- takes the bytes of standard input") String value) {
         try (KvClient client = options.connect()) {
-            client.set(Arguments.key(key), Arguments.value(value));
+            client.set(Arguments.key(key), dash.bytesOf(value));
             return ExitStatus.OK;
         }
     }
@@ -62,11 +62,11 @@ final class ClientCommands {
 
     @Command(name = "append",
         description = "Adds to the end of a value, an absent one being empty, and prints its new length.")
-    static int append(@Mixin ClientOptions options, @Parameters(paramLabel = "KEY") String key,
+    static int append(@Mixin ClientOptions options, @Mixin DashOption dash, @Parameters(paramLabel = "KEY") String key,
                       @Parameters(paramLabel = "VALUE",
                           description = "- takes the bytes of standard input") String value) {
         try (KvClient client = options.connect()) {
-            Results.line(Long.toString(client.append(Arguments.key(key), Arguments.value(value))));
+            Results.line(Long.toString(client.append(Arguments.key(key), dash.bytesOf(value))));
             return ExitStatus.OK;
         }
     }
@@ -83,7 +83,7 @@ final class ClientCommands {
             "balsa cas [OPTIONS] --expected-file FILE KEY VALUE"},
         description = "Sets a key to a value if it now has the expected one, or with --absent if it has none; else "
             + "changes nothing and ends with status 1.")
-    static int cas(@Mixin ClientOptions options,
+    static int cas(@Mixin ClientOptions options, @Mixin DashOption dash,
                    @Option(names = "--absent", description = "expect that there is no such key") boolean absent,
                    @Option(names = "--expected-file", paramLabel = "FILE",
                        description = "expect the bytes of this file or pipe") Optional<Path> expectedFile,
@@ -98,15 +98,15 @@ final class ClientCommands {
                 : (absent ? "--absent" : "--expected-file") + " takes a key and a value");
         }
         final boolean expectsStdin =
-            hasTwoValues ? Arguments.isFromStdin(arguments[1]) : expectedFile.filter(Arguments::isStdin).isPresent();
-        if (expectsStdin && Arguments.isFromStdin(arguments[arguments.length - 1])) {
+            hasTwoValues ? dash.isFromStdin(arguments[1]) : expectedFile.filter(Arguments::isStdin).isPresent();
+        if (expectsStdin && dash.isFromStdin(arguments[arguments.length - 1])) {
             throw new UsageException(
                 "only one of the values can be standard input; put the expected one into a file for --expected-file");
         }
         final byte[] key = Arguments.key(arguments[0]);
-        final byte[] value = Arguments.value(arguments[arguments.length - 1]);
+        final byte[] value = dash.bytesOf(arguments[arguments.length - 1]);
         final Optional<byte[]> expected =
-            hasTwoValues ? Optional.of(Arguments.value(arguments[1])) : expectedFile.map(Arguments::valueIn);
+            hasTwoValues ? Optional.of(dash.bytesOf(arguments[1])) : expectedFile.map(Arguments::valueIn);
         try (KvClient client = options.connect()) {
             final boolean done =
                 expected.isEmpty() ? client.setIfAbsent(key, value) : client.compareAndSet(key, expected.get(), value);

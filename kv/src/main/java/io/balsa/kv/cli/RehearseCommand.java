@@ -51,7 +51,7 @@ final class RehearseCommand implements Callable<Integer> {
             }
             final List<String> addresses = nodes.stream().map(KvNode::respAddress).toList();
             try (KvClient client = KvClient.connect(addresses, TIMEOUT)) {
-                client.set(Arguments.key("key"), Arguments.value("value"));
+                client.set(Arguments.key("key"), Arguments.key("value"));
                 client.get(Arguments.key("key"));
             }
             StatusRequests.ask(addresses, TIMEOUT, Credentials.NONE);

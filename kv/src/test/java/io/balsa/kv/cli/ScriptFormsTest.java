@@ -58,12 +58,12 @@ final class ScriptFormsTest {
     void theFormsFitEveryValue(String text) throws Exception {
         final byte[] bytes = text.getBytes(UTF_8);
         client.delete(bytes); // waits for the election
-        run("cas --absent", text, "");
+        run("cas --dash text --absent", text, "");
         run("append", text, 2 * bytes.length + "\n");
         assertEquals(Optional.of(text + text), stored(bytes));
         client.set(bytes, new byte[1]);
         run("put", text, "");
-        run("cas --expected-file", text, "");
+        run("cas --dash text --", text, "");
         assertEquals(Optional.of(text), stored(bytes));
         run("get", text, text);
         run("delete", text, "");
@@ -82,6 +82,25 @@ final class ScriptFormsTest {
         client.set(key, value);
         assertEquals(0, Main.commandLine(cas).execute(cas));
         assertEquals(Optional.of("new"), stored(key));
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"put -- row -", "append -- row -", "cas --absent -- row -", "cas -- row - new"})
+    void aDashAfterTwoDashesIsRefusedUntilItsMeaningIsGiven(String words) {
+        final byte[] row = "row".getBytes(UTF_8);
+        client.delete(row);
+        final String cluster = " --cluster " + node.respAddress() + " -- ";
+        final String[] unsaid = words.replace(" -- ", cluster).split(" ", -1);
+        assertEquals(2, Main.commandLine(unsaid).execute(unsaid));
+        assertEquals(Optional.empty(), stored(row));
+
+        final boolean expectsDash = words.endsWith("new");
+        if (expectsDash) {
+            client.set(row, new byte[] {'-'});
+        }
+        final String[] asText = words.replace(" -- ", " --dash text" + cluster).split(" ", -1);
+        assertEquals(0, Main.commandLine(asText).execute(asText));
+        assertEquals(Optional.of(expectsDash ? "new" : "-"), stored(row));
     }
 
     @Test
