@@ -4,6 +4,7 @@ import java.nio.file.Path;
 import java.util.Arrays;
 import java.util.HexFormat;
 import java.util.Optional;
+import java.util.OptionalInt;
 import java.util.concurrent.Callable;
 import java.util.concurrent.ScheduledExecutorService;
 
@@ -18,8 +19,8 @@ import picocli.CommandLine.Option;
 
 /** Copies the keys of a Redis server into the cluster. */
 @Command(name = "import", description = {"Copies one database of a running Redis or Valkey, with its expiries.",
-    "Only reads from the source; stop its writers first. Names each key that the cluster cannot take, and then ends "
-        + "with status 1. Names the other databases that hold keys. An interrupted import can be run again."})
+    "Only reads from the source; stop its writers first. Ends with status 1 if a key is not copied, or if the source "
+        + "has changed meanwhile. An interrupted import can be run again."})
 final class ImportCommand implements Callable<Integer> {
     private static final int SHOWN_KEY_BYTES = 200;
 
@@ -31,8 +32,12 @@ final class ImportCommand implements Callable<Integer> {
             + "users of this host can see a password in it")
     private String from;
 
-    @Option(names = "--from-db", paramLabel = "N", description = "its database (default: that of the URL, or 0)")
+    @Option(names = "--from-db", paramLabel = "N",
+        description = "its database (default: that of the URL, or 0 if no other has keys)")
     private Integer database;
+
+    @Option(names = "--from-shard", description = "the source is one master of a Redis Cluster: copy its part")
+    private boolean isShard;
 
     @Option(names = "--from-user", paramLabel = "NAME", description = "the user there (default: 'default')")
     private String user;
@@ -55,11 +60,12 @@ final class ImportCommand implements Callable<Integer> {
         final RedisImport source = source();
         final ScheduledExecutorService progress = ProgressLines.every(() -> Messages.info(line(source.counts())));
         try (progress) {
-            final RedisImport.Counts counts = source.copyTo(options.cluster(), options.timeout(), options.credentials(),
-                replace, (key, reason) -> Messages.error("key \"" + shown(key) + "\" is not copied: " + reason));
-            nameLeftBehind(source);
-            Results.line(line(counts));
-            return counts.refused() == 0 ? ExitStatus.OK : ExitStatus.NEGATIVE;
+            final Optional<String> doubt = source.copyTo(options.cluster(), options.timeout(), options.credentials(),
+                replace, (key, reason) -> Messages.error("key \"" + shown(key) + "\" is not copied: " + reason),
+                Messages::info);
+            doubt.ifPresent(Messages::error);
+            Results.line(line(source.counts()));
+            return source.counts().refused() == 0 && doubt.isEmpty() ? ExitStatus.OK : ExitStatus.NEGATIVE;
         }
     }
 
@@ -69,8 +75,8 @@ final class ImportCommand implements Callable<Integer> {
             if (database != null && url.database().orElse(database) != database) {
                 throw new UsageException("--from-db and the URL of --from name different databases; give one");
             }
-            return new RedisImport(url.address().toString(), database == null ? url.database().orElse(0) : database,
-                access(url));
+            return new RedisImport(url.address().toString(), database == null ? url.database() : OptionalInt.of(database),
+                isShard, access(url));
         } catch (IllegalArgumentException e) {
             throw new UsageException("--from: " + e.getMessage());
         }
@@ -93,15 +99,6 @@ final class ImportCommand implements Callable<Integer> {
         final Credentials channel = authorities != null ? Credentials.NONE.withTls(authorities)
             : tls || url.tls() ? Credentials.NONE.withTls() : Credentials.NONE;
         return password.map(secret -> channel.withPassword(name.orElse(User.DEFAULT_NAME), secret)).orElse(channel);
-    }
-
-    private static void nameLeftBehind(RedisImport source) {
-        source.leftBehind().ifPresentOrElse(
-            others -> others.forEach((number, keys) -> Messages.info("database " + number + " of the source has "
-                + keys + (keys == 1 ? " key" : " keys") + ", which this import leaves behind; --from-db " + number
-                + " copies that database, into the same keyspace")),
-            () -> Messages.info("the source refuses INFO, so it may have other databases that this import leaves "
-                + "behind; look at its 'INFO keyspace', and copy them with --from-db"));
     }
 
     private static String line(RedisImport.Counts counts) {

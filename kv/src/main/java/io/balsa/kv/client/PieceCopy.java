@@ -26,6 +26,8 @@ import io.balsa.kv.data.StreamId;
 final class PieceCopy {
     static final long NO_EXPIRY = -1;
     private static final int ELEMENTS_AT_ONCE = 128;
+    /** Leaves room in a log entry for the words around those of a stream's entry. */
+    private static final int ENTRY_WORDS = Limits.ARGUMENTS - 32;
     private static final Duration SCRATCH_LIFE = Duration.ofMinutes(10);
     private static final Fate CHANGED = new Fate.Refused("it expired or changed during the copy; stop its writers");
     private static final Fate TOO_WIDE =
@@ -144,15 +146,23 @@ final class PieceCopy {
                     return Optional.of(CHANGED);
                 }
                 final List<byte[]> add = new ArrayList<>(words("XADD", scratch, copiedId.text()));
-                // A word counts generously, so that their number stays within a command's too.
-                long length = add.stream().mapToLong(word -> word.length + Limits.COMMAND_OVERHEAD).sum();
-                for (int left = source.beginArray(); left > 0; left--) {
+                final int words = source.beginArray();
+                if (words > ENTRY_WORDS) {
+                    return Optional.of(new Fate.Refused("it has an entry of more than " + ENTRY_WORDS / 2 + " fields"));
+                }
+                long length = 0;
+                for (int left = words; left > 0; left--) {
                     final byte[] word = nextWord();
-                    length += word.length + Limits.COMMAND_OVERHEAD;
+                    length += word.length + Limits.ARGUMENT_OVERHEAD;
                     if (length > Limits.KEY_BYTES + Limits.VALUE_BYTES || word.length > Limits.VALUE_BYTES) {
                         return Optional.of(TOO_WIDE);
                     }
                     add.add(word);
+                }
+                // A word counts generously here, so that the number of a batch's words stays within the limit too.
+                length += (long) add.size() * Limits.COMMAND_OVERHEAD;
+                if (length >= RedisCopy.BATCH_BYTES && !commands.isEmpty()) {
+                    write(commands);
                 }
                 commands.add(add);
                 bytes += length;

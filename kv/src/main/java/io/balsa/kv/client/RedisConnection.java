@@ -10,10 +10,10 @@ import java.net.InetSocketAddress;
 import java.net.Socket;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
-import java.util.SortedMap;
-import java.util.TreeMap;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
@@ -28,7 +28,7 @@ import io.balsa.kv.store.User;
 /** Reads from a Redis server in RESP2; {@link ReplyReader.Sender#REDIS} says in which form. */
 public final class RedisConnection implements AutoCloseable {
     private static final String NOT_REDIS = "it does not answer like Redis";
-    private static final Pattern DATABASE = Pattern.compile("(?m)^db(\\d{1,9}):keys=([1-9]\\d{0,17})");
+    private static final Pattern FIELD = Pattern.compile("(?m)^(\\w+):(.*)");
 
     private final Socket socket;
     private final ReplyReader replies;
@@ -36,7 +36,7 @@ public final class RedisConnection implements AutoCloseable {
     /** The values that remain of a reply which is read in parts. */
     private long unread;
 
-    /** Connects and logs in; throws a {@link CallException} when the server refuses the login or the database. */
+    /** Connects and logs in; throws a {@link SourceException} when the server refuses the login or the database. */
     public RedisConnection(HostPort address, int database, Connector access, Duration timeout) throws IOException {
         socket = AnyAddress.open(address.allResolved(), timeout, RedisConnection::connect);
         try {
@@ -47,10 +47,11 @@ public final class RedisConnection implements AutoCloseable {
             writer = new RespWriter(new BufferedOutputStream(outer.getOutputStream()));
             if (access.login() instanceof Connector.Login.Password(String user, String password)) {
                 // Redis 5 knows no users.
-                prepare(address,
-                    user.equals(User.DEFAULT_NAME) ? words("AUTH", password) : words("AUTH", user, password));
+                prepare(user.equals(User.DEFAULT_NAME) ? words("AUTH", password) : words("AUTH", user, password));
             }
-            prepare(address, database == 0 ? words("DBSIZE") : words("SELECT", database));
+            if (database != 0) {
+                prepare(words("SELECT", database));
+            }
         } catch (IOException | RuntimeException | Error e) {
             socket.close();
             throw e;
@@ -78,12 +79,10 @@ public final class RedisConnection implements AutoCloseable {
             .toList();
     }
 
-    private void prepare(HostPort address, List<byte[]> command) throws IOException {
+    private void prepare(List<byte[]> command) throws IOException {
         send(command);
         if (receive() instanceof KvReply.Failure failure) {
-            // The answer to an unknown command quotes its arguments, the password among them.
-            throw new CallException(CallException.Fate.REFUSED, "the source " + address + " refuses ("
-                + failure.message().replaceFirst(", with args.*", "") + "); check its user, password and database");
+            throw unexpected(failure);
         }
     }
 
@@ -141,16 +140,16 @@ public final class RedisConnection implements AutoCloseable {
         return expect(expected, receive());
     }
 
-    /** Returns the number of keys in each database that has some, or nothing where the server refuses to tell. */
-    public Optional<SortedMap<Integer, Long>> databases() throws IOException {
-        send(words("INFO", "keyspace"));
-        if (!(receive() instanceof KvReply.Bulk(byte[] info)) || info == null) {
-            return Optional.empty();
+    /** Returns the fields of INFO in their order, or none if the user lacks that command. */
+    Map<String, String> info() throws IOException {
+        send(words("INFO"));
+        final KvReply reply = receive();
+        final Map<String, String> fields = new LinkedHashMap<>();
+        if (!(reply instanceof KvReply.Failure failure && failure.message().matches("(NOPERM|ERR unknown).*"))) {
+            FIELD.matcher(new String(string(expect(KvReply.Bulk.class, reply)), US_ASCII)).results()
+                .forEach(line -> fields.put(line.group(1), line.group(2)));
         }
-        final SortedMap<Integer, Long> keys = new TreeMap<>();
-        DATABASE.matcher(new String(info, US_ASCII)).results()
-            .forEach(line -> keys.put(Integer.valueOf(line.group(1)), Long.valueOf(line.group(2))));
-        return Optional.of(keys);
+        return fields;
     }
 
     /** Holds the answer to one step of a scan. */
@@ -191,7 +190,7 @@ public final class RedisConnection implements AutoCloseable {
     }
 
     private static IOException unexpected(KvReply reply) {
-        return reply instanceof KvReply.Failure failure ? new IOException(failure.message()) : notRedis();
+        return reply instanceof KvReply.Failure failure ? SourceException.of(failure.message()) : notRedis();
     }
 
     private static IOException notRedis() {

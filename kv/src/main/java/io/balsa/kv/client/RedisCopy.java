@@ -28,7 +28,7 @@ public final class RedisCopy {
         record Kept() implements Fate {
         }
 
-        /** The cluster cannot take it. */
+        /** The cluster cannot take it, or the source does not give it. */
         record Refused(String reason) implements Fate {
         }
     }
@@ -52,7 +52,8 @@ public final class RedisCopy {
         this.pieces = new PieceCopy(source, this::execute, scratchKey);
     }
 
-    public void run() throws IOException {
+    /** Copies the keys, and repeats {@code check} after each step of the scan. */
+    public void run(SourceCheck check) throws IOException {
         RedisConnection.Step step = null;
         do {
             step = source.scan("SCAN", step == null ? "0" : step.cursor(), "COUNT", KEYS_AT_ONCE);
@@ -61,15 +62,27 @@ public final class RedisCopy {
                 source.send(words("PTTL", key));
             }
             for (final byte[] key : step.found()) {
-                take(key, RedisConnection.expect(KvReply.Bulk.class, source.receive()).value(),
-                    RedisConnection.expect(KvReply.Int.class, source.receive()).value());
+                final KvReply dump = source.receive();
+                final KvReply ttl = source.receive();
+                if (isHidden(dump)) {
+                    listener.accept(key, new Fate.Refused("the source's user may not read it"));
+                } else {
+                    take(key, RedisConnection.expect(KvReply.Bulk.class, dump).value(),
+                        RedisConnection.expect(KvReply.Int.class, ttl).value());
+                }
             }
             restore();
             for (final byte[] key : largeKeys) {
                 listener.accept(key, pieces.copy(key, replace));
             }
             largeKeys.clear();
+            check.repeat();
         } while (!step.isLast());
+    }
+
+    /** Tells whether a reply denies one key. Redis denies a whole command with the same code, and other words. */
+    private static boolean isHidden(KvReply reply) {
+        return reply instanceof KvReply.Failure failure && failure.message().matches("NOPERM .*to access .*");
     }
 
     private void take(byte[] key, byte[] dump, long ttl) {

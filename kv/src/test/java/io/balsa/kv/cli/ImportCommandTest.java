@@ -19,11 +19,13 @@ import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
 import io.balsa.harness.Jvm;
+import io.balsa.harness.Poll;
 import io.balsa.kv.Certificates;
 import io.balsa.kv.data.Limits;
 import io.balsa.kv.redis.SampleKeys;
 import io.balsa.kv.redis.Server;
 import io.balsa.kv.resp.TlsContext;
+import io.balsa.raft.testkit.FreePorts;
 import io.balsa.raft.testkit.internal.MemoryDir;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
@@ -171,14 +173,71 @@ class ImportCommandTest {
         redis.ask("ACL", "SETUSER", "ann", "on", ">p@ss/+w", "~*", "+@all");
         login = "redis://ann:p%40ss%2F+w@";
         database = "/3";
-        assertImport(0, "database 0 of the source has 2 keys");
+        assertImport(0, "the source also has db0:keys=2");
         assertEquals("*[$3]", balsa.ask("MGET", "c").toString());
         assertImport(2, "different databases", "--from-db", "0");
 
         redis.ask("ACL", "SETUSER", "ann", "-info");
-        assertImport(0, "the source refuses INFO");
+        assertImport(1, "give its user the right +info");
         login = "redis://ann:wrong@";
         assertImport(2, "the source 127.0.0.1:" + redis.port() + " refuses");
+    }
+
+    @Test
+    void otherDatabasesAndAReplicaWithoutItsLinkAreRefusedBeforeTheCopy() throws IOException {
+        redis.ask("MSET", "a", "1", "b", "2");
+        redis.ask("MOVE", "b", "5");
+        assertImport(2, "has keys outside database 0 (db5:keys=1)");
+        redis.ask("REPLICAOF", "127.0.0.1", "" + FreePorts.neighbours(1));
+        assertImport(2, "is a replica without a link", "--from-db", "0");
+        assertEquals("0", balsa.ask("DBSIZE").text());
+
+        redis.ask("REPLICAOF", "NO", "ONE");
+        assertImport(0, "copied 1 kept 0 refused 0", "--from-db", "0");
+    }
+
+    @Test
+    void aPartOfARedisClusterMustBeNamed(@TempDir(factory = MemoryDir.class) Path own) throws Exception {
+        redis.close();
+        redis = Server.redis(own, "--cluster-enabled", "yes", "--cluster-port", "" + FreePorts.neighbours(1));
+        redis.pipeline(List.of(SampleKeys.command("CLUSTER", "ADDSLOTS",
+            IntStream.range(0, 16_384).mapToObj(Integer::toString))));
+        Poll.await("the Redis Cluster serves", () -> redis.ask("SET", "k", "v").kind() == '+');
+        assertImport(2, "--from-shard");
+        assertImport(0, "copied 1 kept 0 refused 0", "--from-shard");
+    }
+
+    @Test
+    void theImportWaitsWhileTheSourceLoads(@TempDir(factory = MemoryDir.class) Path own) throws IOException {
+        redis.close();
+        redis = Server.redis(own);
+        redis.pipeline(IntStream.range(0, 300).mapToObj(i -> List.of("SET", "k" + i, noise(100))).toList());
+        redis.ask("SAVE");
+        redis.close();
+        redis = Server.redis(own, "--key-load-delay", "5000", "--loading-process-events-interval-bytes", "1024");
+        assertImport(0, "copied 300 kept 0 refused 0");
+    }
+
+    @Test
+    void keysThatTheUserMayNotReadAreListedAndAMissingCommandIsNamed() throws IOException {
+        redis.ask("MSET", "app:1", "1", "secret", "2");
+        redis.ask("ACL", "SETUSER", "ann", "on", ">pw", "~app:*", "+@read", "+info");
+        login = "redis://ann:pw@";
+        assertImport(1, "key \"secret\" is not copied: the source's user may not read it");
+        assertEquals("1", balsa.ask("GET", "app:1").text());
+        redis.ask("ACL", "SETUSER", "ann", "-dump");
+        assertImport(2, "give its user the rights");
+    }
+
+    @Test
+    void aLargeStreamMayHaveEntriesOfManyShortFields() throws IOException {
+        redis.ask("XADD", "wide", "*", "text", noise(900_000));
+        for (int i = 0; i < 3; i++) {
+            redis.pipeline(List.of(SampleKeys.command("XADD", "wide",
+                Stream.concat(Stream.of("*"), Stream.generate(() -> noise(8)).limit(60_000)))));
+        }
+        assertImport(0, "copied 1 kept 0 refused 0");
+        redis.assertHasTheSame(balsa, "wide");
     }
 
     @Test

@@ -4,7 +4,9 @@ import static io.balsa.harness.Poll.PATIENCE;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
+import static org.junit.jupiter.api.Assertions.fail;
 
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -12,6 +14,7 @@ import java.nio.file.Path;
 import java.util.Collections;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.TreeMap;
 import java.util.stream.IntStream;
 
@@ -22,6 +25,7 @@ import io.balsa.kv.resp.Connector;
 import io.balsa.kv.resp.HostPort;
 import io.balsa.kv.server.AtLevel2;
 import io.balsa.raft.spi.Levels;
+import io.balsa.raft.testkit.FreePorts;
 import io.balsa.raft.testkit.internal.MemoryDir;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
@@ -85,12 +89,29 @@ final class RedisCopyTest extends AtLevel2 {
         assertTrue(fate.toString().contains("changed during the copy"), fate::toString);
     }
 
+    @Test
+    void aWriteDuringTheCopyRaisesADoubtAlsoIfASaveFollows() throws IOException {
+        final SourceCheck check = new SourceCheck(source);
+        check.awaitCurrent(PATIENCE, notice -> fail(notice));
+        redis.ask("SAVE");
+        check.repeat();
+        assertEquals(Optional.empty(), check.doubt());
+        redis.ask("SET", "late", "1");
+        check.repeat();
+        redis.ask("SAVE");
+        check.repeat();
+        assertTrue(check.doubt().orElseThrow().contains("changed during the import"));
+
+        redis.ask("REPLICAOF", "127.0.0.1", "" + FreePorts.neighbours(1));
+        assertTrue(assertThrows(SourceException.class, check::repeat).getMessage().contains("without a link"));
+    }
+
     private Map<String, Fate> copy() throws IOException {
         final Map<String, Fate> fates = new TreeMap<>();
         try (ClientCalls target = new ClientCalls(List.of(HostPort.parse(nodes.address(0))), PATIENCE,
             Connector.PLAIN)) {
             new RedisCopy(source, target, false, "scratch", (key, fate) -> fates.put(new String(key, UTF_8), fate))
-                .run();
+                .run(new SourceCheck(source));
         }
         return fates;
     }

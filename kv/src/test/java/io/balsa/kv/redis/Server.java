@@ -38,12 +38,13 @@ public final class Server implements AutoCloseable {
     }
 
     /** Starts the redis-server on the path, or the program that {@code -Dredis.server} names. */
-    public static Server redis(Path dir) throws IOException {
+    public static Server redis(Path dir, String... options) throws IOException {
         final int port = FreePorts.neighbours(1);
         final Child redis = Launch.of(System.getProperty("redis.server", "redis-server"), "--bind", "127.0.0.1",
-            "--port", port, "--save", "", "--hz", 100, "--dir", dir).start();
-        assertTrue(redis.output().lines().anyMatch(line -> line.contains("Ready to accept")),
-            "redis-server has not started");
+            "--port", port, "--save", "", "--hz", 100, "--dir", dir).with(List.of(options)).start();
+        // A server that is told to load slowly serves before it is ready.
+        final String mark = List.of(options).contains("--key-load-delay") ? "Loading RDB" : "Ready to accept";
+        assertTrue(redis.output().lines().anyMatch(line -> line.contains(mark)), "redis-server has not started");
         return new Server(port, redis::close);
     }
 
