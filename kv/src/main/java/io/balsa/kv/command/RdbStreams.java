@@ -32,6 +32,8 @@ final class RdbStreams {
     private static final int SAME_FIELDS = 2;
     /** The flags and the id. */
     private static final int ENTRY_HEAD = 3;
+    /** Redis 7.0 and 8.8 end a string of this length differently in a listpack, and 8.8 can crash at the other form. */
+    private static final int DISPUTED_BYTES = 16_378;
 
     private RdbStreams() {
     }
@@ -59,6 +61,10 @@ final class RdbStreams {
             RdbPayload.requireRoom((long) out.size() + block.length() + encoded.length);
             final StreamEntry entry = StreamEntry.of(encoded);
             work.step(entry.words().size());
+            if (work.checksDumps() && entry.words().stream().anyMatch(word -> word.length == DISPUTED_BYTES)) {
+                throw new CommandException("the stream has a field or value of " + DISPUTED_BYTES + " bytes, for which "
+                    + "no dump suits every Redis; copy it with XRANGE and XADD");
+            }
             final boolean same = entry.words().size() == base.words().size()
                 && Arrays.deepEquals(fields.toArray(), everyOther(entry.words(), 0).toArray());
             block.number(same ? SAME_FIELDS : 0).number(entry.id().millis() - base.id().millis())

@@ -48,6 +48,7 @@ public final class Work {
     /** The bytes that may be charged without asking {@code memory} again. */
     private long granted = PIECE_BYTES;
     private boolean mayShorten;
+    private boolean checksDumps;
 
     private Work(long maxSteps, long maxBytes, long maxReplyBytes, LongPredicate memory) {
         this.maxSteps = maxSteps;
@@ -68,7 +69,9 @@ public final class Work {
 
     /** Returns a meter for a script. It sets no limit on the size of the replies to the script's calls. */
     public static Work ofScriptRun(long maxBytes) {
-        return new Work(STEPS, maxBytes, Long.MAX_VALUE, bytes -> true);
+        final Work work = new Work(STEPS, maxBytes, Long.MAX_VALUE, bytes -> true);
+        work.checkDumps(); // only the effects of a script are logged
+        return work;
     }
 
     /**
@@ -95,6 +98,16 @@ public final class Work {
     /** Tells whether {@code allowShortReply} was called. */
     boolean mayShorten() {
         return mayShorten;
+    }
+
+    /** Lets DUMP refuse what Redis would misread. A logged command does so only if its entry asks for it. */
+    public void checkDumps() {
+        checksDumps = true;
+    }
+
+    /** Tells whether {@code checkDumps} was called. */
+    boolean checksDumps() {
+        return checksDumps;
     }
 
     /**

@@ -85,6 +85,11 @@ public record Command(OpCode op, List<byte[]> arguments, long number) {
         return takesAllowance() ? new Command(op, arguments, (kibibytes << Integer.SIZE) | (int) number) : this;
     }
 
+    /** Returns this command with {@link Needs#CHECKED_DUMPS}, if it could hold a DUMP. */
+    public Command checkingDumps() {
+        return needs(Needs.EFFORT) ? new Command(op, arguments, number | Needs.CHECKED_DUMPS) : this;
+    }
+
     /** Returns the memory allowance in bytes that {@link #allowing} has set, or 0 if there is none. */
     long allowance() {
         return takesAllowance() ? (number >>> Integer.SIZE) << 10 : 0;

@@ -65,6 +65,9 @@ sealed class Execution permits ScriptRun {
             final boolean isOneWrite = command.op() == OpCode.CALL && !command.isRead();
             bound(Work.ofEntry(isOneWrite ? Long.MAX_VALUE : Work.STEPS, command.allowance()));
         }
+        if (command.needs(Needs.CHECKED_DUMPS)) {
+            draft.work().checkDumps();
+        }
         final Draft.Savepoint start = draft.savepoint();
         try {
             return dispatch(command, start);

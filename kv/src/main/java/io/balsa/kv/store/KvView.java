@@ -104,6 +104,7 @@ public record KvView(TreePMap<byte[], Item> map, TreePSet<Expiry> expiries, long
         if (command.op() == OpCode.CALL) {
             work.allowShortReply();
         }
+        work.checkDumps();
         draft.countIn(work);
         return new Execution(draft).run(command);
     }

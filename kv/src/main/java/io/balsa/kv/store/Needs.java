@@ -29,6 +29,8 @@ public final class Needs {
     public static final long LEADER_RUN = 16;
     /** The command's work or reply may grow with the state. */
     public static final long EFFORT = 32;
+    /** A DUMP in the command refuses what Redis would misread. Set from {@link Levels#CHECKED_DUMPS} on. */
+    public static final long CHECKED_DUMPS = 64;
 
     /** The prefix of {@code BALSA.IF key revision command...}, which runs the command only at that revision. */
     static final String IF = "BALSA.IF";

@@ -39,7 +39,7 @@ class CopyBackTest {
     @Test
     void keysOfAllTypesArriveWithTheirDeadlines() throws IOException, InterruptedException {
         final List<List<String>> commands = new ArrayList<>(SampleKeys.commands());
-        SampleKeys.streams().stream().filter(words -> !words.contains(DISPUTED)).forEach(commands::add);
+        commands.addAll(SampleKeys.streams());
         commands.addAll(List.of(List.of("SET", "\u00ff \r\n\0", "odd"), List.of("SET", "", "nameless"),
             List.of("EXPIRE", "hash", "50000"), List.of("SET", "dated", "1", "PXAT", "99000000000123"),
             List.of("SET", "longest", "x".repeat(Limits.VALUE_BYTES))));
@@ -69,19 +69,22 @@ class CopyBackTest {
     }
 
     @Test
-    void aStreamThatRedisMayMisreadArrivesWholeOrIsNamed() throws IOException, InterruptedException {
+    void aStreamWithoutADumpArrivesEntryByEntryWithItsDeadline() throws IOException, InterruptedException {
         try (Server redis = Server.redis(dir); Server balsa = Server.balsa(dir)) {
-            balsa.ask("XADD", "events", "1-1", "a", DISPUTED);
-            final Exit exit = copy(balsa, redis);
-            if (exit.status() == 0) {
-                redis.assertHasTheSame(balsa, "events");
-            } else {
-                assertEquals(List.of("left b'events': Bad data format"), exit.lines());
-            }
+            balsa.ask("XADD", "events", "1-1", "a", DISPUTED, "a", "twice");
+            balsa.pipeline(IntStream.range(2, 250).mapToObj(i -> List.of("XADD", "events", i + "-1", "b", "c")).toList());
+            balsa.ask("PEXPIREAT", "events", "99000000000123");
+            assertEquals(List.of(), copy(balsa, redis).expect(0).lines());
+            redis.assertHasTheSame(balsa, "events");
+            assertEquals("99000000000123", redis.ask("PEXPIRETIME", "events").text());
+
+            assertEquals(1, copy(balsa, redis).expect(1).lines().size());
+            assertEquals("1", redis.ask("DBSIZE").text());
         }
     }
 
     private Exit copy(Server balsa, Server redis) throws IOException, InterruptedException {
+        // Redis checks every byte of a payload only when it is told to.
         assertEquals("OK", redis.ask("CONFIG", "SET", "sanitize-dump-payload", "yes").text());
         final String script = Files.readString(Path.of("../docs/kv.md")).split("```python\n", 2)[1].split("```", 2)[0];
         return Launch.of(PYTHON, "-c", script, "redis://127.0.0.1:" + balsa.port(), "redis://127.0.0.1:" + redis.port())

@@ -52,6 +52,10 @@ class DumpExchangeTest {
                 redis.ask("COPY", key, "original", "REPLACE");
                 assertEquals("OK", redis.ask("MIGRATE", "127.0.0.1", balsa.port(), key, "0", "60000", "COPY").text());
                 redis.assertHasTheSame(balsa, key);
+                if (key.equals("disputed")) {
+                    assertEquals('-', balsa.ask("DUMP", key).kind());
+                    continue;
+                }
                 assertEquals("OK", redis.ask("RESTORE", key, "0", balsa.ask("DUMP", key).text(), "REPLACE").text());
                 assertEquals(redis.ask("XREVRANGE", "original", "+", "-"), redis.ask("XREVRANGE", key, "+", "-"));
                 final Reply next = redis.ask("XADD", "original", "900-*", "a", "b");

@@ -35,7 +35,8 @@ public final class SampleKeys {
                 ENTRIES.get(i % ENTRIES.size())));
         }
         for (final int length : List.of(63, 64, 122, 123, 4096, 16_377, 16_378, 16_379)) {
-            commands.add(List.of("XADD", "wide", "900-*", "a", "x".repeat(length), "a", ""));
+            final String key = length == 16_378 ? "disputed" : "wide";
+            commands.add(List.of("XADD", key, "900-*", "a", "x".repeat(length), "a", ""));
         }
         commands.addAll(List.of(List.of("XADD", "events", "900-7", "a", "b"), List.of("XDEL", "events", "900-7", "2-1"),
             List.of("XADD", "emptied", "MAXLEN", "0", "900-4294967295", "a", "b"),

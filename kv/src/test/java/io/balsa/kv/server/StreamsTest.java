@@ -57,6 +57,20 @@ final class StreamsTest extends AtLevel2 {
     }
 
     @Test
+    void aDumpThatRedisWouldMisreadIsRefusedAndInAnEntryFromItsLevelOn() throws IOException {
+        cluster.level = Levels.FLOOR;
+        final String refusal = "no dump suits every Redis";
+        say(leader, "XADD s 1-1 a " + "x".repeat(16_377) + "; XADD s 1-2 a " + "x".repeat(16_379));
+        assertFalse(say(follower, "DUMP s").contains(refusal));
+        say(leader, "XADD s 1-3 " + "x".repeat(16_378) + " a");
+        assertTrue(say(follower, "DUMP s").contains(refusal));
+        assertTrue(leader.ask("EVAL", RESTORE, "0").toString().contains(refusal));
+        assertFalse(say(follower, "MULTI; SET k v; DUMP s; EXEC").contains(refusal), "as in 1.7.0");
+        cluster.level = Levels.CHECKED_DUMPS;
+        assertTrue(say(follower, "MULTI; SET k v; DUMP s; EXEC").contains(refusal));
+    }
+
+    @Test
     void everyReaderGetsTheEntryWhoeverLeads() throws IOException {
         say(leader, "XADD s 1-1 a old; XADD s 2-1 a deleted; XDEL s 2-1");
         try (RespSocket second = nodes.client(1); RespSocket third = nodes.client(0)) {

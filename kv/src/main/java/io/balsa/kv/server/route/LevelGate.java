@@ -10,6 +10,8 @@ import java.util.concurrent.locks.LockSupport;
 import java.util.function.Consumer;
 
 import io.balsa.admin.OptionNames;
+import io.balsa.kv.command.CommandSpec;
+import io.balsa.kv.command.CommandTable;
 import io.balsa.kv.data.ErrorWords;
 import io.balsa.kv.data.KvReply;
 import io.balsa.kv.resp.Call;
@@ -31,6 +33,9 @@ public final class LevelGate {
     private static final long TIME_POLL_NS = TimeUnit.MILLISECONDS.toNanos(2);
     /** The engine times out a wait for a level. A caller waits this much longer, in case the engine's loop hangs. */
     private static final long SLACK_NS = TimeUnit.SECONDS.toNanos(1);
+    /** The level from which the store has all its commands. */
+    private static final int FULL_LEVEL =
+        CommandTable.all().stream().mapToInt(CommandSpec::level).reduce(Levels.FLOOR, Math::max);
 
     private final Replica replica;
     private final KvStateMachine machine;
@@ -56,7 +61,7 @@ public final class LevelGate {
 
     /** Tells whether the calls of all unanswered slots may be submitted. Does not wait. */
     public boolean passes(List<Slot> slots) {
-        if (level() >= Levels.newest() && machine.view().knowsTime()) {
+        if (level() >= FULL_LEVEL && machine.view().knowsTime()) {
             return true; // every command passes, so none need be parsed for its level
         }
         for (int i = 0; i < slots.size(); i++) {

@@ -19,6 +19,7 @@ import io.balsa.kv.store.Users;
 import io.balsa.raft.Completion;
 import io.balsa.raft.Outcome;
 import io.balsa.raft.Reading;
+import io.balsa.raft.spi.Levels;
 
 /**
  * Hands calls to the replica in this process. A round consists of the calls up to the next {@code close}. A command's
@@ -91,9 +92,10 @@ public final class LocalRoute implements Route {
             : new Unsent(new Result.Refused(gate.refusal(), false));
     }
 
-    /** Returns {@code command} as it is logged: with the current memory allowance. */
+    /** Returns {@code command} as it is logged: with the current memory allowance, and the rules of the level. */
     public Command withAllowance(Command command) {
-        return command.allowing(gate.allowance());
+        return (replica.leadership().level() >= Levels.CHECKED_DUMPS ? command.checkingDumps() : command)
+            .allowing(gate.allowance());
     }
 
     /**
