@@ -17,7 +17,7 @@ import io.balsa.mapreduce.wire.Request;
 import io.balsa.raft.spi.Levels;
 
 /**
- * Packs a job of level 7 whose first map has run. Its commands are {@code cat}. The first field of a line chooses the
+ * Packs a job with key fields whose first map has run. Its commands are {@code cat}. The first field of a line chooses the
  * reduce, and the second is sorted as a number, downwards. The argument names the archive.
  */
 final class HadoopJobRecorder {
@@ -40,7 +40,7 @@ final class HadoopJobRecorder {
         final InputPlan input = new InputPlan(spec, maps, TEXTS.size(), String.join("", TEXTS).length());
         final StoredPlan plan = StoredPlan.write(input, HalfJob.JOB, false);
         final MapTask first = new MapTask(HalfJob.JOB, 0, 1, maps.getFirst(), spec, true);
-        HalfJob.pack(List.of(), EncodedSpec.of(spec, plan), new Request.Claim(HalfJob.SLOT, 1, Levels.HADOOP_RULES),
+        HalfJob.pack(List.of(), EncodedSpec.of(spec, plan), new Request.Claim(HalfJob.SLOT, 1, Levels.newest()),
             new Tasks().runMap(first, TaskControl.ALONE), Path.of(arguments[0]));
     }
 }

@@ -361,7 +361,7 @@ public final class Job {
             work.orElse(Locations.resolve(output, ".mr")), taskMemory.orElse(DEFAULT_TASK_MEMORY),
             splitBytes.orElse(DEFAULT_SPLIT_BYTES), lab, sortValues, maxSkipped,
             maxAttempts.map(Long::intValue).orElse(DEFAULT_MAX_ATTEMPTS),
-            taskTimeoutMs.orElse(JobSpec.DEFAULT_TASK_TIMEOUT_MS), backups, options);
+            taskTimeoutMs.orElse(JobSpec.DEFAULT_TASK_TIMEOUT_MS), backups, options).withStrictRules();
         final JobSpec spec = hadoopSettings || described.hasCommands() ? HadoopSettings.apply(described,
             new HadoopSettings.Given(oneReduce ? Optional.of(1L) : reduces, maxAttempts, taskTimeoutMs, splitBytes))
             : described;

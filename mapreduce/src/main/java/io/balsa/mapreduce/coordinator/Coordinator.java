@@ -38,6 +38,7 @@ import io.balsa.raft.shared.Cleanup;
 import io.balsa.raft.shared.GuardedLogger;
 import io.balsa.raft.shared.ThreadGuard;
 import io.balsa.raft.shared.Threads;
+import io.balsa.raft.spi.Levels;
 import io.balsa.raft.spi.TransportException;
 import org.agrona.concurrent.NanoClock;
 
@@ -63,6 +64,8 @@ public final class Coordinator implements Coordination, AutoCloseable {
     private static final long QUIET_NS = TimeUnit.SECONDS.toNanos(2);
     /** Nobody who asks for ever keeps a service from ending. */
     private static final long MAX_END_NS = TimeUnit.SECONDS.toNanos(30);
+    /** A new group has left level 1 by then, unless a founder is missing. */
+    private static final long RISE_NS = TimeUnit.SECONDS.toNanos(2);
     /** In place of the time of the next one. */
     private static final long DONE = Long.MAX_VALUE;
     private static final Optional<String> FULL_HEAP =
@@ -88,6 +91,8 @@ public final class Coordinator implements Coordination, AutoCloseable {
     /** What {@code disk} has thrown while it published a job, or null. The thread stops for it. */
     private volatile Throwable diskFailure;
     private volatile long askedNs;
+    /** When this coordinator was last seen not to lead. */
+    private volatile long followedNs;
     private volatile boolean over;
 
     /** What is on its way into the log; taken out again where it did not come there. */
@@ -132,6 +137,7 @@ public final class Coordinator implements Coordination, AutoCloseable {
         this.beforeTick = beforeTick;
         this.clock = clock;
         askedNs = clock.nanoTime();
+        followedNs = askedNs;
         leases = new Leases(lease);
         status = new StatusHandler(leases, waits);
         backups = new Backups(leases, retries);
@@ -237,12 +243,22 @@ public final class Coordinator implements Coordination, AutoCloseable {
     private void submit(Request.Submit submit, Consumer<Answer> then) {
         final Replica.Leadership leadership = replica.leadership();
         Admission.mistake(submit).<Answer>map(Answer.Refused::new)
-            .or(() -> leadership.leads() ? admission.admit(submit, replica)
+            .or(() -> leadership.leads() ? refuseBelowLevel(submit).or(() -> admission.admit(submit, replica))
                 : Optional.of(new Answer.NotLeader(leadership.leader())))
             .ifPresentOrElse(then, () -> propose(submit, answer -> {
                 admission.settled(submit.job());
                 then.accept(answer);
             }));
+    }
+
+    /** Keeps a strict job out of a log that 1.7.0 may read. The client of a group that is just rising asks again. */
+    private Optional<Answer> refuseBelowLevel(Request.Submit submit) {
+        final int level = replica.level();
+        if (submit.spec().level() <= Math.max(level, Levels.FLOOR)) {
+            return Optional.empty();
+        }
+        final boolean rising = level == Levels.FIRST && clock.nanoTime() - followedNs < RISE_NS;
+        return Optional.of(rising ? new Answer.NotLeader("") : Answer.Refused.LOW_LEVEL);
     }
 
     private void report(Request.Done whole, Consumer<Answer> then) {
@@ -489,6 +505,7 @@ public final class Coordinator implements Coordination, AutoCloseable {
             clean(jobs, nowNs);
             forget(jobs);
         } else {
+            followedNs = nowNs;
             retries.clear();
         }
         for (int left = parked.size(); left > 0; left--) {

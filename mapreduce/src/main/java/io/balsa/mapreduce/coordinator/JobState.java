@@ -74,7 +74,7 @@ record JobState(Submit submit, Tasks maps, Tasks reduces, int losses, Ended ende
 
     /** Tells whether the worker that claims can run this job's tasks. */
     boolean suits(Request.Claim claim) {
-        return claim.knowsHadoopRules() || !submit.spec().followsHadoop();
+        return claim.level() >= submit.spec().level();
     }
 
     /** What the worker that claims could be given now. */

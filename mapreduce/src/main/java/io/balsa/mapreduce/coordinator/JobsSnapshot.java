@@ -26,6 +26,7 @@ import io.balsa.mapreduce.wire.Request;
 import io.balsa.mapreduce.wire.Request.Claimant;
 import io.balsa.mapreduce.wire.Request.Submit;
 import io.balsa.mapreduce.wire.TaskKind;
+import io.balsa.raft.spi.Levels;
 import org.pcollections.PSortedMap;
 import org.pcollections.PVector;
 import org.pcollections.TreePMap;
@@ -44,7 +45,7 @@ import org.pcollections.TreePVector;
  * Format 2 has the same fields. It is written only while some job has a plan: such a job has no
  * splits, and its plan tells the number of its maps and their runs.
  *
- * <p>Format 3 is written only while some job follows Hadoop's rules. It has the name of a counter
+ * <p>Format 3 is written only while some job needs workers of level 7 or above. It has the name of a counter
  * once for each job: a counter begins with the number of its name, in the order of first use, and only a new number is
  * followed by the text.
  */
@@ -79,7 +80,7 @@ final class JobsSnapshot {
     }
 
     private static int formatOf(EncodedSpec spec) {
-        if (spec.followsHadoop()) {
+        if (spec.level() >= Levels.HADOOP_RULES) {
             return FORMAT_WITH_NAMES_ONCE;
         }
         return spec.plan().isPresent() ? FORMAT_WITH_PLANS : FORMAT;

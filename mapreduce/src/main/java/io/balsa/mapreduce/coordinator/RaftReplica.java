@@ -117,6 +117,11 @@ final class RaftReplica implements Replica {
     }
 
     @Override
+    public int level() {
+        return node.leadership().level();
+    }
+
+    @Override
     public boolean isAlone() {
         return alone;
     }

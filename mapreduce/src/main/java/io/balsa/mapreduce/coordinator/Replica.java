@@ -21,6 +21,9 @@ interface Replica extends AutoCloseable {
     /** As of a moment ago. */
     Leadership leadership();
 
+    /** Returns the highest level of the group that this replica knows to be committed. */
+    int level();
+
     /** Whether there is no other replica that could serve in its place. */
     boolean isAlone();
 

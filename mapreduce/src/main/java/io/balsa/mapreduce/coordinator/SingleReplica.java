@@ -4,6 +4,7 @@ import java.util.function.Consumer;
 
 import io.balsa.mapreduce.wire.Answer;
 import io.balsa.mapreduce.wire.Request;
+import io.balsa.raft.spi.Levels;
 
 /** State that lives and dies with this process, for jobs that need not outlive it: the same machine without a log. */
 final class SingleReplica implements Replica {
@@ -29,6 +30,11 @@ final class SingleReplica implements Replica {
     @Override
     public Leadership leadership() {
         return LEADS;
+    }
+
+    @Override
+    public int level() {
+        return Levels.newest();
     }
 
     @Override

@@ -9,6 +9,7 @@ import java.util.concurrent.TimeUnit;
 final class Waits {
     private static final String NONE = "waits for a worker, and the service has none; start one with 'mr worker'";
     private static final String BUSY = "waits for a worker, since all are busy with other jobs";
+    private static final String OLDER = "waits for a newer worker, since all run an older version; upgrade them";
     private static final String RETRY = "waits for another worker to retry a task: ";
     /** Shorter waits are normal. */
     private static final long NOTABLE_NS = TimeUnit.SECONDS.toNanos(2);
@@ -37,7 +38,17 @@ final class Waits {
         }
         final boolean stands = isIdle(job) && nowNs - idleSinceNs.getOrDefault(job.id(), nowNs) >= NOTABLE_NS;
         return retries.heldSince(job.id(), nowNs - NOTABLE_NS).map(RETRY::concat)
-            .or(() -> stands && workers.areAllBusy() ? Optional.of(workers.isEmpty() ? NONE : BUSY) : Optional.empty());
+            .or(() -> stands ? lack(job) : Optional.empty());
+    }
+
+    private Optional<String> lack(JobState job) {
+        if (workers.isEmpty()) {
+            return Optional.of(NONE);
+        }
+        if (workers.areAllOlderThan(job)) {
+            return Optional.of(OLDER);
+        }
+        return workers.areAllBusy() ? Optional.of(BUSY) : Optional.empty();
     }
 
     private static boolean isIdle(JobState job) {

@@ -132,6 +132,10 @@ final class Workers {
         return known.isEmpty();
     }
 
+    synchronized boolean areAllOlderThan(JobState job) {
+        return known.values().stream().noneMatch(worker -> worker.claim.map(job::suits).orElse(true));
+    }
+
     synchronized boolean areAllBusy() {
         return known.values().stream().allMatch(worker -> worker.running > 0);
     }

@@ -71,6 +71,8 @@ public record JobSpec(String name, JobClasses classes, List<String> jars, InputF
     private static final String FITS_MEMORY = "mr.fitsMemory";
     /** Marks {@link #followsHadoop}; its value is {@link #needOfHadoopRules}. */
     private static final String HADOOP_RULES = "mr.hadoopRules";
+    /** Marks {@link #isStrict}. */
+    private static final String STRICT_RULES = "mr.strictRules";
     /** Begins the option of each side file; the file's name in the working folder follows. */
     public static final String FILE = "mr.file.";
     /** Begins the option of each variable for the commands; the variable's name follows. */
@@ -239,6 +241,24 @@ public record JobSpec(String name, JobClasses classes, List<String> jars, InputF
         return withoutOption(HADOOP_RULES);
     }
 
+    /**
+     * Returns whether the job follows the rules of {@link Levels#STRICT_JOBS}. Each job that this version describes
+     * does, until a service below that level takes it. A stored job keeps its rules.
+     */
+    public boolean isStrict() {
+        return options.containsKey(STRICT_RULES);
+    }
+
+    /** Returns this job with {@link #isStrict}. */
+    public JobSpec withStrictRules() {
+        return withOption(STRICT_RULES, "");
+    }
+
+    /** Returns this job as the workers of level 9 run it. */
+    public JobSpec withoutStrictRules() {
+        return withoutOption(STRICT_RULES);
+    }
+
     private JobSpec withoutOption(String option) {
         final TreeMap<String, String> fewer = new TreeMap<>(options);
         fewer.remove(option);
@@ -246,7 +266,7 @@ public record JobSpec(String name, JobClasses classes, List<String> jars, InputF
             sortValues, maxSkipped, maxAttempts, taskTimeoutMs, backups, fewer);
     }
 
-    /** Returns the first of the {@link Levels} at which a service can run this job. */
+    /** Returns the first of the {@link Levels} at which a service can run this job, if need be by older rules. */
     public int firstLevel() {
         if (!needOfHadoopRules().isEmpty()) {
             return Levels.HADOOP_RULES;

@@ -26,6 +26,8 @@ final class JobSpecCodec {
     private static final int STREAMING = 2;
     /** Has the same layout. It marks {@link JobSpec#followsHadoop}, which a reader of 2 would pass over. */
     private static final int HADOOP_RULES = 3;
+    /** Has the same layout. It marks {@link JobSpec#isStrict}, which a reader of 3 would pass over. */
+    private static final int STRICT_RULES = 4;
 
     private JobSpecCodec() {
     }
@@ -33,7 +35,7 @@ final class JobSpecCodec {
     static byte[] encode(JobSpec spec) {
         final ByteArrayOutputStream bytes = new ByteArrayOutputStream();
         try (DataOutputStream out = new DataOutputStream(bytes)) {
-            out.writeByte(spec.followsHadoop() ? HADOOP_RULES : spec.firstLevel() == Levels.FIRST ? PLAIN : STREAMING);
+            out.writeByte(versionOf(spec));
             out.writeUTF(spec.name());
             out.writeUTF(spec.classes().mapper());
             out.writeUTF(spec.classes().reducer());
@@ -67,12 +69,19 @@ final class JobSpecCodec {
         return bytes.toByteArray();
     }
 
+    private static int versionOf(JobSpec spec) {
+        if (spec.isStrict()) {
+            return STRICT_RULES;
+        }
+        return spec.followsHadoop() ? HADOOP_RULES : spec.firstLevel() == Levels.FIRST ? PLAIN : STREAMING;
+    }
+
     static JobSpec decode(byte[] bytes) {
         try (DataInputStream in = new DataInputStream(new ByteArrayInputStream(bytes))) {
             final int version = in.readByte();
-            if (version < PLAIN || version > HADOOP_RULES) {
+            if (version < PLAIN || version > STRICT_RULES) {
                 throw new InvalidJobException("a job is written in version " + version + ", this program reads up to "
-                    + HADOOP_RULES + "; use the same program everywhere");
+                    + STRICT_RULES + "; use the same program everywhere");
             }
             final String name = readText(in);
             final JobClasses classes = new JobClasses(readText(in), readText(in), present(readText(in)),

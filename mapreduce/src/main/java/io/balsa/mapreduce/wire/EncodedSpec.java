@@ -8,6 +8,7 @@ import io.balsa.mapreduce.InvalidJobException;
 import io.balsa.mapreduce.data.StoredPlan;
 import io.balsa.mapreduce.internal.JobSpec;
 import io.balsa.mapreduce.task.InputSize;
+import io.balsa.raft.spi.Levels;
 
 /**
  * A job's specification as bytes, behind its {@link StoredPlan} if it has one. Only who runs the job or names its
@@ -22,6 +23,8 @@ public final class EncodedSpec {
     static final byte PLANNED = 100;
     /** The version of a specification that {@link JobSpec#followsHadoop}. */
     static final byte HADOOP_RULES = 3;
+    /** The version of a specification that {@link JobSpec#isStrict}, with or without Hadoop's rules. */
+    static final byte STRICT_RULES = 4;
     private static final int PLAN_LENGTH = 30;
 
     private final byte[] bytes;
@@ -64,9 +67,16 @@ public final class EncodedSpec {
         return plan.isPresent() && plan.get().indexed();
     }
 
-    /** Tells by the specification's version alone whether the job needs coordinators and workers of level 7. */
-    public boolean followsHadoop() {
-        return plan.isPresent() && bytes.length > PLAN_LENGTH && bytes[PLAN_LENGTH] == HADOOP_RULES;
+    /** Returns the level that a worker's claim must name, by the specification's version alone; 0 if any will do. */
+    public int level() {
+        if (bytes.length <= PLAN_LENGTH) {
+            return 0; // too short for a specification of any version
+        }
+        final int version = bytes[plan.isPresent() ? PLAN_LENGTH : 0];
+        if (version == STRICT_RULES) {
+            return Levels.STRICT_JOBS;
+        }
+        return version == HADOOP_RULES && plan.isPresent() ? Levels.HADOOP_RULES : 0;
     }
 
     /** Not to be changed. */

@@ -55,11 +55,6 @@ public sealed interface Request {
         public Claim(Claimant claimant, long number) {
             this(claimant, number, Levels.newest());
         }
-
-        /** Tells whether the worker may get tasks of jobs that {@link EncodedSpec#followsHadoop}. */
-        public boolean knowsHadoopRules() {
-            return level >= Levels.HADOOP_RULES;
-        }
     }
 
     /** The leader hands a task out a second time, since its one attempt is late or has failed. */

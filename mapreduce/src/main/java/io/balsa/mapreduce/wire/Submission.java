@@ -62,7 +62,8 @@ final class Submission {
             return;
         }
         final JobSpec frozen = FrozenFiles.freeze(spec, id);
-        requireAccepted(ask(submit(List.of(), EncodedSpec.of(withFirstInput(frozen), store(service)))));
+        final StoredPlan stored = store(service);
+        offer(withFirstInput(frozen), job -> submit(List.of(), EncodedSpec.of(job, stored)));
     }
 
     /** @param why a clause that says why the job has no plan, and what to do */
@@ -71,14 +72,14 @@ final class Submission {
         if (!need.isEmpty()) {
             throw new InvalidJobException("job " + spec.name() + " " + need + ", but " + why);
         }
-        final List<Split> splits = plan.splits();
-        final Request.Submit listed = submit(splits.stream().map(Split::withoutStamp).toList(),
-            EncodedSpec.of(spec.withoutHadoopRules().withMarksInWords(false)
-                .withCopies(HeldJars.originalsOf(spec.jars()), Map.of())));
+        final List<Split> splits = plan.splits().stream().map(Split::withoutStamp).toList();
+        final JobSpec plain =
+            spec.withoutHadoopRules().withMarksInWords(false).withCopies(HeldJars.originalsOf(spec.jars()), Map.of());
+        final Request.Submit listed = submit(splits, EncodedSpec.of(plain));
         if (listed.spec().bytes().length > MAX_BYTES || RequestCodec.encode(listed).length > MAX_BYTES) {
             throw new InvalidJobException("job " + spec.name() + " " + tooMany(splits) + ", but " + why);
         }
-        requireAccepted(ask(listed));
+        offer(plain, job -> submit(splits, EncodedSpec.of(job)));
         Warnings.log(List.of("job " + spec.name() + " cannot notice changes to its input, since " + why));
     }
 
@@ -124,6 +125,18 @@ final class Submission {
     private Request.Submit submit(List<Split> splits, EncodedSpec encoded) {
         return new Request.Submit(id, spec.reduces(), spec.maxAttempts(), new JobFlags(spec.lab(), spec.backups()),
             splits, encoded);
+    }
+
+    /** Submits the job, and again without its strict rules if the service is below their level. */
+    private void offer(JobSpec job, Function<JobSpec, Request> request) {
+        final Answer answer = ask(request.apply(job));
+        if (answer instanceof Answer.Refused refused && refused.isForLowLevel()) {
+            requireAccepted(ask(request.apply(job.withoutStrictRules())));
+            Warnings.log(List.of("job " + spec.name() + " runs without the checks of pipelines and encodings, since "
+                + "the service is below level " + Levels.STRICT_JOBS + "; 'mr member upgrade' brings them"));
+        } else {
+            requireAccepted(answer);
+        }
     }
 
     /** A copy may have been refused and a later one accepted: then the job is found. */

@@ -24,6 +24,7 @@ import io.balsa.mapreduce.wire.AttemptId;
 import io.balsa.mapreduce.wire.JobFlags;
 import io.balsa.mapreduce.wire.RemoteCoordination;
 import io.balsa.mapreduce.wire.Request;
+import io.balsa.raft.spi.Levels;
 import io.balsa.raft.testkit.FreePorts;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
@@ -336,6 +337,11 @@ final class CoordinatorTest {
                 throw new IllegalStateException("no idea");
             }
             return leadership;
+        }
+
+        @Override
+        public int level() {
+            return Levels.newest();
         }
 
         @Override

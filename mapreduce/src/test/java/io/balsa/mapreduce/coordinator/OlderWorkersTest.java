@@ -25,7 +25,7 @@ import io.balsa.raft.spi.Levels;
 import org.agrona.concurrent.UnsafeBuffer;
 import org.junit.jupiter.api.Test;
 
-/** A worker below level 7 is offered no task of a job that follows Hadoop's rules. */
+/** A worker is offered no task of a job whose rules are above its level. */
 final class OlderWorkersTest {
     private static final JobSpec NEW_JOB = Play.commands(Map.of()).withHadoopRules("");
 
@@ -86,6 +86,17 @@ final class OlderWorkersTest {
         play.finishesWell(Play.attemptOf(play.hears(current(1, 3))));
         assertInstanceOf(Answer.Nothing.class, play.hears(older));
         assertEquals(Play.reduce(0, 1), Play.attemptOf(play.hears(current(1, 4))));
+    }
+
+    @Test
+    void aStrictJobWaitsForAWorkerOfItsLevelAndSaysSo() {
+        coordinator.ask(Play.planned(JOB, 1, NEW_JOB.withStrictRules())).join();
+        coordinator.tick();
+        nowNs.addAndGet(TimeUnit.SECONDS.toNanos(3));
+        assertFalse(coordinator.ask(new Request.Claim(Play.worker(1), 1, Levels.FLOOR)).isDone());
+        assertEquals("waits for a newer worker, since all run an older version; upgrade them",
+            coordinator.client().look(JOB).message());
+        assertEquals(Play.map(0, 1), Play.attemptOf(coordinator.ask(new Request.Claim(Play.worker(2), 1)).join()));
     }
 
     @Test

@@ -15,6 +15,7 @@ import io.balsa.mapreduce.wire.Answer;
 import io.balsa.mapreduce.wire.AttemptId;
 import io.balsa.mapreduce.wire.Request;
 import io.balsa.mapreduce.wire.TaskKind;
+import io.balsa.raft.spi.Levels;
 
 /**
  * Plays a real coordinator and scripted workers in virtual time, until the tasks of {@link Play#JOB} have ended. An
@@ -176,6 +177,11 @@ final class SimService implements Replica {
     @Override
     public Leadership leadership() {
         return new Leadership(true, term, "");
+    }
+
+    @Override
+    public int level() {
+        return Levels.newest();
     }
 
     @Override

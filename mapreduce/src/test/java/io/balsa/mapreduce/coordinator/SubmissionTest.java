@@ -261,9 +261,55 @@ final class SubmissionTest {
     }
 
     private boolean followsHadoop(long id) {
-        final EncodedSpec stored = group.jobs().find(id).orElseThrow().submit().spec();
-        assertEquals(stored.decode().followsHadoop(), stored.followsHadoop());
-        return stored.followsHadoop();
+        return stored(id).decode().followsHadoop();
+    }
+
+    private EncodedSpec stored(long id) {
+        return group.jobs().find(id).orElseThrow().submit().spec();
+    }
+
+    @Test
+    void aJobIsStrictWithAndWithoutAPlan() {
+        final JobClient client = client(this::ask, Poll.PATIENCE);
+        client.submit(1, job(1).spec());
+        client.submit(2, job(1).work(dir.resolve("in/a/work")).spec());
+        for (final long id : List.of(1L, 2L)) {
+            assertTrue(stored(id).decode().isStrict());
+            assertEquals(Levels.STRICT_JOBS, stored(id).level());
+        }
+    }
+
+    @Test
+    void aGroupAtLevelNineStoresJobsInTheFormsOfThatLevel() {
+        group.level = Levels.FLOOR;
+        final JobClient client = client(this::ask, Poll.PATIENCE);
+        final List<JobSpec> jobs = List.of(job(1).spec(), job(1).work(dir.resolve("in/a/work")).spec(),
+            Job.named("cat").mapperCommand("cat").reduces(0).input(dir + "/in").output(dir.resolve("out")).spec());
+        for (int id = 1; id <= jobs.size(); id++) {
+            client.submit(id, jobs.get(id - 1));
+            assertFalse(stored(id).decode().isStrict());
+        }
+        assertEquals(List.of(0, 0, Levels.HADOOP_RULES),
+            List.of(stored(1).level(), stored(2).level(), stored(3).level()));
+        assertEquals(Answer.Refused.LOW_LEVEL, ask(Play.planned(1, 1, jobs.getFirst())), "a late copy is not logged");
+    }
+
+    @Test
+    void aCoordinatorOfTheLastReleaseGetsAJobThatItCanRead() {
+        final Answer unreadable = new Answer.Refused(
+            "a job is written in version 4, this program reads up to 3; use the same program everywhere");
+        client(request -> request instanceof Request.Submit submit && submit.spec().decode().isStrict() ? unreadable
+            : ask(request), Poll.PATIENCE).submit(JOB, job(1).spec());
+        assertEquals(0, stored(JOB).level());
+    }
+
+    @Test
+    void aNewGroupGetsAMomentToRiseBeforeAJobLosesItsRules() {
+        group.level = Levels.FIRST;
+        final Request.Submit strict = Play.planned(JOB, 1, job(1).spec());
+        assertEquals(new Answer.NotLeader(""), ask(strict));
+        nowNs.addAndGet(TimeUnit.SECONDS.toNanos(2));
+        assertEquals(Answer.Refused.LOW_LEVEL, ask(strict));
     }
 
     @Test
@@ -302,6 +348,7 @@ final class SubmissionTest {
         private final SingleReplica replica = new SingleReplica();
         private final List<Runnable> held = new ArrayList<>();
         private volatile boolean holds;
+        private volatile int level = Levels.newest();
         private volatile Request.Command last;
 
         @Override
@@ -322,6 +369,11 @@ final class SubmissionTest {
         @Override
         public Leadership leadership() {
             return replica.leadership();
+        }
+
+        @Override
+        public int level() {
+            return level;
         }
 
         @Override

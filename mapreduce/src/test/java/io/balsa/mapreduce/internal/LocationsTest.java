@@ -68,9 +68,9 @@ final class LocationsTest {
         assertThrows(InvalidJobException.class, () -> job().file("/a/x").file("/b/x"));
         assertThrows(InvalidJobException.class, () -> job().file("/a/x#..").spec());
         assertEquals(Levels.FIRST, job().spec().firstLevel());
-        assertEquals(1, job().spec().encode()[0]);
+        assertEquals(1, job().spec().withoutStrictRules().encode()[0]);
         assertEquals(Levels.PACKED_JOBS, job().file("/a/x").spec().firstLevel());
-        assertEquals(2, job().file("/a/x").spec().encode()[0]);
+        assertEquals(2, job().file("/a/x").spec().withoutStrictRules().encode()[0]);
     }
 
     @Test
