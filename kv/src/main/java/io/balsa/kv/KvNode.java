@@ -87,8 +87,10 @@ public final class KvNode implements AutoCloseable {
      * @param unsafeRecovery    see {@link RaftConfig#unsafeRecovery()}
      * @param joining           an empty directory is that of a node which joins a cluster that runs, see
      *                          {@link KvGroup#joining}
-     * @param clusterKey        seals the messages between the nodes; if absent, every host that reaches the peers' port
-     *                          is trusted
+     * @param clusterKey        seals the messages between the nodes; beyond loopback a node needs it, or
+     *                          {@code insecure}
+     * @param insecure          admits other hosts without a credential: as peers if there is no key, and as users that
+     *                          have no password
      * @param tls               with which clients are served; if absent, they speak plain TCP
      * @param http              where to serve the status page, metrics and probes; if absent, nowhere
      * @param mtu               see {@link AeronConfig#mtu()}
@@ -102,8 +104,9 @@ public final class KvNode implements AutoCloseable {
                           Duration requestDeadline, int maxConnections, Optional<Path> aeronDirectory,
                           DiskUse disk, boolean rebuild, OptionalLong clusterId,
                           Optional<Durability> durability, boolean unsafeRecovery, boolean joining,
-                          Optional<ClusterKey> clusterKey, Optional<NodeTls> tls, Optional<HttpSettings> http,
-                          int mtu, boolean udpOffload, boolean handOverWhenStalled, boolean crashHints) {
+                          Optional<ClusterKey> clusterKey, boolean insecure, Optional<NodeTls> tls,
+                          Optional<HttpSettings> http, int mtu, boolean udpOffload, boolean handOverWhenStalled,
+                          boolean crashHints) {
         public Options {
             members = Collections.unmodifiableSortedMap(new TreeMap<>(members));
             require(respPort >= 0 && respPort <= 0xFFFF, "respPort: 0 to 65535, not " + respPort);

@@ -76,7 +76,7 @@ final class NodeParts {
     static Protection protection(KvNode.Options options) {
         return new Protection(options.tls().map(NodeTls::load),
             options.tls().filter(NodeTls::requiresClientCertificates).isPresent(), options.clusterKey(),
-            Protection.ASK_LEADER, Protection.Costs.DEFAULT);
+            options.insecure(), Protection.ASK_LEADER, Protection.Costs.DEFAULT);
     }
 
     /**

@@ -39,6 +39,7 @@ public final class OptionsBuilder {
     private boolean unsafeRecovery;
     private boolean joining;
     private Optional<ClusterKey> clusterKey = Optional.empty();
+    private boolean insecure;
     private Optional<NodeTls> tls = Optional.empty();
     private Optional<HttpSettings> http = Optional.empty();
     private int mtu = AeronConfig.DEFAULT_MTU;
@@ -81,6 +82,7 @@ public final class OptionsBuilder {
         unsafeRecovery = options.unsafeRecovery();
         joining = options.joining();
         clusterKey = options.clusterKey();
+        insecure = options.insecure();
         tls = options.tls();
         http = options.http();
         mtu = options.mtu();
@@ -97,7 +99,7 @@ public final class OptionsBuilder {
     public KvNode.Options build() {
         return new KvNode.Options(id, members, raftBind, respHost, respPort, respAdvertised, dir, bootstrap,
             clusterName, electionTimeout, heartbeatInterval, requestDeadline, maxConnections, aeronDirectory, disk,
-            rebuild, clusterId, durability, unsafeRecovery, joining, clusterKey, tls, http, mtu, udpOffload,
+            rebuild, clusterId, durability, unsafeRecovery, joining, clusterKey, insecure, tls, http, mtu, udpOffload,
             handOverWhenStalled, crashHints);
     }
 
@@ -248,6 +250,12 @@ public final class OptionsBuilder {
     /** Sets the key that encrypts and authenticates the messages between members. */
     public OptionsBuilder clusterKey(ClusterKey clusterKey) {
         this.clusterKey = Optional.of(clusterKey);
+        return this;
+    }
+
+    /** Admits other hosts without a credential: as peers if there is no key, and as users that have no password. */
+    public OptionsBuilder insecure(boolean insecure) {
+        this.insecure = insecure;
         return this;
     }
 

@@ -29,7 +29,7 @@ class OptionsBuilderTest {
         Duration.ofSeconds(5), 1_024, Optional.empty(),
         new DiskUse(256 << 20, 64 << 20, 64 << 20, Duration.ofSeconds(5), Writer.MAPPED, Duration.ofMillis(5),
             Duration.ZERO),
-        false, OptionalLong.empty(), Optional.empty(), false, false, Optional.empty(), Optional.empty(),
+        false, OptionalLong.empty(), Optional.empty(), false, false, Optional.empty(), false, Optional.empty(),
         Optional.empty(), 1280, true, true, true);
     /** Differs from the defaults in every component, and each of them alone fits the other defaults. */
     private static final Options OTHER = new Options(1, new TreeMap<>(Map.of(0, "a:1", 1, "b:1", 2, "c:1")),
@@ -37,7 +37,7 @@ class OptionsBuilderTest {
         Duration.ofSeconds(1), Duration.ofMillis(100), Duration.ofSeconds(1), 8, Optional.of(Path.of("buffers")),
         new DiskUse(1 << 20, 0, 16 << 20, Duration.ofSeconds(1), Writer.CALLS, Duration.ZERO, Duration.ZERO), true,
         OptionalLong.of(42), Optional.of(Durability.MEMORY_QUORUM), true, false, Optional.of(ClusterKey.generate()),
-        Optional.of(new NodeTls(Path.of("node.pem"), Path.of("node.key"), Path.of("ca.pem"), true)),
+        true, Optional.of(new NodeTls(Path.of("node.pem"), Path.of("node.key"), Path.of("ca.pem"), true)),
         Optional.of(HttpSettings.onPort(8400)), 9000, false, false, false);
     /** Options that do not fit the others that differ. */
     private static final Set<String> ALONE = Set.of("bootstrap", "joining");

@@ -76,6 +76,9 @@ final class ClusterCommand implements Callable<Integer> {
     private ClusterKeyOptions clusterKey;
 
     @Mixin
+    private InsecureOption insecure;
+
+    @Mixin
     private NodeTlsOptions tls;
 
     @Mixin
@@ -158,6 +161,7 @@ final class ClusterCommand implements Callable<Integer> {
         arguments.addAll(durability.asArguments());
         arguments.addAll(connections.asArguments());
         arguments.addAll(clusterKey.asArguments());
+        arguments.addAll(insecure.asArguments());
         arguments.addAll(tls.asArguments());
         arguments.addAll(pages.asArguments(node));
         return arguments;

@@ -136,6 +136,9 @@ final class NodeCommand implements Callable<Integer> {
     private ClusterKeyOptions clusterKey;
 
     @Mixin
+    private InsecureOption insecure;
+
+    @Mixin
     private NodeTlsOptions tls;
 
     @Mixin
@@ -318,6 +321,7 @@ final class NodeCommand implements Callable<Integer> {
             builder -> builder.members(places),
             builder -> builder.respHost(respBind).respPort(respPort),
             builder -> clusterKey.load().ifPresent(builder::clusterKey),
+            insecure::addTo,
             builder -> tls.files().ifPresent(builder::tls),
             builder -> http.settings()
                 .filter(settings -> !httpIsOptional || ClusterPages.isStillFree(settings.port()))

@@ -12,16 +12,17 @@ import io.balsa.kv.resp.TlsContext;
  *
  * @param requiresCertificates whether clients must show a certificate in the TLS handshake
  * @param key                  by which nodes know each other
+ * @param insecure             whether other hosts may act as users that have no password
  * @param usersIndex           the entry that the node must have applied before it goes by its users, unless a leader
  *                             confirms them sooner
  */
 public record Protection(Optional<TlsContext> tls, boolean requiresCertificates, Optional<ClusterKey> key,
-                         long usersIndex, Costs costs) {
+                         boolean insecure, long usersIndex, Costs costs) {
     /** The {@code usersIndex} of a node that only a leader can tell whether there are users. */
     public static final long ASK_LEADER = Long.MAX_VALUE;
-    /** For a new store that is open to all. */
+    /** For a new store without a key or TLS. */
     public static final Protection NONE =
-        new Protection(Optional.empty(), false, Optional.empty(), 0, Costs.DEFAULT);
+        new Protection(Optional.empty(), false, Optional.empty(), false, 0, Costs.DEFAULT);
 
     /**
      * Sets what a login costs.
@@ -35,7 +36,7 @@ public record Protection(Optional<TlsContext> tls, boolean requiresCertificates,
     }
 
     public Protection withUsersIndex(long index) {
-        return new Protection(tls, requiresCertificates, key, index, costs);
+        return new Protection(tls, requiresCertificates, key, insecure, index, costs);
     }
 
     /** Returns how this node connects to the others. */

@@ -235,8 +235,8 @@ class AclTest {
     void aNodeThatLacksTheUsersLetsNothingThrough(boolean hasKey) throws IOException {
         ask(nodes.lock(), "SET k secret");
         nodes.start(FOLLOWER, new KvStateMachine(),
-            new Protection(Optional.empty(), false, Optional.of(KEY).filter(key -> hasKey), Protection.ASK_LEADER,
-                CHEAP),
+            new Protection(Optional.empty(), false, Optional.of(KEY).filter(key -> hasKey), false,
+                Protection.ASK_LEADER, CHEAP),
             TIMEOUT);
         final RespSocket stranger = nodes.client(FOLLOWER);
         assertEquals(NOAUTH, ask(stranger, "GET k"));

@@ -47,7 +47,7 @@ public final class GuardedNodes implements AutoCloseable {
     }
 
     public static Protection keyed(Protection.Costs costs) {
-        return new Protection(Optional.empty(), false, Optional.of(KEY), Protection.ASK_LEADER, costs);
+        return new Protection(Optional.empty(), false, Optional.of(KEY), false, Protection.ASK_LEADER, costs);
     }
 
     /** Starts a member's server, in the place of the one that it had. */

@@ -69,7 +69,7 @@ class TlsTest {
         final TlsContext.Identity client = authority.issue("client");
         ofClient = context(client);
         trusted = showing(client);
-        nodes = new GuardedNodes(new Protection(Optional.of(context(ofNode)), true, Optional.of(KEY), 0, CHEAP));
+        nodes = new GuardedNodes(new Protection(Optional.of(context(ofNode)), true, Optional.of(KEY), false, 0, CHEAP));
     }
 
     @AfterEach
@@ -113,7 +113,8 @@ class TlsTest {
     @Test
     void anExpiredCertificateIsNamedToClientsAndProbesUntilItIsRenewed() throws Exception {
         final TlsContext.Identity old = authority.issue("old", Certificates.newKeys("EC"), "210101000000Z");
-        final Protection protection = new Protection(Optional.of(context(old)), true, Optional.of(KEY), 0, CHEAP);
+        final Protection protection =
+            new Protection(Optional.of(context(old)), true, Optional.of(KEY), false, 0, CHEAP);
         try (RespServer server = RespServer.start(RespServer.bind(new HostPort("127.0.0.1", 0)),
             nodes.cluster.member(LEADER), nodes.cluster.machines.get(LEADER), RespServer.Settings.DEFAULT,
             protection)) {
