@@ -75,7 +75,7 @@ final class ArgumentScan {
             throw mistake("the file of options @" + file + " includes itself; remove that word from it");
         }
         try {
-            OptionsFile.read(file, this::warn).forEach(this::add);
+            OptionsFile.read(file).forEach(this::add);
         } catch (final IOException | IllegalArgumentException e) {
             throw mistake(e.getMessage());
         }
@@ -155,11 +155,6 @@ final class ArgumentScan {
         } catch (final NumberFormatException e) {
             return word.matches("-(0[xX]|#)\\p{XDigit}+");
         }
-    }
-
-    private void warn(String message) {
-        final CommandSpec program = command.root();
-        program.commandLine().getErr().println(program.name() + ": warning: " + message);
     }
 
     private ParameterException mistake(String message) {

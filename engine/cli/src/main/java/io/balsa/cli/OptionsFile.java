@@ -5,25 +5,20 @@ import java.io.StreamTokenizer;
 import java.io.StringReader;
 import java.nio.file.Path;
 import java.util.ArrayList;
-import java.util.LinkedHashSet;
 import java.util.List;
-import java.util.Set;
-import java.util.function.Consumer;
 
 import io.balsa.raft.shared.SmallFiles;
 
 /**
  * Reads a file of options in picocli's syntax: blanks part words, quotes join them, and {@code #} begins a comment. It
- * warns where that syntax gives other words than a shell does. Warnings never repeat the text, which may be a secret.
+ * refuses text of which that syntax and a shell make different words. No message repeats text, which may be a secret.
  */
 final class OptionsFile {
     private static final int MAX_BYTES = 16 << 20;
-    private static final int MAX_WARNINGS = 20;
 
     private final String file;
     /** Ends with a line break, so every other character has one behind it. */
     private final String text;
-    private final Set<String> warnings = new LinkedHashSet<>();
     private int position;
     private int line = 1;
 
@@ -33,11 +28,10 @@ final class OptionsFile {
     }
 
     /** Returns the file's words, or throws {@link IllegalArgumentException} if it or one of them cannot be read. */
-    static List<String> read(String file, Consumer<String> onWarning) throws IOException {
+    static List<String> read(String file) throws IOException {
         final String text = SmallFiles.read(Path.of(file), "the file of options @" + file, MAX_BYTES);
-        final List<String> words = split(file, text);
-        new OptionsFile(file, text).check().forEach(onWarning);
-        return words;
+        new OptionsFile(file, text).check();
+        return split(file, text);
     }
 
     private static List<String> split(String file, String text) throws IOException {
@@ -56,7 +50,7 @@ final class OptionsFile {
         return words;
     }
 
-    private Set<String> check() {
+    private void check() {
         while (position < text.length()) {
             final boolean isWithinWord = position > 0 && text.charAt(position - 1) > ' ';
             final char next = take();
@@ -65,16 +59,15 @@ final class OptionsFile {
             } else if (next == '\'' || next == '"') {
                 checkQuoted(next, isWithinWord);
             } else if (next == '~' && !isWithinWord && peek() == '/') {
-                warn("~/ names a folder called ~ here; write the home folder in full, or ./~/ to keep this place");
+                throw mistake("only a shell expands ~/; write the home folder in full, or ./~/ for a folder called ~");
             }
         }
-        return warnings;
     }
 
     private void checkComment(boolean isWithinWord) {
         if (isWithinWord) {
-            warn("a # within a word begins a comment, so the rest of the line is dropped; put the whole word in "
-                + "quotes, or a blank before the comment");
+            throw mistake("a # within a word would begin a comment; put the whole word in quotes, or a blank before "
+                + "the comment");
         }
         while (!isAtLineEnd()) {
             position++;
@@ -86,19 +79,18 @@ final class OptionsFile {
             final char next = take();
             if (next == quote) {
                 if (isWithinWord || (peek() > ' ' && peek() != '#')) {
-                    warn("a quote within a word cuts it in two; put the whole word in quotes");
+                    throw mistake("a quote within a word would cut it in two; put the whole word in quotes");
                 }
                 return;
             }
             if (next == '\\') {
                 if (peek() != '\\' && peek() != quote) {
-                    warn("a backslash within quotes begins an escape and is dropped; write two to keep one");
+                    throw mistake("a backslash within quotes would begin an escape; write two to keep one");
                 }
                 take();
             }
         }
-        warn("a quote is not closed, so the rest of the line is one word; close it, or put the whole word in quotes "
-            + "of the other kind");
+        throw mistake("a quote is not closed on its line; close it, or put the whole word in quotes of the other kind");
     }
 
     private boolean isAtLineEnd() {
@@ -117,8 +109,7 @@ final class OptionsFile {
         return next;
     }
 
-    private void warn(String what) {
-        warnings.add(warnings.size() < MAX_WARNINGS ? file + ":" + line + ": " + what
-            : file + ": further warnings are left out");
+    private IllegalArgumentException mistake(String what) {
+        return new IllegalArgumentException(file + ":" + line + ": " + what);
     }
 }

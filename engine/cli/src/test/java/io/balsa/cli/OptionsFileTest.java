@@ -8,11 +8,8 @@ import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import java.io.IOException;
-import java.io.PrintWriter;
-import java.io.StringWriter;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.util.ArrayList;
 import java.util.List;
 
 import org.junit.jupiter.api.Test;
@@ -23,31 +20,30 @@ import picocli.CommandLine;
 import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.ParameterException;
 
-/** Checks the words of a file of options, and its warnings. Expected words are joined by commas. */
+/** Checks the words of a file of options, and its refusals. Expected words are joined by commas. */
 final class OptionsFileTest {
     @TempDir
     private Path dir;
-    private final List<String> warnings = new ArrayList<>();
 
     @ParameterizedTest
     @CsvSource(delimiter = '|', quoteCharacter = '`', textBlock = """
-        'secret\\d+\\w'  | secretd+w    | a backslash
-        "secret\\temp"   | secret\temp  | a backslash
-        'secret\\"'      | secret"      | a backslash
-        secret#2/balsa x | secret       | a # within
-        'secret'#2       | secret       | a # within
-        k='secret'       | k=,secret    | a quote within
-        'secret'/x       | secret,/x    | a quote within
-        secret's x       | secret,s x   | a quote is not closed
-        --dir ~/secret   | --dir,~/secret | ~/ names a folder
+        'secret\\d+\\w'  | a backslash
+        "secret\\temp"   | a backslash
+        'secret\\"'      | a backslash
+        'secret\\        | a backslash
+        secret#2/balsa x | a # within
+        'secret'#2       | a # within
+        k='secret'       | a quote within
+        'secret'/x       | a quote within
+        secret's x       | a quote is not closed
+        --dir ~/secret   | only a shell expands ~/
         """)
-    void changedTextKeepsItsMeaningAndDrawsOneWarning(String line, String words, String warning) throws IOException {
+    void textThatAShellReadsOtherwiseIsRefusedWithItsLine(String line, String mistake) {
         for (final String end : List.of("\n", "\r\n", "\r")) {
-            warnings.clear();
-            assertEquals(words, read("# it's a comment" + end + end + line));
-            assertEquals(1, warnings.size(), warnings::toString);
-            assertTrue(warnings.getFirst().startsWith(file() + ":3: " + warning), warnings::toString);
-            assertFalse(warnings.getFirst().contains("secret"));
+            final String message = assertThrows(IllegalArgumentException.class,
+                () -> read("# it's a comment" + end + end + line)).getMessage();
+            assertTrue(message.startsWith(file() + ":3: " + mistake), message);
+            assertFalse(message.contains("secret"));
         }
     }
 
@@ -59,32 +55,21 @@ final class OptionsFileTest {
         a '' b            | a,,b
         ./~/a '~/b' ~c ~  | ./~/a,~/b,~c,~
         """)
-    void theAdvisedFormsDrawNoWarning(String line, String words) throws IOException {
+    void theAdvisedFormsAreRead(String line, String words) throws IOException {
         assertEquals(words, read(line));
-        assertEquals(List.of(), warnings);
     }
 
     @Test
     void byteOrderMarksAreSkipped() throws IOException {
         assertEquals("--id,0", read("\uFEFF# first\n\uFEFF--id 0"));
-        assertEquals(List.of(), warnings);
     }
 
     @Test
-    void warningsHaveABound() throws IOException {
-        read("a#\n".repeat(100) + "'\\");
-        assertEquals(21, warnings.size());
-    }
-
-    @Test
-    void theProgramPrintsTheWarning() throws IOException {
+    void theProgramReportsTheMistake() throws IOException {
         Files.writeString(file(), "# caf\u00E9\n~/a", ISO_8859_1);
-        final StringWriter said = new StringWriter();
-        program().setErr(new PrintWriter(said)).parseArgs("@" + file());
         assertEquals(
-            "mr: warning: " + file() + ":2: ~/ names a folder called ~ here; write the home folder in full, or "
-                + "./~/ to keep this place\n",
-            said.toString());
+            file() + ":2: only a shell expands ~/; write the home folder in full, or ./~/ for a folder called ~",
+            assertThrows(ParameterException.class, () -> program().parseArgs("@" + file())).getMessage());
     }
 
     @Test
@@ -107,6 +92,6 @@ final class OptionsFileTest {
     }
 
     private String read(String text) throws IOException {
-        return String.join(",", OptionsFile.read(Files.writeString(file(), text).toString(), warnings::add));
+        return String.join(",", OptionsFile.read(Files.writeString(file(), text).toString()));
     }
 }
