@@ -195,7 +195,7 @@ public final class Job {
 
     /**
      * Sets the number of reduces, and so of outputs. With 0 the job is map-only: each map writes its pairs to an output
-     * of its own, unsorted, and the job needs no reducer.
+     * of its own, unsorted, and the job needs no reducer. The default is 1; {@code mr} gives 10 to a reducer's class.
      */
     public Job reduces(int reduces) {
         this.reduces = Optional.of((long) reduces);
@@ -222,7 +222,10 @@ public final class Job {
         return this;
     }
 
-    /** Sets the directory for intermediate files; by default {@code .mr} in the output directory. */
+    /**
+     * Sets the directory for intermediate files; by default {@code .mr} in the output directory. Accounts that may use
+     * a directory that is set here can read and replace what the job submits to a service.
+     */
     public Job work(Path directory) {
         return work(Locations.of(directory));
     }
@@ -230,7 +233,7 @@ public final class Job {
     /** Sets the directory for intermediate files by its path or URI. */
     public Job work(String pathOrUri) {
         this.work = Optional.of(Locations.of(pathOrUri));
-        return this;
+        return option(JobSpec.GIVEN_WORK, "");
     }
 
     /** Sets how many bytes the buffers of one running task may hold. */
@@ -355,9 +358,11 @@ public final class Job {
     }
 
     JobSpec spec(List<String> jarsToRun) {
+        // A command may compute one result of all its lines, which is right with Hadoop's default of one reduce.
+        final int unasked = options.containsKey(JobSpec.REDUCER) ? 1 : defaultReduces.orElse(1);
         final JobSpec described = new JobSpec(name,
             new JobClasses(mapper, reducer, combiner, partitioner, keyCodec, valueCodec), jarsToRun, format, inputs,
-            oneReduce ? 1 : reduces.map(Long::intValue).orElse(defaultReduces.orElse(1)), output,
+            oneReduce ? 1 : reduces.map(Long::intValue).orElse(unasked), output,
             work.orElse(Locations.resolve(output, ".mr")), taskMemory.orElse(DEFAULT_TASK_MEMORY),
             splitBytes.orElse(DEFAULT_SPLIT_BYTES), lab, sortValues, maxSkipped,
             maxAttempts.map(Long::intValue).orElse(DEFAULT_MAX_ATTEMPTS),

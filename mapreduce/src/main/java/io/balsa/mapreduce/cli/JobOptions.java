@@ -67,7 +67,7 @@ final class JobOptions {
 
     @Option(names = "--reduces", paramLabel = "R",
         description = "how many reduces, and so outputs; with 0, each map writes an output "
-            + "(default: the job's own number, or 10)")
+            + "(default: the job's own number; else 1 if the reducer is a command, or 10)")
     private Integer reduces;
 
     @Option(names = "--jar", paramLabel = "JAR", converter = PathReader.Text.class,
@@ -89,7 +89,8 @@ final class JobOptions {
     private Long split;
 
     @Option(names = "--work", paramLabel = "DIR", converter = PathReader.Text.class,
-        description = "where intermediate files go (default: .mr in --out)")
+        description = "where intermediate files go (default: .mr in --out); needed if the service has another "
+            + "account")
     private String work;
 
     @Option(names = "--lab", description = "by the rules of the course's lab 1: one map for each file, and a task that "

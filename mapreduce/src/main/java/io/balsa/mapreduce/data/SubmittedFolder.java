@@ -15,11 +15,11 @@ import java.util.stream.Stream;
 import io.balsa.mapreduce.data.scope.Reason;
 import io.balsa.mapreduce.internal.JobSpec;
 import io.balsa.mapreduce.task.JobFiles;
-import io.balsa.raft.shared.Trees;
 
 /**
- * Opens what a submitter writes to a service, whose processes may have another account. The folders that the submitter
- * makes take the rights of the nearest one that was there: whoever could have made them can use them.
+ * Opens what a submitter writes to a service, whose processes may have another account, if the user has named the work
+ * folder. The folders that the submitter makes then take the rights of the nearest one that was there: whoever could
+ * have made them can use them. Otherwise the job's folder stays private, and those around it follow the umask.
  */
 public final class SubmittedFolder {
     private static final int STICKY = 0b1_000_000_000;
@@ -30,6 +30,7 @@ public final class SubmittedFolder {
     private static final int MODE = 0xfff;
 
     private final Path folder;
+    private final boolean shared;
     /** The folders between that one and the model, innermost first. */
     private final List<Path> missing = new ArrayList<>();
     /** The rights of a model that the end of another job may remove, and this job then makes again. */
@@ -39,6 +40,7 @@ public final class SubmittedFolder {
     /** Notes which folders are there, and writes nothing. */
     public SubmittedFolder(JobSpec spec, long jobId) {
         folder = JobFiles.submittedDir(spec, jobId);
+        shared = spec.options().containsKey(JobSpec.GIVEN_WORK);
         model = Path.of(spec.workDir()).toAbsolutePath();
         findModel();
         notedRights = missing.isEmpty() && JobFolder.worksInOwnFolder(spec) ? rightsOf(model) : Map.of();
@@ -83,7 +85,7 @@ public final class SubmittedFolder {
         }
     }
 
-    /** Lets the service read all in the folder, and remove it. */
+    /** Lets a service of another account read all in a shared folder, and remove it. */
     public void share() throws IOException {
         if (!Files.exists(folder)) {
             return;
@@ -95,19 +97,6 @@ public final class SubmittedFolder {
         } catch (final UncheckedIOException e) {
             throw e.getCause();
         }
-    }
-
-    /** Removes the plan and the copies of jars, for a job that goes without them. */
-    public void removeAllButPipes() throws IOException {
-        try (Stream<Path> entries = Files.list(folder)) {
-            for (final Path entry : entries.toList()) {
-                final String name = entry.getFileName().toString();
-                if (name.startsWith("plan-") || name.startsWith("jar-")) {
-                    Trees.delete(entry);
-                }
-            }
-        }
-        removeIfEmpty();
     }
 
     /** Removes the folder and those that were made for it, as far as they are empty. */
@@ -130,7 +119,7 @@ public final class SubmittedFolder {
     }
 
     private void inherit(Path path, int mask) throws IOException {
-        if (!path.getFileSystem().supportedFileAttributeViews().contains("unix")) {
+        if (!shared || !path.getFileSystem().supportedFileAttributeViews().contains("unix")) {
             return;
         }
         int mode = (Integer) Files.getAttribute(model, "unix:mode") | OWNER;

@@ -67,6 +67,8 @@ public record JobSpec(String name, JobClasses classes, List<String> jars, InputF
     public static final String ENCODING = "mr.encoding";
     /** The option by which the samples keep combining marks in words: versions that do not know it end a word there. */
     public static final String MARKS_IN_WORDS = "mr.marksInWords";
+    /** Marks a {@link #workDir} that the user has named, and so shares with the accounts that may use it. */
+    public static final String GIVEN_WORK = "mr.givenWork";
     private static final String FOLDER = "mr.folder";
     private static final String FITS_MEMORY = "mr.fitsMemory";
     /** Marks {@link #followsHadoop}; its value is {@link #needOfHadoopRules}. */

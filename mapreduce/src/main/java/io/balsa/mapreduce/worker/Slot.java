@@ -1,6 +1,7 @@
 package io.balsa.mapreduce.worker;
 
 import java.io.IOException;
+import java.nio.file.AccessDeniedException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Optional;
@@ -200,7 +201,8 @@ final class Slot {
             if (FileFailures.isOfProcess(e)) {
                 throw new TaskFailed(control.name() + ": " + Reason.of(e), e);
             }
-            throw new TaskFailed(control.name() + ": the list of its inputs is lost: " + Reason.of(e)
+            throw new TaskFailed(control.name() + ": the list of its inputs is "
+                + (e instanceof AccessDeniedException ? "private to another account: " : "lost: ") + Reason.of(e)
                 + "; submit the job again, with a --work that all workers share", e);
         }
     }

@@ -74,9 +74,9 @@ final class HadoopOptionsTest {
     }
 
     @ParameterizedTest
-    @CsvSource({"-mapper cat, 10", "-mapper cat -numReduceTasks 3, 3", "-mapper cat -D mapreduce.job.reduces=0, 0",
+    @CsvSource({"-mapper cat, 1", "-mapper cat -numReduceTasks 3, 3", "-mapper cat -D mapreduce.job.reduces=0, 0",
         "-mapper cat -jobconf mapred.reduce.tasks=2 --reduces 2, 2", "-mapper cat -reducer NONE, 0",
-        "-reducer NONE --file ~/in#NONE, 10", "wc -D mapreduce.job.reduces=1, 1"})
+        "-reducer NONE --file ~/in#NONE, 1", "wc, 10", "wc -D mapreduce.job.reduces=1, 1"})
     void theNumberOfReducesIsHeeded(String options, int reduces) {
         assertEquals(reduces, spec(options).reduces());
     }

@@ -4,6 +4,7 @@ import static io.balsa.mapreduce.coordinator.Play.JOB;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertInstanceOf;
+import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import java.io.ByteArrayInputStream;
 import java.io.ByteArrayOutputStream;
@@ -12,6 +13,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Arrays;
 import java.util.HexFormat;
+import java.util.List;
 import java.util.Map;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
@@ -86,6 +88,19 @@ final class OlderWorkersTest {
         play.finishesWell(Play.attemptOf(play.hears(current(1, 3))));
         assertInstanceOf(Answer.Nothing.class, play.hears(older));
         assertEquals(Play.reduce(0, 1), Play.attemptOf(play.hears(current(1, 4))));
+    }
+
+    @Test
+    void aRecordedJobOfLevelTenKeepsItsRulesAndItsWorkersInASnapshot() throws IOException {
+        final Request.Submit submit = Play.planned(JOB, 1, NEW_JOB.withStrictRules());
+        final List<byte[]> recorded = Files.readAllLines(Path.of("src/test/resources/level-10/strict-job.txt")).stream()
+            .map(line -> HexFormat.of().parseHex(line.split(" ", 2)[1])).toList();
+        assertEquals(submit, RequestCodec.decode(recorded.getFirst()));
+
+        final Play play = new Play();
+        play.machine.restore(new ByteArrayInputStream(recorded.getLast()));
+        assertInstanceOf(Answer.Nothing.class, play.hears(new Request.Claim(Play.worker(1), 1, Levels.FLOOR)));
+        assertTrue(assertInstanceOf(Answer.RunMap.class, play.claims(2)).spec().decode().isStrict());
     }
 
     @Test

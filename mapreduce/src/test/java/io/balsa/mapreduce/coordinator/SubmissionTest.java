@@ -192,9 +192,9 @@ final class SubmissionTest {
     }
 
     @Test
-    void whatASubmitterMakesForAServiceTakesTheRightsOfItsParent() throws IOException {
+    void whatASubmitterMakesInAGivenWorkFolderTakesTheRightsOfItsParent() throws IOException {
         Files.setAttribute(dir, "unix:mode", Integer.parseInt("1770", 8));
-        final JobSpec spec = job(1).file(dir + "/in/a").spec();
+        final JobSpec spec = job(1).file(dir + "/in/a").work(dir.resolve("out/.mr")).spec();
         client(this::ask, Poll.PATIENCE).submit(JOB, spec);
         final Path submitted = JobFiles.submittedDir(spec, JOB);
         final int checksum = group.jobs().find(JOB).orElseThrow().submit().spec().plan().orElseThrow().checksum();
@@ -209,8 +209,18 @@ final class SubmissionTest {
     }
 
     @Test
+    void withoutAGivenWorkFolderOtherAccountsGetNoAccess() throws IOException {
+        Files.setAttribute(dir, "unix:mode", Integer.parseInt("1777", 8));
+        final JobSpec spec = job(1).file(dir + "/in/a").spec();
+        client(this::ask, Poll.PATIENCE).submit(JOB, spec);
+        final String byUmask = modes(Files.createDirectory(dir.resolve("plain")));
+        assertEquals(byUmask + " " + byUmask + " 700",
+            modes(dir.resolve("out"), dir.resolve("out/.mr"), JobFiles.submittedDir(spec, JOB)));
+    }
+
+    @Test
     void theSharedFolderGetsItsRightsBackAfterTheEndOfAnotherJob() throws IOException {
-        final JobSpec spec = job(1).spec();
+        final JobSpec spec = job(1).work(dir.resolve("out/.mr")).spec();
         final Path shared = Files.createDirectories(Path.of(spec.workDir()));
         Files.setAttribute(shared, "unix:mode", Integer.parseInt("1770", 8));
         final SubmittedFolder folder = new SubmittedFolder(spec, JOB);
