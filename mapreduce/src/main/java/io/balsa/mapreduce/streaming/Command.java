@@ -71,6 +71,7 @@ final class Command {
     }
 
     private final String name;
+    private final Script script;
     private final Process process;
     private final Pipes pipes;
     private final TaskContext context;
@@ -95,10 +96,11 @@ final class Command {
     private volatile boolean errorsGivenUp;
 
     /** @param name of task and command, for messages */
-    Command(String name, ProcessBuilder command, Warden warden, TaskContext context, TaskControl control,
+    Command(String name, Script script, ProcessBuilder command, Warden warden, TaskContext context, TaskControl control,
             CommandRules rules, Output output)
         throws IOException {
         this.name = name;
+        this.script = script;
         this.rules = rules;
         this.context = context;
         this.control = control;
@@ -350,12 +352,19 @@ final class Command {
     }
 
     private void requireAcceptedStatus(Throwable cause) {
-        final int status = process.exitValue();
-        if (!rules.accepts(status)) {
-            final boolean signal = status > SIGNALLED && status <= SIGNALLED + LAST_SIGNAL;
-            throw failed("ended with status " + status + (signal ? " (signal " + (status - SIGNALLED) + ")" : "")
-                + rules.explain(status).orElseGet(errors::lastLine), errors.details(), cause);
+        if (!rules.accepts(process.exitValue())) {
+            throw failed(script.failure().map(failure -> "has a stage '" + ErrorLines.shortened(failure.stage())
+                + "' that " + ended(failure.stage(), failure.status()))
+                .orElseGet(() -> ended(script.command(), process.exitValue())), errors.details(), cause);
         }
+    }
+
+    private String ended(String text, int status) {
+        final boolean signal = status > SIGNALLED && status <= SIGNALLED + LAST_SIGNAL;
+        return "ended with status " + status + (signal ? " (signal " + (status - SIGNALLED) + ")" : "")
+            + rules.explain(status).orElseGet(errors::lastLine)
+            + (status == 1 && text.contains("grep")
+                ? "; to allow a grep without a match, write { grep ... || [ $? = 1 ]; }" : "");
     }
 
     private void requireSuccess() {

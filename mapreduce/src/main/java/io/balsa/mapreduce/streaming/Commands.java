@@ -38,6 +38,7 @@ public final class Commands implements AutoCloseable {
     private final Iterator<Split> splits;
     private final TaskVariables variables;
     private final List<Command> running = new ArrayList<>();
+    private int starts;
     // Null until a command starts.
     private TaskFolders folders;
     private Warden warden;
@@ -114,12 +115,14 @@ public final class Commands implements AutoCloseable {
             Files.createDirectory(folders.output());
             sideFiles = new SideFiles(spec, folders.working());
         }
+        final CommandRules rules = CommandRules.of(spec, jobsOwn, status -> sideFiles.flawOfScript(command, status));
+        final Script script = new Script(command,
+            spec.isStrict() && !rules.mayFail() ? Pipelines.stagesOf(command) : List.of(), folders.report(starts++));
         final ProcessBuilder shell =
-            Warden.command(jobsOwn && spec.followsHadoop() ? sideFiles.preferredIn(command) : command);
+            Warden.command(script.text(jobsOwn && spec.followsHadoop() ? sideFiles.aliasesFor(command) : ""));
         variables.addTo(shell.environment(), folders, own);
         shell.environment().putAll(more);
-        final Command started = new Command(name, shell, warden, context, control,
-            CommandRules.of(spec, jobsOwn, status -> sideFiles.flawOfScript(command, status)), output);
+        final Command started = new Command(name, script, shell, warden, context, control, rules, output);
         running.add(started);
         return started;
     }

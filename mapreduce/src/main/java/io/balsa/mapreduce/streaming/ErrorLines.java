@@ -40,18 +40,22 @@ final class ErrorLines {
         maxCounters = rules.maxCounters();
     }
 
-    /** Reads to the end. A longer line than {@value #MAX_LINE_LENGTH} bytes counts as several. */
+    /**
+     * Reads to the end. A line ends at {@code \n} or {@code \r}, with which a progress bar redraws itself. A longer
+     * line than {@value #MAX_LINE_LENGTH} bytes counts as several.
+     */
     void read(InputStream errors) throws IOException {
         final byte[] chunk = new byte[MAX_LINE_LENGTH];
         final byte[] line = new byte[MAX_LINE_LENGTH];
         int length = 0;
         for (int count = next(errors, chunk); count >= 0; count = next(errors, chunk)) {
             for (int i = 0; i < count; i++) {
-                if (chunk[i] == '\n' || length == line.length) {
+                final boolean ends = chunk[i] == '\n' || chunk[i] == '\r';
+                if (ends || length == line.length) {
                     take(line, length);
                     length = 0;
                 }
-                if (chunk[i] != '\n') {
+                if (!ends) {
                     line[length++] = chunk[i];
                 }
             }

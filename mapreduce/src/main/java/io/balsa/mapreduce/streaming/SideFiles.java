@@ -44,17 +44,17 @@ public final class SideFiles {
     }
 
     /**
-     * Returns a command in which the name of a side file runs that file. Hadoop does so for the program that it starts,
+     * Returns a line after which the name of a side file runs that file. Hadoop does so for the program that it starts,
      * and leaves the PATH alone: a script named sort may call the system's. Aliases have that reach, and also win over
      * the shell's own commands, such as test. A file that may be data wins only as the first word, and never over the
      * default command.
      */
-    String preferredIn(String command) {
+    String aliasesFor(String command) {
         final String aliases = namedIn(command).filter(name -> ALIAS.matcher(name).matches())
             .filter(name -> isProgram(name) || (!name.equals("cat") && name.equals(firstWord(command))))
-            .map(name -> " " + name + "=" + quoted(quoted(folder.resolve(name).toString())))
+            .map(name -> " " + name + "=" + Script.quoted(Script.quoted(folder.resolve(name).toString())))
             .collect(Collectors.joining());
-        return aliases.isEmpty() ? command : "alias" + aliases + "\n" + command;
+        return aliases.isEmpty() ? "" : "alias" + aliases + "\n";
     }
 
     /** Returns the text before the first blank or operator of the shell. */
@@ -64,10 +64,6 @@ public final class SideFiles {
 
     private boolean isProgram(String name) {
         return Stream.of("#!", "\u007fELF").anyMatch(firstLine(name)::startsWith);
-    }
-
-    private static String quoted(String word) {
-        return "'" + word.replace("'", "'\\''") + "'";
     }
 
     /**

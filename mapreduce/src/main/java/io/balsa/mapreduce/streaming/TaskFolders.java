@@ -11,7 +11,7 @@ import java.util.stream.Stream;
  * The folders of an attempt's commands, which the {@link Warden} removes.
  *
  * @param spills  in the job's folder; made when it is needed
- * @param scratch holds {@link #temporary} and {@link #output}
+ * @param scratch holds {@link #temporary}, {@link #output} and the {@linkplain #report reports}
  */
 record TaskFolders(Path working, Path spills, Path scratch) {
     /** The worker's own TMPDIR holds the commands', since it may have been chosen for its size. */
@@ -35,6 +35,11 @@ record TaskFolders(Path working, Path spills, Path scratch) {
     /** Returns the folder whose files Hadoop would add to the job's output. */
     Path output() {
         return scratch.resolve("output");
+    }
+
+    /** Returns the file in which the task's command of this number names a failed stage. */
+    Path report(int command) {
+        return scratch.resolve("report-" + command);
     }
 
     /** Returns the name of a file that a command has put into {@link #output}. */

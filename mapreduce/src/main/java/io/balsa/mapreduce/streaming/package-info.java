@@ -12,6 +12,9 @@
  * processes when its pipe from the worker closes.
  * <li>The JDK closes a process's pipes when it exits, which cuts off its children. So {@code Pipes} opens them anew
  * through /proc. A named pipe would not do: a command that opens /dev/stdin after the input's end would wait for ever.
+ * <li>Dash has no {@code pipefail}, and bash would change outputs: its {@code echo} keeps backslashes, and
+ * {@code pipefail} changes what {@code if} and {@code &&} see. So {@code Pipelines} finds the stages in a command's
+ * text, and {@code Script} puts a check around each, which leaves all statuses as they are.
  * <li>An environment is fixed when a process starts, so a map starts its command anew for each of its files.
  * <li>A combiner's line need not show which pairs it came from, so each reduce has its own run of the combiner. A key
  * then has one reduce with and without a combiner, and workers that pass over the combiner can share the job.

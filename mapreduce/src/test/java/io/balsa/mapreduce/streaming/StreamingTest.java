@@ -156,6 +156,34 @@ final class StreamingTest {
     }
 
     @Test
+    void aCrashBeforeTheLastStageFailsTheJobAndNamesTheStage() throws Exception {
+        final String message = failure(job("cat", "sh -c 'cat; echo broken >&2; exit 3' | sort", "a")).getMessage();
+        assertTrue(message.endsWith("has a stage 'sh -c 'cat; echo broken >&2; exit 3'' that ended with status 3: "
+            + "broken"), message);
+        assertEquals(List.of(), Texts.allFiles(dir.resolve("out")));
+    }
+
+    @Test
+    void theMessageShowsHowToAllowAGrepWithoutAMatch() throws Exception {
+        final String message = failure(job("grep x | wc -l", "cat", "a")).getMessage();
+        assertTrue(message.endsWith("has a stage 'grep x' that ended with status 1; to allow a grep without a match, "
+            + "write { grep ... || [ $? = 1 ]; }"), message);
+        assertEquals("0\t\n", output(job("{ grep x || [ $? = 1 ]; } | wc -l", "cat", "a")).stripLeading());
+    }
+
+    @Test
+    void aJobThatToleratesFailuresHasNoCheckOfItsStages() throws Exception {
+        assertEquals("a\t\n",
+            output(job("no-such-program | cat; echo a", "cat", "").option("stream.non.zero.exit.is.failure", "false")));
+    }
+
+    @Test
+    void aLineOnStderrEndsAtACarriageReturn() throws Exception {
+        final String mapper = "printf 'half\\rreporter:counter:a,b,1\\r\\nreporter:counter:a,b,2\\rall\\r' >&2";
+        assertEquals(3, MapReduce.run(job(mapper, "cat", "a")).counters().get("a.b"));
+    }
+
+    @Test
     void everyKindOfFailureNamesItsCommand() throws Exception {
         for (final Map.Entry<String, Job> wrong : Map.of(
             "reducer 'kill -9 $$' ended with status 137 (signal 9)", job("cat", "kill -9 $$", "a"),

@@ -256,6 +256,11 @@ final class SurroundingsTest {
     }
 
     @Test
+    void aJobBelowLevelTenHasTheStatusOfItsLastStage() throws Exception {
+        assertEquals("a\n", runMap(job("{ cat; exit 3; } | cat", "a\n").spec().withoutStrictRules()));
+    }
+
+    @Test
     void aJobOfAnEarlierVersionKeepsItsSurroundings() throws Exception {
         final Job job = job("sleep 600 & env | sort", "a\n").option("mr.env.Mine", "x")
             .file(sideFile("sort", "#!/bin/sh\necho mine\n"));
