@@ -99,9 +99,9 @@ class BackupTest {
                 client.ask("SET", "lock", holder);
                 final Object token = client.ask("BALSA.REVISION", "lock");
                 assertEquals(token.toString(), client.ask("EVAL", tokenScript(), "1", "lock", holder));
-                assertEquals(List.of(token, token.toString(), "e+15"), client.ask("EVAL", """
+                assertEquals(List.of(token, token.toString(), token.toString()), client.ask("EVAL", """
                     local token = redis.call('BALSA.REVISION', 'lock')
-                    return {token, redis.call('ECHO', token), tostring(token):sub(-4)}""", "0"));
+                    return {token, redis.call('ECHO', token), tostring(token)}""", "0"));
             }
             assertEquals(client.ask("GET", "absent"), client.ask("EVAL", tokenScript(), "1", "lock", "a"));
         }
@@ -111,8 +111,9 @@ class BackupTest {
     void theManualsScriptRefusesATokenThatLuaRounds() throws IOException {
         try (KvNode node = KvNode.start(restoredFromIndex(1L << 53)); RespSocket client = socket(node)) {
             client.ask("SET", "lock", "a");
-            assertEquals("-ERR the token is too large for Lua", client.ask("EVAL", tokenScript(), "1", "lock", "a"));
             final String token = client.ask("BALSA.REVISION", "lock").toString();
+            final String refusal = client.ask("EVAL", tokenScript(), "1", "lock", "a").toString();
+            assertTrue(refusal.startsWith("-ERR the revision " + token + " is too large for Lua"), refusal);
             assertEquals("+OK", client.ask("BALSA.IF", "lock", token, "SET", "data", "x"));
         }
     }

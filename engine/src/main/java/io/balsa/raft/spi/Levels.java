@@ -51,8 +51,6 @@ public final class Levels {
     public static final int KEYED_LINKS = 10;
     /** The store's lifetimes count the time in which all nodes were down. */
     public static final int GAPS = 10;
-    /** The store's scripts print whole numbers exactly. */
-    public static final int EXACT_NUMBERS = 10;
     /** The store's logged DUMP refuses a stream that Redis would misread. */
     public static final int CHECKED_DUMPS = 10;
     /** MapReduce jobs that fail at a crash within a pipeline, and at bytes that are not of their encoding. */

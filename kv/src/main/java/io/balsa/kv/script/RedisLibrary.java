@@ -70,7 +70,13 @@ record RedisLibrary(ScriptHost host, boolean readOnly, ReplyValues values) {
         if (spec != null && readOnly && spec.has(CommandSpec.Trait.WRITES)) {
             return KvReply.Failure.error("Write commands are not allowed from read-only scripts.");
         }
-        return host.call(words);
+        final KvReply reply = host.call(words);
+        if (spec != null && spec.name().equals("BALSA.REVISION") && reply instanceof KvReply.Int(long revision)
+            && !Numbers.isExactInteger((double) revision)) {
+            return KvReply.Failure.error("the revision " + revision + " is too large for Lua, which would round it; "
+                + "read it with MULTI, and give it to the script as a string");
+        }
+        return reply;
     }
 
     private void setProtocol(Arguments in) {

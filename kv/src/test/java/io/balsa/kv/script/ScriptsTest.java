@@ -43,6 +43,36 @@ class ScriptsTest {
         assertEquals(answer, ask(request.split(" ")));
     }
 
+    @ParameterizedTest
+    @ValueSource(strings = {"tostring(n)", "n .. ''", "'' .. n", "cjson.encode(n)", "cjson.encode{n}:sub(2, -2)",
+        "cjson.encode{[n + 0] = 1, a = 1}:match('\"(-?%d+)\"')", "string.format('%s', n)", "string.format('%d', n)",
+        "string.format('%q', n):sub(2, -2)", "table.concat{n}", "table.concat({'', ''}, n)", "string.rep(n, 1)",
+        "(string.gsub('x', 'x', n))", "(string.gsub('x', 'x', {x = n}))", "struct.pack('c0', n)",
+        "select(2, pcall(function() error(n) end)):match('%S+$')", "redis.call('ECHO', n)",
+        "tostring(cjson.decode(ARGV[1]))", "tostring(cmsgpack.unpack(cmsgpack.pack(n)))"})
+    void aWholeNumberBelow2To53KeepsAllDigits(String conversion) throws IOException {
+        for (String number : List.of("100000000000000", "233000000000021", "1000000000000000", "9007199254740991",
+            "-9007199254740991")) {
+            assertEquals("$" + number.length() + " " + number,
+                ask("EVAL", "local n = tonumber(ARGV[1]) return " + conversion, "0", number));
+        }
+    }
+
+    @Test
+    void otherNumbersKeep14Digits() throws IOException {
+        assertEquals("+9.007199254741e+15 1e+14 -0",
+            ask("EVAL", "return {ok = table.concat({2^53, 1e14 + 0.5, -tonumber('0')}, ' ')}", "0"));
+    }
+
+    @Test
+    void aRevisionThatLuaWouldRoundIsAnError() throws IOException {
+        final String source = "return tostring(redis.call('balsa.revision', 'lock'))";
+        host = words -> new KvReply.Int((1L << 53) - 1);
+        assertEquals("$16 9007199254740991", ask("EVAL", source, "0"));
+        host = words -> new KvReply.Int(1L << 53);
+        assertTrue(ask("EVAL", source, "0").startsWith("-ERR the revision 9007199254740992 is too large for Lua"));
+    }
+
     @Test
     void theCacheDropsTheLeastRecentlyUsedScript() throws IOException {
         final String used = ask("SCRIPT", "LOAD", "return 7").split(" ")[1];

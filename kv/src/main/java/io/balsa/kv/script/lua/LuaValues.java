@@ -32,7 +32,7 @@ public final class LuaValues {
 
     /** Returns the string of a value that {@link #isText} accepts. */
     public static String text(Object value, Budget budget) {
-        return value instanceof Double number ? Numbers.general(number, 14, budget) : (String) value;
+        return value instanceof Double number ? Numbers.text(number, budget) : (String) value;
     }
 
     /** Returns the value as a number, or nil. */

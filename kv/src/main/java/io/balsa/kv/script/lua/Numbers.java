@@ -64,6 +64,19 @@ public final class Numbers {
         return number < 0x1p63 ? (long) number : truncate(number - 0x1p63) ^ Long.MIN_VALUE;
     }
 
+    /** Tells whether {@code number} is whole and below 2^53 in magnitude, so that no other integer rounds to it. */
+    public static boolean isExactInteger(double number) {
+        return Math.abs(number) < 0x1p53 && number == Math.rint(number);
+    }
+
+    /**
+     * Formats as Lua does, with 14 digits, except that an {@linkplain #isExactInteger exact integer} keeps all its
+     * digits. Two fencing tokens would otherwise get the same text.
+     */
+    static String text(double number, Budget budget) {
+        return general(number, isExactInteger(number) ? EXACT_DIGITS + 1 : 14, budget);
+    }
+
     /** Formats as {@code %.Ng}, with at least one digit. */
     public static String general(double number, int digits, Budget budget) {
         budget.allocateString(digits);
