@@ -52,6 +52,8 @@ import io.balsa.raft.spi.RaftException;
  */
 public final class KvNode implements AutoCloseable {
     private static final Duration STOP_TIMEOUT = Duration.ofSeconds(5);
+    /** Covers a request that begins a second into the stop and meets the default deadline, and its reply. */
+    private static final Duration DRAIN_TIMEOUT = Duration.ofSeconds(6);
 
     /**
      * Holds the settings of a node; {@link #builder} sets any of them by name.
@@ -373,13 +375,20 @@ public final class KvNode implements AutoCloseable {
     }
 
     /**
-     * Hands over leadership, disconnects the clients and stops, with every acknowledged write on disk. Where no other
-     * node can lead it stops all the same. It may first write a snapshot while it still serves, as
+     * Hands over leadership, answers the requests that it has read, and stops, with every acknowledged write on disk.
+     * It gives its clients up to six seconds to get those replies. Where no other node can lead it stops all the same.
+     * It may first write a snapshot while it still serves, as
      * {@link RaftNode#stop} does with five seconds; see the table "The snapshot at a stop" in docs/faulty-release.md.
      */
     @Override
     public void close() {
-        Cleanup.all(this::handOverBeforeClose, server, raft, http);
+        Cleanup.all(this::handOverBeforeClose, this::drainBeforeClose, server, raft, http);
+    }
+
+    private void drainBeforeClose() {
+        if (serverFailure.isEmpty()) { // a dead socket loop answers nothing
+            server.drain(DRAIN_TIMEOUT);
+        }
     }
 
     private void handOverBeforeClose() {

@@ -15,6 +15,7 @@
  * BALSA.DIRECT                  OK; from now on requests on this connection are not passed on
  * BALSA.SHARED                  OK; from now on writes of different sessions on this connection keep no order
  * BALSA.NODES                   host:port at which clients reach the other members
+ * BALSA.PATTERNS                the patterns that have a subscriber; after BALSA.DIRECT, like PUBSUB, only at this node
  * BALSA.KEY [proof]             a challenge; with the proof that the client holds the cluster key, OK and all rights
  * BALSA.AS user password        after BALSA.KEY: the next requests are passed on for the client with these two numbers
  * BALSA.CLUSTER                 the cluster id as a signed integer; after BALSA.DIRECT it needs no login

@@ -26,7 +26,7 @@ class OptionsBuilderTest {
     private static final Map<Integer, String> MEMBERS = Map.of(0, "10.0.0.1:9000", 1, "10.0.0.2:9000");
     private static final Options DEFAULTS = new Options(0, new TreeMap<>(MEMBERS), Optional.empty(), "127.0.0.1", 7400,
         Optional.empty(), Path.of("data"), false, "balsa", Duration.ofMillis(300), Duration.ofMillis(50),
-        Duration.ofSeconds(5), 1_024, Optional.empty(),
+        Duration.ofSeconds(4), 1_024, Optional.empty(),
         new DiskUse(256 << 20, 64 << 20, 64 << 20, Duration.ofSeconds(5), Writer.MAPPED, Duration.ofMillis(5),
             Duration.ZERO),
         false, OptionalLong.empty(), Optional.empty(), false, false, Optional.empty(), false, Optional.empty(),

@@ -377,13 +377,13 @@ record CommandHelp(String name, String group, List<Syntax> arguments, String sum
         PUNSUBSCRIBE [pattern...]
             Ends the subscriptions to these patterns, or to all.
         PUBSUB
-            Describes the subscriptions at this node.
+            Describes the subscriptions at all nodes.
         PUBSUB|CHANNELS [pattern]
-            Lists the channels that have a subscriber at this node.
+            Lists the channels that have a subscriber at any node.
         PUBSUB|NUMSUB [channel...]
-            Counts each channel's subscribers at this node.
+            Counts each channel's subscribers at all nodes.
         PUBSUB|NUMPAT
-            Counts the patterns that have a subscriber at this node.
+            Counts the patterns that have a subscriber at any node.
 
         @connection
         PING [text]

@@ -78,9 +78,9 @@ public sealed interface NodeRequest extends Request {
     record Unsubscribe(boolean patterns, List<String> names) implements NodeRequest {
     }
 
-    /** {@code PUBSUB}. {@code names} has one pattern for CHANNELS, the channels for NUMSUB, and nothing for NUMPAT. */
+    /** {@code PUBSUB}. {@code names} has one pattern for CHANNELS, the channels for NUMSUB, and else nothing. */
     record PubSub(Question question, List<String> names) implements NodeRequest {
-        /** Names the subcommand. */
-        public enum Question { CHANNELS, NUMSUB, NUMPAT }
+        /** Names the subcommand, or {@code BALSA.PATTERNS}, which lists the patterns that NUMPAT counts. */
+        public enum Question { CHANNELS, NUMSUB, NUMPAT, PATTERNS }
     }
 }

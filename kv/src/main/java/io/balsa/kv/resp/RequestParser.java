@@ -10,6 +10,7 @@ import static io.balsa.kv.resp.RequestSpec.Trait.LISTED;
 import static io.balsa.kv.resp.RequestSpec.Trait.WHILE_SUBSCRIBED;
 import static io.balsa.kv.resp.StoreWords.number;
 
+import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.stream.Collectors;
@@ -91,6 +92,7 @@ public final class RequestParser {
         ofText("UNSUBSCRIBE", 0, MANY, words -> new Unsubscribe(false, words.words()), LISTED, WHILE_SUBSCRIBED),
         ofText("PUNSUBSCRIBE", 0, MANY, words -> new Unsubscribe(true, words.words()), LISTED, WHILE_SUBSCRIBED),
         ofText("PUBSUB", 1, MANY, NodeWords::pubSub, LISTED),
+        fixed("BALSA.PATTERNS", 0, new NodeRequest.PubSub(NodeRequest.PubSub.Question.PATTERNS, List.of())),
         // the node and its group
         ofText("INFO", 0, MANY, words -> new NodeRequest.Info(words.options()), LISTED),
         fixed("ROLE", 0, new NodeRequest.Role(), LISTED),

@@ -17,6 +17,7 @@ import java.util.concurrent.ThreadFactory;
 import java.util.concurrent.ThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
 import java.util.function.LongPredicate;
+import java.util.function.Predicate;
 import java.util.stream.Stream;
 import javax.net.ssl.SSLSocket;
 
@@ -254,6 +255,21 @@ public final class RespConnection implements AutoCloseable {
     public KvReply receive(long deadlineNs) throws IOException {
         awaitReceipt(deadlineNs);
         return next(deadlineNs);
+    }
+
+    /**
+     * Waits for the next reply, and passes {@code items} each item of an array, of any type, or else the reply itself.
+     * No receipt may be outstanding. Returns false once {@code items} refuses one. The connection is unusable after
+     * that, and after any exception.
+     */
+    public boolean receiveItems(long deadlineNs, Predicate<KvReply> items) throws IOException {
+        socket.setSoTimeout(millisUntil(deadlineNs));
+        final int[] length = {0};
+        boolean goesOn = replies.nextPart(count -> length[0] = count).map(items::test).orElse(true);
+        for (int i = 0; goesOn && i < length[0]; i++) {
+            goesOn = items.test(next(deadlineNs));
+        }
+        return goesOn;
     }
 
     /** Reads one reply, which may be a receipt, with the time until {@code deadlineNs} as the socket's timeout. */

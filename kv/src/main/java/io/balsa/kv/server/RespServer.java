@@ -53,6 +53,7 @@ import io.balsa.kv.server.net.SocketLoop;
 import io.balsa.kv.server.net.WebPages;
 import io.balsa.kv.server.pipeline.Router;
 import io.balsa.kv.server.pipeline.SessionPool;
+import io.balsa.kv.server.pubsub.Census;
 import io.balsa.kv.server.pubsub.Channels;
 import io.balsa.kv.server.pubsub.LeaderWatch;
 import io.balsa.kv.server.route.GrowthGate;
@@ -103,7 +104,8 @@ public final class RespServer implements AutoCloseable {
      *                        messages
      */
     public record Settings(Duration requestDeadline, int maxConnections, long readBudget) {
-        public static final Settings DEFAULT = new Settings(Duration.ofSeconds(5), 1_024, 64 << 20);
+        /** Its deadline lets UNKNOWN come before redis-py 8 gives up after 5 s, and runs the command again. */
+        public static final Settings DEFAULT = new Settings(Duration.ofSeconds(4), 1_024, 64 << 20);
     }
 
     /** Pairs a socket loop with the reads that its connections share. */
@@ -144,6 +146,7 @@ public final class RespServer implements AutoCloseable {
     private final Thread acceptor;
     private final Thread loginChecker;
     private final Thread followersPoller;
+    private volatile boolean accepts = true;
     private volatile boolean closed;
     /** What has ended a thread that all clients depend on, or null. */
     private volatile Throwable failure;
@@ -165,9 +168,10 @@ public final class RespServer implements AutoCloseable {
         final Channels channels = new Channels(machine::users, settings.readBudget / 4);
         machine.listen(channels);
         final SentinelCommands sentinel = new SentinelCommands(replica, advertised, peerPorts);
+        final Upstreams statusLinks = new Upstreams(peerPorts);
         final NodeServices node = new NodeServices(advertised, System.nanoTime(), open, new LongAdder(), channels,
             new LeaderWatch(replica, sentinel, channels, machine::users, settings.requestDeadline.toNanos()),
-            new Upstreams(peerPorts),
+            statusLinks, new Census(replica, channels, statusLinks),
             new ClientPaths(protection.tls(), new LeaderPath(replica, peerPorts),
                 new FollowerHeaps(replica, router.gate(), peerPorts)),
             sentinel);
@@ -180,7 +184,7 @@ public final class RespServer implements AutoCloseable {
             this::batchBytes, Logins.of(protection, new ReplicatedUsers(machine, router), new SecureRandom()),
             new SizeRefusals(), node, clock);
         machine.shareHeapWith(shared.budget()::used);
-        router.answerScriptsBy(request -> NodeCommands.answerScript(shared, request));
+        router.answerScriptsBy((request, deadlineNs) -> NodeCommands.answerScript(shared, request, deadlineNs));
         this.forwarder = router.forwarder();
         this.loops = Loop.openAll(replica, forwarder, this::fail);
         // Not virtual: the connections may have work for every carrier.
@@ -385,7 +389,7 @@ public final class RespServer implements AutoCloseable {
 
     /** Returns why clients should avoid this node although its replica is ready, or empty. Does not block. */
     public Optional<String> unreadiness() {
-        return shared.node().paths().unreadiness(Instant.now());
+        return accepts ? shared.node().paths().unreadiness(Instant.now()) : Optional.of("the node stops");
     }
 
     public int port() {
@@ -432,7 +436,7 @@ public final class RespServer implements AutoCloseable {
     private void accept() {
         final RareWarning failures = new RareWarning();
         int next = 0;
-        while (!closed) {
+        while (accepts) {
             try {
                 final Socket socket = serverSocket.accept();
                 final Origin origin = Origin.of(socket.getInetAddress(), socket.getLocalAddress());
@@ -442,10 +446,10 @@ public final class RespServer implements AutoCloseable {
                     serve(socket.getChannel(), origin, loops.get(Math.floorMod(next++, loops.size())));
                 }
             } catch (IOException e) {
-                if (serverSocket.isClosed() && !closed) {
+                if (serverSocket.isClosed() && accepts) {
                     throw new UncheckedIOException("the port was closed, as by an interrupt of its thread", e);
                 }
-                if (!closed && FileFailures.quotedShortage(e).isPresent()) {
+                if (accepts && FileFailures.quotedShortage(e).isPresent()) {
                     failures.log(System.nanoTime(), "no client is accepted, since the process is out of file "
                         + "descriptors; raise its limit (ulimit -n)");
                 }
@@ -480,12 +484,32 @@ public final class RespServer implements AutoCloseable {
     }
 
     /**
+     * Stops accepting clients and reading requests, answers those that were read, and ends each connection once its
+     * client can have all replies. It waits for that up to {@code timeout}, and the replica must run meanwhile. The
+     * caller still has to {@link #close} the server.
+     */
+    public void drain(Duration timeout) {
+        if (closed) {
+            return;
+        }
+        accepts = false;
+        release(serverSocket);
+        Threads.join(acceptor); // it may be adding a connection
+        final int left = open.finishAll(System.nanoTime() + timeout.toNanos());
+        if (left > 0) {
+            GuardedLogger.of(RespServer.class).log(System.Logger.Level.WARNING, left + " client connections are still "
+                + "busy at the stop, and are closed; a library that repeats unanswered commands may run them twice");
+        }
+    }
+
+    /**
      * Stops accepting, stops the loops, and closes every connection, including those for forwarding. It waits until the
-     * port is free, and leaves the replica running. Clients do not learn the outcome of requests in flight.
+     * port is free, and leaves the replica running. Requests in flight get no reply; see {@link #drain}.
      */
     @Override
     public void close() {
         closed = true;
+        accepts = false;
         LockSupport.unpark(loginChecker);
         LockSupport.unpark(followersPoller);
         release(serverSocket);

@@ -36,7 +36,7 @@ final class CommandHelpTest {
     /** The requests that only nodes and Balsa's own clients send, and those that are always refused. */
     private static final Set<String> WITHOUT_HELP = Set.of("BALSA.RANGE", "BALSA.TYPEDRANGE", "BALSA.PACKED",
         "BALSA.READINDEX", "BALSA.SHARED", "BALSA.KEY", "BALSA.AS", "BALSA.USERS", "BALSA.CLUSTER", "BALSA.NODES",
-        "BALSA.MEMBER", "BALSA.LEADER", "BALSA.SNAPSHOT", "BALSA.FETCH", "CLUSTER", "LASTSAVE");
+        "BALSA.MEMBER", "BALSA.LEADER", "BALSA.SNAPSHOT", "BALSA.FETCH", "BALSA.PATTERNS", "CLUSTER", "LASTSAVE");
     /** Matches the errors for options that exclude or need each other, which one line of syntax does not show. */
     private static final Pattern CONFLICT = Pattern.compile("not compatible|in combination with|single increment"
         + "|without the special ~");

@@ -7,6 +7,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Queue;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ConcurrentLinkedQueue;
@@ -89,6 +90,8 @@ public final class FakeCluster implements AutoCloseable {
     volatile Runnable onStatus = () -> {};
     /** Runs before each command is applied, on the thread that applies. */
     volatile Runnable beforeApply = () -> {};
+    /** The members that the status shows as silent. */
+    public final Set<Integer> unheard = ConcurrentHashMap.newKeySet();
     public final AtomicInteger offered = new AtomicInteger();
     private final AtomicReferenceArray<String> advertised;
     private final ExecutorService loop =
@@ -326,7 +329,8 @@ public final class FakeCluster implements AutoCloseable {
         final List<RaftStatus.Peer> peers = new ArrayList<>();
         for (int i = 0; i < machines.size(); i++) {
             if (i != id) {
-                peers.add(new RaftStatus.Peer(i, applied, applied + 1, true, true, advertised.get(i)));
+                peers.add(new RaftStatus.Peer(i, applied, applied + 1, true, !unheard.contains(i),
+                    advertised.get(i)));
             }
         }
         final List<Membership.Member> members = IntStream.range(0, listsMembers ? machines.size() : 0)

@@ -108,7 +108,9 @@ public final class AclCommands {
         require(node.protection().key().filter(key -> !key.acceptsUnsealed()).isPresent(), "users need a cluster key, "
             + "or any host could act as a node; make one with 'balsa keygen' and start every node with "
             + "--cluster-key-file, without the entry 'none'");
-        final Optional<KvReply> reply = node.users().change(change, System.nanoTime() + requestTimeoutNs);
+        // The hash of a password may have used up the time, and a change without any would end as UNKNOWN.
+        final Optional<KvReply> reply =
+            node.users().change(change, Math.max(deadlineNs, System.nanoTime() + requestTimeoutNs / 8));
         if (reply.orElse(null) instanceof KvReply.Failure failure && failure.code() == KvReply.Code.UNKNOWN) {
             unknownVersion = change.version();
         }

@@ -72,6 +72,11 @@ public final class Permissions {
         direct = true;
     }
 
+    /** Tells whether {@link #noteDirectMode} was called. */
+    public boolean isDirect() {
+        return direct;
+    }
+
     /**
      * Tells whether the client still has to authenticate: {@code users} does not know the caller, and the connection
      * has not proved the cluster key. For any thread.

@@ -78,6 +78,9 @@ public final class ReplicationWait {
         long pauseNs = 0;
         while ((leaders < request.leaders() || followers < request.followers()) && leftNs > 0
             && !socket.clientHasLeft()) {
+            if (socket.isStopping()) {
+                return new KvReply.Failure(KvReply.Code.UNAVAILABLE, "this node stops; wait at another one");
+            }
             Threads.pause(Math.min(pauseNs, leftNs));
             progress().ifPresent(this::count);
             pauseNs = Math.clamp(2 * pauseNs, FIRST_PAUSE_NS, MAX_PAUSE_NS);

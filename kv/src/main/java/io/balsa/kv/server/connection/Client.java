@@ -32,6 +32,9 @@ public interface Client {
     /** Ends the connection once the current blocking request is answered. For the thread that answers it. */
     void endAfterReply();
 
+    /** Has the connection read no further request, answer those that it has read, and end. Does not wait. */
+    void finish();
+
     /** Ends the connection soon, without waiting for outstanding replies. */
     void evict();
 

@@ -1,10 +1,12 @@
 package io.balsa.kv.server.connection;
 
+import java.io.EOFException;
 import java.io.IOException;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import javax.net.ssl.SSLException;
 
@@ -39,6 +41,8 @@ public final class ClientConnection implements Client, SocketLoop.Handler {
     private static final System.Logger LOG = GuardedLogger.of("io.balsa.kv.server.ClientConnection");
     private static final int LINGER_BYTES = 1 << 20;
     private static final long LINGER_NS = TimeUnit.SECONDS.toNanos(1);
+    /** A node that stops begins a batch only within this time, so that its replies come before the stop's end. */
+    private static final long LAST_BATCH_NS = TimeUnit.SECONDS.toNanos(1);
     /** A batch that is unanswered for this long moves to a virtual thread, which enforces the request deadline. */
     private static final long LEAVE_LOOP_NS = TimeUnit.MILLISECONDS.toNanos(100);
     /**
@@ -70,6 +74,8 @@ public final class ClientConnection implements Client, SocketLoop.Handler {
     private int timeouts;
     private long timeoutsAtIndex;
     private boolean endsAfterReply;
+    /** When the node began to stop, if the socket says so. */
+    private long stoppingSinceNs;
     /** Whether the loop drives the current batch and awaits its answers. */
     private boolean pending;
     /** Whether a virtual thread owns the connection, including its current batch. */
@@ -177,6 +183,19 @@ public final class ClientConnection implements Client, SocketLoop.Handler {
         loop.execute(this::abandon);
     }
 
+    @Override
+    public void finish() {
+        loop.execute(() -> {
+            stoppingSinceNs = System.nanoTime();
+            socket.beginStopping();
+            if (awaitsHandshake) {
+                abandon();
+            } else if (!pending) {
+                proceed();
+            }
+        });
+    }
+
     /**
      * Registers the socket with the loop, which then reports the client's input. For the loop's thread. A failure ends
      * the connection.
@@ -274,6 +293,10 @@ public final class ClientConnection implements Client, SocketLoop.Handler {
      * work it starts the stall timer and awaits more input, or ends the connection if the client has closed it.
      */
     private boolean beginBatch() throws IOException {
+        if (socket.isStopping() && (!batch.hasMoreInput() || System.nanoTime() - stoppingSinceNs > LAST_BATCH_NS)) {
+            endForStop();
+            return false;
+        }
         pipeline.actFor(permissions.caller()); // first: the last request of a batch may change the caller
         batch.collect();
         activeNs = System.nanoTime();
@@ -281,7 +304,7 @@ public final class ClientConnection implements Client, SocketLoop.Handler {
             socket.startStallTimer(activeNs);
             if (batch.endsConnection()) {
                 end();
-            } else if (batch.hasMoreInput()) {
+            } else if (batch.hasMoreInput() || socket.isStopping()) {
                 socket.listen(false); // or each turn of the selector would queue one more
                 loop.execute(proceed);
             } else {
@@ -296,6 +319,29 @@ public final class ClientConnection implements Client, SocketLoop.Handler {
             return false;
         }
         return true;
+    }
+
+    /**
+     * Ends the connection between two batches, since the node stops. It first lingers on a virtual thread, unless the
+     * client has had time to read its replies, or is direct: nodes and Balsa's clients repeat a request safely.
+     */
+    private void endForStop() {
+        if (batch.becomesDirect() || System.nanoTime() - activeNs > LINGER_NS) {
+            end();
+            return;
+        }
+        isOffLoop = true;
+        Thread.ofVirtual().name("resp-" + conversation.id()).start(this::lingerAndEnd);
+    }
+
+    private void lingerAndEnd() {
+        try {
+            lingerBeforeClose();
+        } catch (IOException e) {
+            // the client is gone
+        } finally {
+            loop.execute(this::end);
+        }
     }
 
     /** Records that the batch awaits answers, so that the loop checks whether they are overdue. Does not block. */
@@ -325,7 +371,7 @@ public final class ClientConnection implements Client, SocketLoop.Handler {
             return;
         }
         socket.listen(true);
-        if (batch.hasMoreInput()) {
+        if (batch.hasMoreInput() || socket.isStopping()) {
             loop.execute(proceed); // the other connections go first
         } else if (subscriber.hasMessages()) {
             deliverSoon();
@@ -425,6 +471,10 @@ public final class ClientConnection implements Client, SocketLoop.Handler {
                 lingerBeforeClose();
             }
             goesOn = !endsAfterReply;
+        } catch (EOFException e) {
+            if (socket.isStopping()) {
+                lingerAndEnd(); // replies may precede the blocking request that has given up
+            }
         } catch (IOException e) {
             // the client is gone
         } finally {
@@ -436,6 +486,9 @@ public final class ClientConnection implements Client, SocketLoop.Handler {
      * Serves a blocking pop or stream read, and returns its reply once a key has data or its timeout passes. The wait
      * also ends if the client leaves. The memory of the batch's earlier requests is released first. If the connection
      * still holds memory, the stall timer runs during the wait, so a budget that runs out may close the connection.
+     *
+     * @throws EOFException if the client leaves or the node stops between two attempts. The request has taken nothing
+     *                      and gets no reply, so that a library sends it to another node
      */
     private KvReply awaitKeys(Call call) throws IOException {
         final Attempts attempts = new Attempts(shared.machine(), pipeline, conversation.reads());
@@ -443,9 +496,9 @@ public final class ClientConnection implements Client, SocketLoop.Handler {
         if (account.isHolding()) {
             socket.startStallTimer(System.nanoTime()); // a wait without end must not keep the memory from others
         }
-        final KvReply reply =
-            call instanceof Call.Update pop ? new BlockingPop(shared, attempts, pop).await(socket::clientHasLeft)
-                : new BlockingRead(shared, attempts, ((Call.Point) call).command()).await(socket::clientHasLeft);
+        final BooleanSupplier givesUp = () -> socket.isStopping() || socket.clientHasLeft();
+        final KvReply reply = call instanceof Call.Update pop ? new BlockingPop(shared, attempts, pop).await(givesUp)
+            : new BlockingRead(shared, attempts, ((Call.Point) call).command()).await(givesUp);
         socket.stopStallTimer();
         return reply;
     }

@@ -1,5 +1,6 @@
 package io.balsa.kv.server.connection;
 
+import io.balsa.kv.command.CommandException;
 import io.balsa.kv.data.KvReply;
 import io.balsa.kv.resp.Call;
 import io.balsa.kv.resp.NodeRequest;
@@ -24,18 +25,26 @@ public final class NodeCommands {
     /**
      * Answers the INFO or PUBSUB of a script, which has no connection. The reply is charged to no budget. Throws
      * {@code IllegalArgumentException} for any other request.
+     *
+     * @throws CommandException if PUBSUB has no answer by {@code deadlineNs}, which undoes the script
      */
-    public static KvReply answerScript(Shared shared, NodeRequest request) {
+    public static KvReply answerScript(Shared shared, NodeRequest request, long deadlineNs) {
         return switch (request) {
             case NodeRequest.Info info -> new NodeInfo(shared).info(info.sections());
-            case NodeRequest.PubSub asked -> shared.node().channels().answer(asked, bytes -> true); // one at a time
+            case NodeRequest.PubSub asked -> {
+                final KvReply reply = shared.node().census().answer(asked, bytes -> true, deadlineNs); // one at a time
+                if (reply instanceof KvReply.Failure failure && failure.code() == KvReply.Code.UNAVAILABLE) {
+                    throw new CommandException("the script has changed nothing, since " + failure.reason());
+                }
+                yield reply;
+            }
             default -> throw new IllegalArgumentException(request + " needs a connection");
         };
     }
 
     /**
-     * Executes {@code request} and returns its answer. WAIT and subscribing may block. A change of subscriptions takes
-     * effect only when the response is written.
+     * Executes {@code request} and returns its answer. WAIT, PUBSUB and subscribing may block. A change of
+     * subscriptions takes effect only when the response is written.
      */
     Response answer(NodeRequest request) {
         return switch (request) {
@@ -49,9 +58,14 @@ public final class NodeCommands {
             case NodeRequest.Sentinel asked -> Response.of(shared.node().sentinel().answer(asked));
             case NodeRequest.Subscribe subscribe -> subscribe(subscribe);
             case NodeRequest.Unsubscribe unsubscribe -> writer -> client.subscriber().unsubscribe(unsubscribe, writer);
-            case NodeRequest.PubSub asked ->
-                Response.of(room.reply(memory -> shared.node().channels().answer(asked, memory)));
+            case NodeRequest.PubSub asked -> Response.of(count(asked));
         };
+    }
+
+    /** Answers for all nodes, or for this one on a direct connection, which is how another node asks. */
+    private KvReply count(NodeRequest.PubSub request) {
+        return room.reply(memory -> client.permissions().isDirect() ? shared.node().channels().answer(request, memory)
+            : shared.node().census().answer(request, memory, System.nanoTime() + shared.requestTimeoutNs()));
     }
 
     /**

@@ -10,6 +10,7 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.concurrent.locks.LockSupport;
 import java.util.stream.Collectors;
 
 import io.balsa.kv.server.net.Origin;
@@ -28,6 +29,7 @@ public final class OpenConnections {
     private static final int EVICTED_PER_PLACE = 2;
     /** A connection that was used more recently keeps its place, and the new client is refused. */
     private static final long IDLE_NS = TimeUnit.SECONDS.toNanos(1);
+    private static final long POLL_NS = TimeUnit.MILLISECONDS.toNanos(2);
 
     private final int places;
     /** The connections that hold a place, each with the time when it was accepted or last seen authenticated. */
@@ -140,6 +142,18 @@ public final class OpenConnections {
     void evict(Client connection) {
         open.remove(connection);
         connection.evict();
+    }
+
+    /**
+     * Has each connection {@linkplain Client#finish finish}, and waits until all have ended, {@code deadlineNs} has
+     * passed or the thread is interrupted. Returns how many are left.
+     */
+    public int finishAll(long deadlineNs) {
+        open.keySet().forEach(Client::finish);
+        while (!open.isEmpty() && System.nanoTime() - deadlineNs < 0 && !Thread.currentThread().isInterrupted()) {
+            LockSupport.parkNanos(POLL_NS);
+        }
+        return open.size();
     }
 
     /** Closes the socket of each connection that holds a place. The places stay taken until {@link #ended}. */

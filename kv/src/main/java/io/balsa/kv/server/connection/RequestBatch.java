@@ -136,7 +136,7 @@ final class RequestBatch {
 
     /** Tells whether input may remain after this batch, so that the next batch must not wait for the selector. */
     boolean hasMoreInput() {
-        return !collectedAll || socket.hasReadAhead();
+        return !collectedAll || (socket.hasReadAhead() && !socket.isStopping());
     }
 
     /**
@@ -181,7 +181,7 @@ final class RequestBatch {
                     bytes += judgeNewSlots();
                 }
                 more &= call == null || !slots.getLast().endsBatch();
-            } else if (readable || socket.hasReadAhead()) {
+            } else if ((readable || socket.hasReadAhead()) && !socket.isStopping()) {
                 read();
                 bytes += isStranger ? batchBytes / 2 : 0; // endless blank lines must not keep the loop
             } else {

@@ -27,10 +27,10 @@ public final class Upstreams implements AutoCloseable {
 
     private static final int MAX_IDLE = 64;
     /**
-     * How long {@code borrowWhileLeading} may wait past its deadline. An attempt to connect normally ends at the
-     * deadline by itself, and says more about the cause.
+     * How long {@code awaitOpen} may wait past its deadline. An attempt to connect normally ends at the deadline by
+     * itself, and says more about the cause.
      */
-    private static final long OVERTIME_NS = TimeUnit.SECONDS.toNanos(1);
+    private static final long OVERTIME_NS = TimeUnit.MILLISECONDS.toNanos(250);
 
     /** Measures the silence of a peer. The deadlines of this class go by {@link System#nanoTime}. */
     final CallClock clock;
@@ -62,6 +62,16 @@ public final class Upstreams implements AutoCloseable {
     }
 
     /**
+     * Borrows as {@link #borrow} does, but throws once {@code isWanted} is false, and at the latest about
+     * {@code OVERTIME_NS} after {@code loginByNs}, even if the lookup of the peer's name hangs.
+     */
+    public Upstream borrowInTime(int peer, HostPort address, BooleanSupplier isWanted, long answerByNs, long loginByNs)
+        throws IOException {
+        final Upstream kept = takeIdle(address);
+        return kept != null ? kept : awaitOpen(peer, address, isWanted, answerByNs, loginByNs);
+    }
+
+    /**
      * Borrows a connection, and waits for a slow peer while it leads. It connects at most once, since another attempt
      * would only join the back of the peer's queue. It throws once the peer no longer leads, and at the latest about
      * {@code OVERTIME_NS} after the deadline. A connection that opens after the wait goes to the pool. If it returns a
@@ -77,11 +87,22 @@ public final class Upstreams implements AutoCloseable {
         if (kept != null) {
             return kept;
         }
+        final Upstream upstream = awaitOpen(peer, address, stillLeads, deadlineNs, deadlineNs);
+        upstream.takeHandshakeAsReceipt();
+        return upstream;
+    }
+
+    /** Connects on another thread, which no timeout could stop in the lookup of a name, and waits for it. */
+    private Upstream awaitOpen(int peer, HostPort address, BooleanSupplier isWanted, long answerByNs, long loginByNs)
+        throws IOException {
+        if (System.nanoTime() - loginByNs > OVERTIME_NS) { // or each request of a late batch would wait once more
+            throw unanswered(peer, address);
+        }
         final ConnectPace.Attempt attempt = admit(address);
         final CompletableFuture<Upstream> opened = new CompletableFuture<>();
         Thread.ofVirtual().name("resp-connect").start(() -> {
             try {
-                final Upstream upstream = open(peer, attempt, deadlineNs, deadlineNs);
+                final Upstream upstream = open(peer, attempt, answerByNs, loginByNs);
                 if (!opened.complete(upstream)) {
                     giveBack(address, upstream);
                 }
@@ -91,12 +112,10 @@ public final class Upstreams implements AutoCloseable {
         });
         while (true) {
             try {
-                final Upstream upstream = opened.get(POLL_NS, TimeUnit.NANOSECONDS);
-                upstream.takeHandshakeAsReceipt();
-                return upstream;
+                return opened.get(POLL_NS, TimeUnit.NANOSECONDS);
             } catch (TimeoutException e) {
-                if (!stillLeads.getAsBoolean() || System.nanoTime() - deadlineNs > OVERTIME_NS) {
-                    opened.completeExceptionally(new IOException("node " + peer + " did not answer at TCP " + address));
+                if (!isWanted.getAsBoolean() || System.nanoTime() - loginByNs > OVERTIME_NS) {
+                    opened.completeExceptionally(unanswered(peer, address));
                 }
             } catch (InterruptedException e) {
                 opened.completeExceptionally(e);
@@ -106,6 +125,10 @@ public final class Upstreams implements AutoCloseable {
                 throw new IOException(Causes.of(e.getCause()), e.getCause());
             }
         }
+    }
+
+    private static IOException unanswered(int peer, HostPort address) {
+        return new IOException("node " + peer + " did not answer at TCP " + address);
     }
 
     private ConnectPace.Attempt admit(HostPort address) throws IOException {

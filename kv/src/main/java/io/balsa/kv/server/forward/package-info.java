@@ -35,6 +35,6 @@
  * and repeats its requests on a new one. A request ends as {@code -UNKNOWN} if it was cut off in the middle of its
  * upload, or if its pipeline's replies exceed the 1 MiB that a session keeps. An overloaded leader that is silent for a
  * second looks like such a firewall. The follower then connects once more, and waits on that connection while the other
- * member leads, for up to the request's 5 s.
+ * member leads, for up to the request's 4 s.
  */
 package io.balsa.kv.server.forward;

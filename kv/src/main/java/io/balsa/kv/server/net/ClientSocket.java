@@ -55,6 +55,7 @@ public final class ClientSocket extends OutputStream implements TlsLayer.Wire, C
     /** Whether no further request will be served; {@code endingSinceNs} says since when. */
     private boolean isEnding;
     private long endingSinceNs;
+    private volatile boolean isStopping;
     private SelectionKey key;
     private SocketLoop.Handler handler;
     /** The time from which the client counts as stalled, or {@link #BUSY} while the client waits for the node. */
@@ -231,6 +232,16 @@ public final class ClientSocket extends OutputStream implements TlsLayer.Wire, C
             isEnding = true;
             endingSinceNs = System.nanoTime();
         }
+    }
+
+    /** Records that the node stops, so that no further request is read and no request waits without end. */
+    public void beginStopping() {
+        isStopping = true;
+    }
+
+    /** Tells whether the node stops. For any thread. */
+    public boolean isStopping() {
+        return isStopping;
     }
 
     private void overflow() {

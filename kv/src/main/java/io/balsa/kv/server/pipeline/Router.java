@@ -8,7 +8,6 @@ import java.util.function.LongPredicate;
 import io.balsa.kv.data.KvReply;
 import io.balsa.kv.resp.Call;
 import io.balsa.kv.resp.HostPort;
-import io.balsa.kv.resp.NodeRequest;
 import io.balsa.kv.server.Replica;
 import io.balsa.kv.server.forward.Forwarder;
 import io.balsa.kv.server.forward.Forwarder.LastRound;
@@ -62,7 +61,7 @@ public final class Router {
     }
 
     /** Sets the function that answers a script's INFO and PUBSUB calls. */
-    public void answerScriptsBy(Function<NodeRequest, KvReply> answers) {
+    public void answerScriptsBy(ScriptCalls.Node answers) {
         scripts.askNodeBy(answers);
     }
 

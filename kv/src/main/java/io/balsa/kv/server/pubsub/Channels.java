@@ -19,6 +19,7 @@ import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.LongPredicate;
+import java.util.function.Predicate;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
 
@@ -268,10 +269,12 @@ public final class Channels implements StoreListener {
         return NodeRequest.Sentinel.isEvent(name) ? 0 : matching(name).mapToInt(Set::size).sum();
     }
 
-    /** Answers a question, and asks {@code memory} for each name that it lists. */
+    /** Answers a question for this node alone, and asks {@code memory} for each name that it lists. */
     public KvReply answer(NodeRequest.PubSub request, LongPredicate memory) {
         return switch (request.question()) {
-            case CHANNELS -> named(Glob.bounded(request.names().getFirst().getBytes(ISO_8859_1)), memory);
+            case CHANNELS -> named(byChannel, Glob.bounded(request.names().getFirst().getBytes(ISO_8859_1))::matches,
+                memory);
+            case PATTERNS -> named(byPattern, name -> true, memory);
             case NUMSUB -> new KvReply.Many(KvReply.Shape.ARRAY, request.names().stream()
                 .flatMap(name -> Stream.<KvReply>of(new KvReply.Bulk(name.getBytes(ISO_8859_1)),
                     new KvReply.Int(byChannel.getOrDefault(name, Set.of()).size())))
@@ -280,12 +283,12 @@ public final class Channels implements StoreListener {
         };
     }
 
-    private KvReply named(Glob pattern, LongPredicate memory) {
+    private static KvReply named(Map<String, Set<Subscription>> table, Predicate<byte[]> wanted, LongPredicate memory) {
         final List<byte[]> found = new ArrayList<>();
         try {
-            for (final String channel : byChannel.keySet()) {
+            for (final String channel : table.keySet()) {
                 final byte[] name = channel.getBytes(ISO_8859_1);
-                if (pattern.matches(name)) {
+                if (wanted.test(name)) {
                     if (!memory.test(KvReply.Values.bytesOf(name))) {
                         return ReplyRoom.NO_ROOM;
                     }

@@ -46,7 +46,7 @@ public final class ScriptRunner {
     /** Where commits are slow, the time is up to two of them old; the third allows for their spread. */
     private static final long SLACK_COMMITS = 3;
     private static final long MAX_SLACK_MS = 1_000;
-    private static final long MAX_RUN_NS = TimeUnit.SECONDS.toNanos(3);
+    static final long MAX_RUN_NS = TimeUnit.SECONDS.toNanos(3);
     private static final long MAX_WAIT_NS = TimeUnit.SECONDS.toNanos(2);
     /** For so long after a script, plain writes are listed for the next one. */
     private static final long LINGER_NS = TimeUnit.MILLISECONDS.toNanos(250);
