@@ -21,6 +21,7 @@ import java.util.stream.Stream;
 import io.balsa.harness.Poll;
 import io.balsa.kv.data.Limits;
 import io.balsa.kv.resp.HostPort;
+import io.balsa.kv.server.RespSocket;
 import io.balsa.kv.store.Commands;
 import io.balsa.raft.RaftStatus;
 import io.balsa.raft.spi.RaftException;
@@ -71,6 +72,20 @@ class KvNodeTest {
         final RaftStatus.Snapshots after = node.status().snapshots();
         // A slow disk may not finish within the stop's five seconds.
         assertTrue(after.index() >= before.appliedIndex() || after.writing(), after.toString());
+    }
+
+    @Test
+    void aCloseAnswersARequestThatWasRead() throws IOException {
+        try (KvNode node = KvNode.start(options(dir).withBootstrap(true))) {
+            final CompletableFuture<Void> closed;
+            try (RespSocket client = new RespSocket(HostPort.parse(node.respAddress()).port())) {
+                client.raw("PING\nWAIT 1 0\n").send();
+                assertEquals("+PONG", client.read());
+                closed = CompletableFuture.runAsync(node::close, task -> Thread.ofPlatform().start(task));
+                assertEquals(List.of("-UNAVAILABLE this node stops; wait at another one", "closed"), client.read(2));
+            }
+            closed.join();
+        }
     }
 
     @Test
