@@ -81,6 +81,8 @@ public sealed interface NodeRequest extends Request {
     /** {@code PUBSUB}. {@code names} has one pattern for CHANNELS, the channels for NUMSUB, and else nothing. */
     record PubSub(Question question, List<String> names) implements NodeRequest {
         /** Names the subcommand, or {@code BALSA.PATTERNS}, which lists the patterns that NUMPAT counts. */
-        public enum Question { CHANNELS, NUMSUB, NUMPAT, PATTERNS }
+        public enum Question {
+            CHANNELS, NUMSUB, NUMPAT, PATTERNS
+        }
     }
 }
