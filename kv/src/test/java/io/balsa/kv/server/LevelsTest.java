@@ -19,7 +19,7 @@ import org.junit.jupiter.api.Test;
 /** Sends a command of the newest level to groups that are below it. */
 class LevelsTest extends AtLevel2 {
     private static final String NEEDS = " needs level " + FutureCommand.LEVEL + ", and the group is at level 2; not "
-        + "executed. It rises by itself unless 'balsa status' names an obstacle";
+        + "executed. Run 'balsa member upgrade' when all nodes are up and run this program";
     private static final String SCRIPT =
         "redis.call('SET','before','1') pcall(redis.pcall,'FUTURE','k','v') return redis.call('GET','k')";
     private static final Duration BRIEFLY = Duration.ofMillis(400);
