@@ -223,6 +223,18 @@ public final class Job {
     }
 
     /**
+     * Sets whether the job replaces another job's result in its {@link #output}. By default it refuses such a
+     * directory, and fails if another job publishes there first.
+     */
+    public Job overwrite(boolean overwrite) {
+        if (overwrite) {
+            return option(JobSpec.OVERWRITE, "");
+        }
+        options.remove(JobSpec.OVERWRITE);
+        return this;
+    }
+
+    /**
      * Sets the directory for intermediate files; by default {@code .mr} in the output directory. Accounts that may use
      * a directory that is set here can read and replace what the job submits to a service.
      */
@@ -267,11 +279,11 @@ public final class Job {
         return this;
     }
 
-    /** Runs by the rules of lab 1: a map task for each file, ten seconds for a task. */
+    /** Runs by the rules of lab 1: a map task for each file, ten seconds for a task, and {@link #overwrite}. */
     public Job lab() {
         lab = true;
         format = InputFormat.WHOLE_FILES;
-        return this;
+        return overwrite(true);
     }
 
     /** Gives reducers the values of a key in the order of their encoded bytes. */

@@ -65,6 +65,9 @@ final class JobOptions {
         description = "where mr-out-0, mr-out-1, ... go; required")
     private String out;
 
+    @Option(names = "--overwrite", description = "replace another job's result in --out, which is refused otherwise")
+    private boolean overwrite;
+
     @Option(names = "--reduces", paramLabel = "R",
         description = "how many reduces, and so outputs; with 0, each map writes an output "
             + "(default: the job's own number; else 1 if the reducer is a command, or 10)")
@@ -94,7 +97,7 @@ final class JobOptions {
     private String work;
 
     @Option(names = "--lab", description = "by the rules of the course's lab 1: one map for each file, and a task that "
-        + "is not done 10 s after its claim goes to another worker")
+        + "is not done 10 s after its claim goes to another worker; implies --overwrite")
     private boolean lab;
 
     @Option(names = "--skip", paramLabel = "N",
@@ -233,6 +236,9 @@ final class JobOptions {
         }
         if (encoding != null) {
             described.encoding(encoding);
+        }
+        if (overwrite) {
+            described.overwrite(true);
         }
         if (lab) {
             described.lab();

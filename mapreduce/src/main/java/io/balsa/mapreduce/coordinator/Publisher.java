@@ -1,9 +1,11 @@
 package io.balsa.mapreduce.coordinator;
 
 import java.io.IOException;
+import java.nio.file.FileAlreadyExistsException;
 import java.nio.file.Path;
 
 import io.balsa.mapreduce.data.Publication;
+import io.balsa.mapreduce.internal.JobSpec;
 import io.balsa.raft.shared.FileFailures;
 
 /**
@@ -25,13 +27,14 @@ final class Publisher {
     }
 
     private static String rename(JobState job) {
-        final String outDir = job.submit().spec().decode().outDir();
+        final JobSpec spec = job.submit().spec().decode();
         try {
-            Publication.publish(Path.of(outDir), job.outputs());
+            Publication.publish(Path.of(spec.outDir()), job.outputs(), spec.replacesResults());
             return "";
         } catch (IOException | RuntimeException e) { // whatever it was: untold, the job would wait for ever
-            return "outputs cannot be named in " + outDir + ": "
-                + FileFailures.explain(e, "check the disk and the folder's rights");
+            return "outputs cannot be named in " + spec.outDir() + ": "
+                + FileFailures.explain(e, e instanceof FileAlreadyExistsException ? "choose another folder"
+                    : "check the disk and the folder's rights");
         }
     }
 }

@@ -2,6 +2,7 @@ package io.balsa.mapreduce.data;
 
 import java.io.IOException;
 import java.util.List;
+import java.util.Optional;
 import java.util.regex.Pattern;
 
 import io.balsa.mapreduce.InvalidJobException;
@@ -10,7 +11,7 @@ import io.balsa.mapreduce.data.scope.Reason;
 import io.balsa.mapreduce.internal.JobSpec;
 import io.balsa.mapreduce.task.JobFiles;
 
-/** Finds results in an output folder that a new job would leave in place, and that readers would take for its own. */
+/** Finds results in an output folder that a new job would replace unasked, or leave in place beside its own. */
 public final class EarlierResults {
     /** Matches Hadoop's and Spark's parts, Hadoop's named outputs and Hive's files, with any suffix. */
     private static final Pattern FOREIGN = Pattern.compile("(part-\\d{5,}|.+-[mr]-\\d{5,}|000\\d{3}_\\d+)([-._].*)?");
@@ -28,6 +29,11 @@ public final class EarlierResults {
         refuse(folder, names(folder), spec);
     }
 
+    /** Tells whether the folder holds a result that the job may not replace. */
+    public static boolean isTaken(OutputFolder folder, JobSpec spec) {
+        return result(folder, names(folder), spec).isPresent();
+    }
+
     private static void refuse(OutputFolder folder, List<String> names, JobSpec spec) {
         for (final String name : names) {
             if (isOthers(name) && FOREIGN.matcher(name).matches()) {
@@ -37,6 +43,18 @@ public final class EarlierResults {
         }
         if (spec.reduces() > 0) {
             refuseBeyond(folder, names, spec.reduces(), "a job with more reduces");
+        }
+        result(folder, names, spec).ifPresent(name -> {
+            throw new InvalidJobException(folder.locate("") + " holds " + name + " of another job; give --overwrite "
+                + "(Job.overwrite) to replace that result, or choose another folder");
+        });
+    }
+
+    private static Optional<String> result(OutputFolder folder, List<String> names, JobSpec spec) {
+        try {
+            return spec.replacesResults() ? Optional.empty() : Publication.result(folder, names);
+        } catch (final IOException e) {
+            throw unusable(folder, e);
         }
     }
 
@@ -76,7 +94,11 @@ public final class EarlierResults {
         try {
             return folder.names().stream().sorted().toList();
         } catch (final IOException e) {
-            throw new InvalidJobException("output " + folder.locate("") + " cannot be used: " + Reason.of(e), e);
+            throw unusable(folder, e);
         }
+    }
+
+    private static InvalidJobException unusable(OutputFolder folder, IOException e) {
+        return new InvalidJobException("output " + folder.locate("") + " cannot be used: " + Reason.of(e), e);
     }
 }

@@ -6,6 +6,8 @@ import java.io.OutputStream;
 import java.io.UncheckedIOException;
 import java.nio.channels.FileChannel;
 import java.nio.file.DirectoryNotEmptyException;
+import java.nio.file.FileAlreadyExistsException;
+import java.nio.file.FileSystemException;
 import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.NotDirectoryException;
@@ -79,6 +81,32 @@ record LocalFolder(Path directory) implements OutputFolder {
     @Override
     public void rename(String from, String to) throws IOException {
         Files.move(directory.resolve(from), directory.resolve(to), StandardCopyOption.ATOMIC_MOVE);
+    }
+
+    /** A link is made only under a free name, while a move looks first and may then replace a file. */
+    @Override
+    public boolean renameIfFree(String from, String to) throws IOException {
+        final Path source = directory.resolve(from);
+        final Path target = directory.resolve(to);
+        try {
+            link(source, target);
+        } catch (final FileAlreadyExistsException e) {
+            if (!Files.isSameFile(source, target)) { // else an earlier call was cut off
+                return false;
+            }
+        }
+        Files.deleteIfExists(source);
+        return true;
+    }
+
+    private static void link(Path source, Path target) throws IOException {
+        try {
+            Files.createLink(target, source);
+        } catch (final FileAlreadyExistsException | NoSuchFileException e) {
+            throw e;
+        } catch (final FileSystemException | UnsupportedOperationException withoutLinks) {
+            Files.move(source, target);
+        }
     }
 
     @Override

@@ -35,6 +35,10 @@ final class NamedOutputs {
         return new NamedOutputs(folder, names);
     }
 
+    boolean contains(String name) {
+        return before.contains(name);
+    }
+
     /** Remembers outputs before they get their names: those of a job that is cut off now are still known. */
     void add(Collection<String> outputs) throws IOException {
         final TreeSet<String> both = named(outputs);

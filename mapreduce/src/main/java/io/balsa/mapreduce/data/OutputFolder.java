@@ -36,6 +36,14 @@ public interface OutputFolder {
      */
     void rename(String from, String to) throws IOException;
 
+    /**
+     * Renames a file unless another one has the new name. Of two processes that want one name, one succeeds.
+     *
+     * @return false if another file has the name
+     * @throws java.nio.file.NoSuchFileException if the file is missing
+     */
+    boolean renameIfFree(String from, String to) throws IOException;
+
     /** Removes a file or an empty folder, if it is there. */
     void delete(String name) throws IOException;
 

@@ -28,21 +28,24 @@ public final class Publication {
      * under its own, with its length, was renamed before. Where all were, nothing is removed: a later job may have
      * written to the directory meanwhile.
      *
+     * <p>A job that replaces nothing wins the directory by renaming its first output, which every job names alike.
+     *
      * @param directory the job's output directory
+     * @param replaces  whether another job's result may be replaced
      * @return the outputs under their own names
      * @throws IOException if an output is under neither name, or cannot be renamed: this call leaves none that looks
      *                     like one
      */
-    public static List<Path> publish(Path directory, List<OutputFile> outputs) throws IOException {
+    public static List<Path> publish(Path directory, List<OutputFile> outputs, boolean replaces) throws IOException {
         for (final OutputFile output : outputs) {
             requirePlainNames(output);
         }
-        publish(OutputFolder.of(directory), outputs);
+        publish(OutputFolder.of(directory), outputs, replaces);
         return outputs.stream().map(output -> directory.resolve(output.name())).toList();
     }
 
-    /** Publishes as {@link #publish(Path, List)} does, on any file system. Temporary names may lead into a folder. */
-    public static void publish(OutputFolder folder, List<OutputFile> outputs) throws IOException {
+    /** Publishes as {@link #publish(Path, List, boolean)} does, anywhere. Temporary names may lead into a folder. */
+    public static void publish(OutputFolder folder, List<OutputFile> outputs, boolean replaces) throws IOException {
         final List<OutputFile> left = new ArrayList<>();
         for (final OutputFile output : outputs) {
             if (folder.isFolder(output.name())) {
@@ -56,7 +59,7 @@ public final class Publication {
             }
         }
         if (!left.isEmpty()) {
-            rename(folder, left, outputs);
+            rename(folder, left, outputs, replaces);
         }
         folder.force();
         if (!outputs.isEmpty()) {
@@ -69,8 +72,7 @@ public final class Publication {
         return first.temporary() + JobFiles.SUCCESS;
     }
 
-    private static void unmark(OutputFolder folder, OutputFile first) throws IOException {
-        folder.create(waitingMarker(first)).close();
+    private static void unmark(OutputFolder folder) throws IOException {
         if (folder.length(JobFiles.SUCCESS).isPresent()) {
             folder.delete(JobFiles.SUCCESS);
             folder.force();
@@ -98,13 +100,20 @@ public final class Publication {
         return names.stream().filter(name -> reduce(name) >= outputs).findFirst();
     }
 
+    /** Returns the first of these names in the folder that belongs to a job's result, whole or not. */
+    static Optional<String> result(OutputFolder folder, List<String> names) throws IOException {
+        final NamedOutputs named = NamedOutputs.in(folder);
+        return beyond(names, 0)
+            .or(() -> names.stream().filter(name -> name.equals(JobFiles.SUCCESS) || named.contains(name)).findFirst());
+    }
+
     /** Returns the reduce whose output has this name, -1 if none has. */
     private static int reduce(String name) {
         final Matcher output = OUTPUT.matcher(name);
         return output.matches() ? Integer.parseInt(output.group(1)) : -1;
     }
 
-    private static void rename(OutputFolder folder, List<OutputFile> left, List<OutputFile> outputs)
+    private static void rename(OutputFolder folder, List<OutputFile> left, List<OutputFile> outputs, boolean replaces)
         throws IOException {
         final List<String> names = outputs.stream().map(OutputFile::name).toList();
         final Optional<String> other =
@@ -114,10 +123,18 @@ public final class Publication {
                 "was written meanwhile by a job with more outputs");
         }
         final NamedOutputs named = NamedOutputs.in(folder);
-        named.add(names);
-        unmark(folder, outputs.getFirst());
+        final OutputFile first = outputs.getFirst();
         final List<String> renamed = new ArrayList<>();
+        folder.create(waitingMarker(first)).close();
         try {
+            if (!replaces) {
+                claim(folder, left, first);
+                renamed.add(first.name());
+            }
+            named.add(names);
+            if (replaces) {
+                unmark(folder);
+            }
             for (final OutputFile output : left) {
                 if (output == left.getLast()) {
                     named.keepOnly(names); // before it: when no output is left to be renamed, nothing else is to do
@@ -131,8 +148,31 @@ public final class Publication {
             for (final String part : renamed) {
                 folder.delete(part);
             }
-            folder.delete(waitingMarker(outputs.getFirst()));
+            folder.delete(waitingMarker(first));
             throw e;
+        }
+    }
+
+    /** Renames the first output, or fails if another job has published in the folder. */
+    private static void claim(OutputFolder folder, List<OutputFile> left, OutputFile first) throws IOException {
+        final List<String> names = folder.names();
+        // Another coordinator may be renaming this job's outputs: mr-out-0 comes first, and _SUCCESS after the last.
+        final boolean hasFirst = folder.length(first.name()).isPresent();
+        final boolean isTaken = hasFirst
+            ? names.contains(JobFiles.SUCCESS) && folder.length(left.getLast().temporary()).isPresent()
+            : result(folder, names).isPresent();
+        if (isTaken || !renameIfFree(folder, first)) {
+            throw new FileAlreadyExistsException(folder.locate(""), null,
+                "has got another job's result meanwhile, which only --overwrite (Job.overwrite) replaces");
+        }
+    }
+
+    private static boolean renameIfFree(OutputFolder folder, OutputFile output) throws IOException {
+        try {
+            return folder.renameIfFree(output.temporary(), output.name());
+        } catch (final NoSuchFileException e) {
+            requireRenamed(folder, output);
+            return true;
         }
     }
 

@@ -228,7 +228,7 @@ public final class SequentialRun {
                 outputs.addAll(files.finish());
             }
         }
-        return Publication.publish(Path.of(spec.outDir()), outputs);
+        return Publication.publish(Path.of(spec.outDir()), outputs, spec.replacesResults());
     }
 
     private static final class ListGroup implements ByteGroup {

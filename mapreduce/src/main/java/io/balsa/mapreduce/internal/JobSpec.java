@@ -69,6 +69,8 @@ public record JobSpec(String name, JobClasses classes, List<String> jars, InputF
     public static final String MARKS_IN_WORDS = "mr.marksInWords";
     /** Marks a {@link #workDir} that the user has named, and so shares with the accounts that may use it. */
     public static final String GIVEN_WORK = "mr.givenWork";
+    /** Marks a strict job that {@link #replacesResults}. */
+    public static final String OVERWRITE = "mr.overwrite";
     private static final String FOLDER = "mr.folder";
     private static final String FITS_MEMORY = "mr.fitsMemory";
     /** Marks {@link #followsHadoop}; its value is {@link #needOfHadoopRules}. */
@@ -258,7 +260,12 @@ public record JobSpec(String name, JobClasses classes, List<String> jars, InputF
 
     /** Returns this job as the workers of level 9 run it. */
     public JobSpec withoutStrictRules() {
-        return withoutOption(STRICT_RULES);
+        return withoutOption(STRICT_RULES).withoutOption(OVERWRITE);
+    }
+
+    /** Returns whether the job may replace another job's result in its output folder. */
+    public boolean replacesResults() {
+        return !isStrict() || options.containsKey(OVERWRITE);
     }
 
     private JobSpec withoutOption(String option) {

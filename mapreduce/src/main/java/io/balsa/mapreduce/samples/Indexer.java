@@ -17,7 +17,8 @@ import io.balsa.mapreduce.Reducer;
 public final class Indexer implements JobDefinition {
     @Override
     public Job define(Map<String, String> options) {
-        return Job.named("indexer").mapper(Occurrences.class).reducer(Documents.class).lab().options(options);
+        return Job.named("indexer").mapper(Occurrences.class).reducer(Documents.class).lab()
+            .overwrite(false).options(options);
     }
 
     /** Emits the file's name for each word in it, once. */

@@ -15,7 +15,8 @@ import io.balsa.mapreduce.Reducer;
 public final class LabWordCount implements JobDefinition {
     @Override
     public Job define(Map<String, String> options) {
-        return Job.named("wc-lab").mapper(Count.class).combiner(Sum.class).reducer(Sum.class).lab().options(options);
+        return Job.named("wc-lab").mapper(Count.class).combiner(Sum.class).reducer(Sum.class).lab()
+            .overwrite(false).options(options);
     }
 
     /** Emits "1" for each word. */

@@ -52,13 +52,38 @@ record HadoopFolder(HadoopFiles files, String uri) implements OutputFolder {
     /** HDFS renames only to a free name. */
     @Override
     public void rename(String from, String to) throws IOException {
-        if (length(from).isEmpty()) {
-            throw new NoSuchFileException(locate(from));
-        }
+        requirePresent(from);
         delete(to);
-        if (!files.call(locate(from), (system, path) -> system.rename(path, new Path(locate(to))))) {
-            throw new IOException(locate(from) + " cannot be renamed to " + locate(to));
+        if (!move(from, to)) {
+            throw notRenamed(from, to);
         }
+    }
+
+    /** It looks first, since other file systems than HDFS may replace a file. */
+    @Override
+    public boolean renameIfFree(String from, String to) throws IOException {
+        requirePresent(from);
+        if (length(to).isEmpty() && move(from, to)) {
+            return true;
+        }
+        if (length(to).isEmpty()) {
+            throw notRenamed(from, to);
+        }
+        return false;
+    }
+
+    private boolean move(String from, String to) throws IOException {
+        return files.call(locate(from), (system, path) -> system.rename(path, new Path(locate(to))));
+    }
+
+    private void requirePresent(String name) throws IOException {
+        if (length(name).isEmpty()) {
+            throw new NoSuchFileException(locate(name));
+        }
+    }
+
+    private IOException notRenamed(String from, String to) {
+        return new IOException(locate(from) + " cannot be renamed to " + locate(to));
     }
 
     @Override

@@ -54,6 +54,7 @@ final class SparkRun {
     JobResult run() throws JobFailedException, InterruptedException {
         try {
             final CounterLimit limit = CounterLimit.of(spec);
+            EarlierResults.refuse(out, spec);
             final Bundle bundle = sendFiles();
             final InputPlan plan = InputPlan.of(spec, kept, storage);
             EarlierResults.check(out, plan);
@@ -169,7 +170,7 @@ final class SparkRun {
 
     private void publish(Staging staging, TaskReport all) throws JobFailedException {
         try {
-            staging.publish(all.outputs());
+            staging.publish(all.outputs(), spec.replacesResults());
         } catch (final IOException e) {
             throw new JobFailedException("the outputs of job " + spec.name() + " cannot be published: "
                 + Causes.of(e), e);

@@ -61,8 +61,8 @@ final class Staging implements AutoCloseable {
         return out.locate(out.length(staged).isPresent() ? staged : upload(file, out, jobId));
     }
 
-    synchronized void publish(List<OutputFile> outputs) throws IOException {
-        Publication.publish(out, outputs);
+    synchronized void publish(List<OutputFile> outputs, boolean replaces) throws IOException {
+        Publication.publish(out, outputs, replaces);
     }
 
     /** Removes the hidden folder, and an output folder that was made for a job without outputs. */

@@ -44,6 +44,10 @@ public final class JobClient {
         try {
             requireFolder(spec);
             final OutputFolder out = OutputFolder.of(Path.of(spec.outDir()));
+            if (EarlierResults.isTaken(out, spec) && isKnown(id)) { // the result may be its own
+                refused = false;
+                return;
+            }
             EarlierResults.refuse(out, spec);
             final InputPlan plan = InputPlan.of(spec, folder.path(), InputFiles.LOCAL);
             EarlierResults.check(out, plan);
@@ -140,6 +144,10 @@ public final class JobClient {
                 throw new InterruptedException("told to wait no longer for job " + JobId.format(job));
             }
         }
+    }
+
+    private boolean isKnown(long job) {
+        return ask(new Request.Look(job)) instanceof Answer.Seen;
     }
 
     /** Tasks make it where it is missing; where they cannot, each would fail for a reason that tells less. */
