@@ -81,7 +81,7 @@ public final class InputRecord {
         return length;
     }
 
-    /** Decodes the record as UTF-8, anew with each call. */
+    /** Decodes the record as UTF-8, anew with each call. {@link Job#encoding} says which jobs' input is checked. */
     public String text() {
         return new String(array, offset, length, StandardCharsets.UTF_8);
     }

@@ -188,6 +188,9 @@ public final class Job {
     /**
      * Reads files without a byte order mark in this encoding, such as {@code windows-1252}, and not as UTF-8. With
      * {@code none} the job gets the bytes of all files as they are, packed or not.
+     *
+     * <p>Bytes that are not of the encoding fail the job. A {@link ByteMapper} or a command gets UTF-8 unchecked,
+     * unless the job names it here.
      */
     public Job encoding(String name) {
         return option(JobSpec.ENCODING, name);

@@ -12,7 +12,7 @@ import io.balsa.mapreduce.task.SkippedRecord;
  * @param recordsIn  records that mappers were given
  * @param recordsOut pairs that mappers emitted
  * @param skipped    records that were left out, see {@link Job#skipRecords}
- * @param warnings   what may be wrong with the input, such as text that is not UTF-8; a line for each file
+ * @param warnings   what the job's status warns of, a line each
  * @param inputFiles how many files the job read
  * @param inputBytes their lengths at submission, as they are stored
  */

@@ -41,7 +41,8 @@ final class CounterLimitTest {
     }
 
     private Job job() {
-        return Job.named("counts").input(dir + "/in").reduces(1).maxAttempts(1).output(dir.resolve("out"));
+        return Job.named("counts").input(dir + "/in").reduces(1).maxAttempts(1).output(dir.resolve("out"))
+            .overwrite(true);
     }
 
     private Job classes(int each) {

@@ -89,7 +89,7 @@ final class JobPromisesTest {
         write("in1", "key:9\nkey:30\nkey:1");
         write("in2", "key:8\nkey:31");
         assertEquals(List.of("key 9,30,1,8,31"), lines(job(), "mr-out-0"));
-        assertEquals(List.of("key 1,30,31,8,9"), lines(job().sortValues(), "mr-out-0"));
+        assertEquals(List.of("key 1,30,31,8,9"), lines(job().sortValues().overwrite(true), "mr-out-0"));
     }
 
     @Test

@@ -94,7 +94,7 @@ final class MapOnlyTest {
     @Tag("slow")
     void outputsOfMoreMapsAreRefused() throws Exception {
         MapReduce.run(over(new WordCount().define(Map.of()), "a", "b"));
-        final Job fewer = over(new WordCount().define(Map.of()), "c");
+        final Job fewer = over(new WordCount().define(Map.of()), "c").overwrite(true);
         assertTrue(
             assertThrows(InvalidJobException.class, () -> MapReduce.run(fewer)).getMessage().contains("mr-out-1"));
         assertThrows(InvalidJobException.class, () -> MapReduce.runSequentially(fewer));

@@ -16,6 +16,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CountDownLatch;
+import java.util.concurrent.FutureTask;
 import java.util.concurrent.TimeUnit;
 
 import io.balsa.mapreduce.data.Tasks;
@@ -27,6 +28,7 @@ import io.balsa.mapreduce.worker.TaskClock;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.function.Executable;
 import org.junit.jupiter.api.io.TempDir;
 
 /** What a job asks for is done where it runs in the caller's process, as it is in a service. */
@@ -194,13 +196,29 @@ final class MapReduceTest {
     }
 
     @Test
-    void textThatIsNotUtf8IsWarnedOfOnceForEachFile() throws Exception {
-        Files.write(dir.resolve("in0.txt"), new byte[] {'a', '\n', (byte) 0xe9, '\n', (byte) 0xe9, '\n'});
-        final List<String> warnings = run(job("").splitBytes(3)).warnings();
-        assertEquals(1, warnings.size(), warnings::toString);
-        assertTrue(warnings.get(0).startsWith(dir + "/in0.txt, line 2 has bytes that are not UTF-8"), warnings.get(0));
-        final Job numbers = job("").combiner(LongSum.class).splitBytes(3);
-        assertEquals(1, MapReduce.runInMemory(numbers, OutputStream.nullOutputStream()).warnings().size());
+    void textThatIsNotUtf8FailsATypedJobInItsFirstAttempt() throws Exception {
+        Files.write(dir.resolve("in0.txt"), new byte[] {'a', '\n', (byte) 0xe9, '\n'});
+        final Job job = job("").combiner(LongSum.class).skipRecords(9);
+        for (final Executable run : List.<Executable>of(() -> run(job), () -> MapReduce.runSequentially(job),
+            () -> MapReduce.runInMemory(job, OutputStream.nullOutputStream()))) {
+            final String message = assertThrows(JobFailedException.class, run).getMessage();
+            assertTrue(message.startsWith("bad input: " + dir + "/in0.txt, line 2 has bytes that are not"), message);
+        }
+        assertEquals(1, end().map().failures());
+        assertEquals(List.of(), Texts.allFiles(dir.resolve("out")));
+    }
+
+    @Test
+    void aJobFailsIfAnotherHasPublishedInItsFolderMeanwhile() throws Exception {
+        toldOfAMap = new CountDownLatch(1);
+        final FutureTask<JobResult> other = new FutureTask<>(() -> MapReduce.runSequentially(job("")));
+        final JobFailedException failed = assertThrows(JobFailedException.class,
+            () -> MapReduce.run(job("waits for the caller"), status -> {
+                other.run();
+                toldOfAMap.countDown();
+            }));
+        assertTrue(failed.getMessage().contains("another job's result meanwhile"), failed.getMessage());
+        isRight(other.get());
     }
 
     @Test

@@ -75,7 +75,7 @@ final class Rows {
 
     private static Row.Check files(Job job, Path input, Path scratch, int reduces) throws Exception {
         final List<Path> outputs =
-            MapReduce.run(job.input(input + "/*.txt").reduces(reduces).output(scratch)).outputs();
+            MapReduce.run(job.input(input + "/*.txt").reduces(reduces).output(scratch).overwrite(true)).outputs();
         return () -> {
             final Tally lines = new Tally();
             for (final Path file : outputs) {

@@ -41,7 +41,6 @@ final class EngineRun {
         final long start = System.nanoTime();
         try {
             final JobResult result = engine.run(spec, settings);
-            result.warnings().forEach(warning -> Main.say("warning: " + warning));
             Main.say("job " + spec.name() + " is done on " + engine.name() + " in "
                 + TimeUnit.NANOSECONDS.toMillis(System.nanoTime() - start) / 1000.0 + " s: "
                 + Ending.read(result.inputFiles(), result.inputBytes()) + Ending.count(result.recordsOut(), "pair")

@@ -9,6 +9,7 @@ import io.balsa.mapreduce.task.InputSize;
 import io.balsa.mapreduce.task.OutputFile;
 import io.balsa.mapreduce.task.Run;
 import io.balsa.mapreduce.task.Split;
+import io.balsa.mapreduce.task.TaskFailed;
 import io.balsa.mapreduce.wire.Answer;
 import io.balsa.mapreduce.wire.AttemptId;
 import io.balsa.mapreduce.wire.Ended;
@@ -17,6 +18,7 @@ import io.balsa.mapreduce.wire.Request;
 import io.balsa.mapreduce.wire.Request.Claimant;
 import io.balsa.mapreduce.wire.Request.Submit;
 import io.balsa.mapreduce.wire.TaskKind;
+import io.balsa.raft.spi.Levels;
 
 /**
  * One job. Never changes; each step makes another one. Reduces begin when all maps are done, and wait again where a
@@ -75,6 +77,11 @@ record JobState(Submit submit, Tasks maps, Tasks reduces, int losses, Ended ende
     /** Tells whether the worker that claims can run this job's tasks. */
     boolean suits(Request.Claim claim) {
         return claim.level() >= submit.spec().level();
+    }
+
+    /** Tells whether this failure ends the job, however many attempts its task has left. */
+    boolean isEndedBy(Request.TaskFailed failed) {
+        return submit.spec().level() >= Levels.STRICT_JOBS && TaskFailed.isOfBadInput(failed.message());
     }
 
     /** What the worker that claims could be given now. */

@@ -160,7 +160,7 @@ final class JobStateMachine implements StateMachine<Answer>, StartsEmpty {
         }
         final Task task = found.get().task(id).failed(id.attempt(), failed.worker());
         final JobState after = found.get().with(id.kind(), id.task(), task);
-        jobs = jobs.with(task.failures() < after.submit().maxAttempts() ? after
+        jobs = jobs.with(task.failures() < after.submit().maxAttempts() && !after.isEndedBy(failed) ? after
             : after.ended(Ended.FAILED, failed.message()));
         return Answer.Heard.ACCEPTED;
     }

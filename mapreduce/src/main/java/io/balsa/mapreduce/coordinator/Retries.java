@@ -71,6 +71,9 @@ final class Retries {
         if (job == null || held.containsKey(id)) {
             return job == null ? Optional.of(failed) : Optional.empty();
         }
+        if (job.isEndedBy(failed)) {
+            return Optional.of(failed);
+        }
         final long worker = workerOf(id, job);
         final TaskFailures history = count(id, job, nowNs);
         final String message = signed(failed.message(), worker);

@@ -6,7 +6,6 @@ import java.security.SecureRandom;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Queue;
-import java.util.TreeMap;
 import java.util.concurrent.ConcurrentLinkedQueue;
 
 import io.balsa.mapreduce.Counters;
@@ -187,13 +186,11 @@ public final class MemoryRun {
         long recordsIn = 0;
         long recordsOut = 0;
         final List<SkippedRecord> skipped = new ArrayList<>();
-        final TreeMap<String, String> byFile = new TreeMap<>();
         for (final Tabulation tabulation : tabulations) {
             counters = counters.plus(tabulation.scope.counters());
             recordsIn += tabulation.mapping.recordsIn();
             recordsOut += tabulation.sink.emitted();
             skipped.addAll(tabulation.mapping.skipped());
-            tabulation.mapping.warnings().forEach(byFile::putIfAbsent);
         }
         for (final MemoryLines part : lines) {
             counters = counters.plus(part.counters());
@@ -202,9 +199,7 @@ public final class MemoryRun {
         for (final MemoryLines part : lines) {
             part.writeTo(output);
         }
-        final List<String> warnings = Warnings.some(byFile);
-        Warnings.log(warnings);
-        return new JobResult(List.of(), counters, recordsIn, recordsOut, skipped, warnings, plan.files(),
+        return new JobResult(List.of(), counters, recordsIn, recordsOut, skipped, List.of(), plan.files(),
             plan.bytes());
     }
 }

@@ -102,6 +102,9 @@ public final class Publication {
 
     /** Returns the first of these names in the folder that belongs to a job's result, whole or not. */
     static Optional<String> result(OutputFolder folder, List<String> names) throws IOException {
+        if (names.isEmpty()) {
+            return Optional.empty(); // the folder may be missing, or a file
+        }
         final NamedOutputs named = NamedOutputs.in(folder);
         return beyond(names, 0)
             .or(() -> names.stream().filter(name -> name.equals(JobFiles.SUCCESS) || named.contains(name)).findFirst());

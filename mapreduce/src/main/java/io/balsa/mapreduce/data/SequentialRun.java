@@ -1,7 +1,6 @@
 package io.balsa.mapreduce.data;
 
 import java.io.IOException;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.security.SecureRandom;
 import java.util.ArrayList;
@@ -9,6 +8,7 @@ import java.util.Arrays;
 import java.util.Iterator;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.TreeMap;
 
 import io.balsa.mapreduce.ByteGroup;
@@ -43,6 +43,7 @@ import io.balsa.mapreduce.task.SkippedRecord;
 import io.balsa.mapreduce.task.Split;
 import io.balsa.mapreduce.task.TaskControl;
 import io.balsa.mapreduce.task.TaskException;
+import io.balsa.mapreduce.task.TaskFailed;
 import io.balsa.raft.shared.ThreadGuard;
 
 /**
@@ -101,7 +102,7 @@ public final class SequentialRun {
             final List<Path> outputs = reduce(code);
             return new JobResult(outputs, scope.counters(), recordsIn, recordsOut, skipped, List.of(), plan.files(),
                 plan.bytes());
-        } catch (final Ending e) {
+        } catch (final Ending | TaskFailed e) {
             throw new JobFailedException(e.getMessage(), e);
         } catch (final Exception e) {
             throw new JobFailedException("job " + spec.name() + ": " + Reason.of(e), e);
@@ -112,7 +113,7 @@ public final class SequentialRun {
         final ByteMapper mapper = Mapping.mapper(code);
         mapper.open(scope);
         final Pairs output = new Pairs(partitioner);
-        for (final InputRecord record : records(whole)) {
+        for (final InputRecord record : records(whole, Mapping.isTyped(mapper))) {
             recordsIn++;
             try {
                 mapper.map(record, output);
@@ -129,11 +130,12 @@ public final class SequentialRun {
         output.keep();
     }
 
-    private List<InputRecord> records(Split whole) throws IOException, TaskException {
+    private List<InputRecord> records(Split whole, boolean typed) throws IOException, TaskException {
         final String file = whole.file();
         final List<InputRecord> records = new ArrayList<>();
-        if (!SplitReader.givesBytesOf(whole, spec)) {
-            new SplitReader(InputFiles.LOCAL, spec, TaskControl.ALONE).read(whole, new RecordConsumer() {
+        final Optional<byte[]> plain = SplitReader.plainBytesOf(whole, spec, typed);
+        if (plain.isEmpty()) {
+            new SplitReader(InputFiles.LOCAL, spec, TaskControl.ALONE).read(whole, typed, new RecordConsumer() {
                 @Override
                 public void accept(InputRecord record) {
                     records.add(record(file, record.position(), Arrays.copyOfRange(record.array(), record.offset(),
@@ -147,8 +149,7 @@ public final class SequentialRun {
             });
             return records;
         }
-        final byte[] contents = Arrays.copyOf(Files.readAllBytes(Path.of(file)), Math.toIntExact(whole.length()));
-        SplitReader.checkUnchanged(InputFiles.LOCAL, whole);
+        final byte[] contents = plain.get();
         if (spec.format() != InputFormat.LINES) {
             if (spec.format() == InputFormat.WHOLE_FILES || contents.length > 0) {
                 records.add(record(file, 0, contents, 0, contents.length));

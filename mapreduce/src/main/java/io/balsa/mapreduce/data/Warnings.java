@@ -13,12 +13,7 @@ public final class Warnings {
     private Warnings() {
     }
 
-    /** Returns the first few warnings, and how many more files there are. */
-    public static List<String> some(Map<String, String> byFile) {
-        return some(byFile, 0);
-    }
-
-    /** As {@link #some(Map)}, where a number of further files have warnings that are not at hand. */
+    /** Returns the first few warnings, and how many more files have one, counting {@code further} ones not at hand. */
     public static List<String> some(Map<String, String> byFile, long further) {
         final List<String> warnings = new ArrayList<>(byFile.values().stream().limit(Sums.MAX_EXAMPLES).toList());
         final long more = byFile.size() - warnings.size() + further;

@@ -25,7 +25,7 @@ public final class InvertedIndex implements JobDefinition {
     @Override
     public Job define(Map<String, String> options) {
         return Job.named("inverted-index").mapper(Occurrences.class).reducer(Postings.class).values(BytesCodec.class)
-            .format(InputFormat.BLOCKS).sortValues().options(options);
+            .format(InputFormat.BLOCKS).encoding("UTF-8").sortValues().options(options);
     }
 
     /** Emits a posting for each word. */

@@ -23,7 +23,7 @@ public final class WordCount implements JobDefinition {
     @Override
     public Job define(Map<String, String> options) {
         return Job.named("wc").mapper(Count.class).combiner(LongSum.class).reducer(SumReducer.class)
-            .values(LongCodec.class).format(InputFormat.BLOCKS).options(options);
+            .values(LongCodec.class).format(InputFormat.BLOCKS).encoding("UTF-8").options(options);
     }
 
     /** Emits 1 for each word. */

@@ -57,8 +57,8 @@ final class SparkMap implements PairFlatMapFunction<Tuple2<Integer, byte[]>, byt
     }
 
     private static byte[] report(List<OutputFile> outputs, MapResult result) throws IOException {
-        return new TaskReport(outputs, result.sums().counters(), result.sums().recordsIn(), result.sums().recordsOut(),
-            result.warnings()).encode();
+        return new TaskReport(outputs, result.sums().counters(), result.sums().recordsIn(), result.sums().recordsOut())
+            .encode();
     }
 
     /** The pairs of all runs, one after the other, with the task's report before them. */

@@ -6,7 +6,6 @@ import io.balsa.mapreduce.InvalidJobException;
 import io.balsa.mapreduce.Job;
 import io.balsa.mapreduce.JobFailedException;
 import io.balsa.mapreduce.JobResult;
-import io.balsa.mapreduce.data.Warnings;
 import io.balsa.mapreduce.internal.JobSpec;
 import org.apache.spark.api.java.JavaSparkContext;
 
@@ -33,9 +32,7 @@ public final class SparkMapReduce {
      * @throws InterruptedException if the calling thread was interrupted; Spark was told to stop the job
      */
     public static JobResult run(Job job, JavaSparkContext context) throws JobFailedException, InterruptedException {
-        final JobResult result = run(job.hasTaskMemory() ? job.spec() : job.spec().withFittedMemory(), context);
-        Warnings.log(result.warnings());
-        return result;
+        return run(job.hasTaskMemory() ? job.spec() : job.spec().withFittedMemory(), context);
     }
 
     static JobResult run(JobSpec job, JavaSparkContext context) throws JobFailedException, InterruptedException {

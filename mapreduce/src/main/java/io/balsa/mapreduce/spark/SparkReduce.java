@@ -5,7 +5,6 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Iterator;
 import java.util.List;
-import java.util.Map;
 
 import io.balsa.mapreduce.data.Tasks;
 import io.balsa.mapreduce.data.segment.RunWriter;
@@ -56,7 +55,7 @@ final class SparkReduce implements FlatMapFunction<Iterator<Tuple2<byte[], byte[
         } catch (final TaskException e) {
             throw place.forDriver(e);
         }
-        reports.add(new TaskReport(place.upload(result.outputs()), result.sums().counters(), 0, 0, Map.of()));
+        reports.add(new TaskReport(place.upload(result.outputs()), result.sums().counters(), 0, 0));
         return List.of(TaskReport.sum(reports).encode()).iterator();
     }
 }

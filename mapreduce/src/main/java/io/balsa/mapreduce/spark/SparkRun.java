@@ -11,7 +11,6 @@ import io.balsa.mapreduce.JobResult;
 import io.balsa.mapreduce.code.HeldJars;
 import io.balsa.mapreduce.data.EarlierResults;
 import io.balsa.mapreduce.data.OutputFolder;
-import io.balsa.mapreduce.data.Warnings;
 import io.balsa.mapreduce.data.input.InputPlan;
 import io.balsa.mapreduce.data.scope.Reason;
 import io.balsa.mapreduce.internal.JobCode;
@@ -178,9 +177,8 @@ final class SparkRun {
     }
 
     private JobResult result(InputPlan plan, TaskReport all) {
-        final List<String> warnings = Warnings.some(all.warnings());
         final Path folder = Path.of(Locations.isLocal(spec.outDir()) ? spec.outDir() : "");
         return new JobResult(all.outputs().stream().map(output -> folder.resolve(output.name())).toList(),
-            all.counters(), all.recordsIn(), all.recordsOut(), List.of(), warnings, plan.files(), plan.bytes());
+            all.counters(), all.recordsIn(), all.recordsOut(), List.of(), List.of(), plan.files(), plan.bytes());
     }
 }

@@ -7,7 +7,6 @@ import java.io.DataOutputStream;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
-import java.util.Collections;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
@@ -18,28 +17,22 @@ import io.balsa.mapreduce.task.OutputFile;
 /**
  * What tasks came to, beside pairs. It travels with what the task leaves behind, a map's through the shuffle and a
  * reduce's as its result, and not in Spark's accumulators: these count a task as often as it was run.
- *
- * @param warnings what may be wrong with the input, by file
  */
-record TaskReport(List<OutputFile> outputs, Counters counters, long recordsIn, long recordsOut,
-                  Map<String, String> warnings) {
+record TaskReport(List<OutputFile> outputs, Counters counters, long recordsIn, long recordsOut) {
     TaskReport {
         outputs = List.copyOf(outputs);
-        warnings = Collections.unmodifiableMap(new TreeMap<>(warnings));
     }
 
     static TaskReport sum(List<TaskReport> reports) {
         final List<OutputFile> outputs = new ArrayList<>();
-        final Map<String, String> warnings = new TreeMap<>();
         final Map<String, Long> counters = new TreeMap<>();
         for (final TaskReport report : reports) {
             outputs.addAll(report.outputs);
-            report.warnings.forEach(warnings::putIfAbsent);
             report.counters.values().forEach((name, amount) -> counters.merge(name, amount, Long::sum));
         }
         return new TaskReport(outputs, Counters.of(counters),
             reports.stream().mapToLong(TaskReport::recordsIn).sum(),
-            reports.stream().mapToLong(TaskReport::recordsOut).sum(), warnings);
+            reports.stream().mapToLong(TaskReport::recordsOut).sum());
     }
 
     byte[] encode() throws IOException {
@@ -52,11 +45,6 @@ record TaskReport(List<OutputFile> outputs, Counters counters, long recordsIn, l
                 writeText(out, output.name());
                 writeText(out, output.temporary());
                 out.writeLong(output.bytes());
-            }
-            out.writeInt(warnings.size());
-            for (final Map.Entry<String, String> warning : warnings.entrySet()) {
-                writeText(out, warning.getKey());
-                writeText(out, warning.getValue());
             }
             out.writeInt(counters.values().size());
             for (final Map.Entry<String, Long> counter : counters.values().entrySet()) {
@@ -77,15 +65,11 @@ record TaskReport(List<OutputFile> outputs, Counters counters, long recordsIn, l
             for (int left = in.readInt(); left > 0; left--) {
                 outputs.add(new OutputFile(readText(in), readText(in), in.readLong()));
             }
-            final Map<String, String> warnings = new TreeMap<>();
-            for (int left = in.readInt(); left > 0; left--) {
-                warnings.put(readText(in), readText(in));
-            }
             final TreeMap<String, Long> counters = new TreeMap<>();
             for (int left = in.readInt(); left > 0; left--) {
                 counters.put(readText(in), in.readLong());
             }
-            return new TaskReport(outputs, new Counters(counters), recordsIn, recordsOut, warnings);
+            return new TaskReport(outputs, new Counters(counters), recordsIn, recordsOut);
         }
     }
 

@@ -154,8 +154,10 @@ final class SparkClusterIT {
     void aSecondJobReplacesTheOutputsOfTheFirstAndLeavesThemOutOfItsInput() throws Exception {
         cluster.put(shared.resolve("two"), "/again/in/two");
         SparkMapReduce.run(tallyOnHdfs("/again/**", "/again/out"), context);
+        assertSays("holds mr-out-0 of another job", assertThrows(InvalidJobException.class,
+            () -> SparkMapReduce.run(tallyOnHdfs("/again/**", "/again/out"), context)));
         // The same folder under another name of the host.
-        SparkMapReduce.run(tally().jar(jar).input(cluster.uri("/again/**")).option("named", "keys")
+        SparkMapReduce.run(tally().jar(jar).input(cluster.uri("/again/**")).option("named", "keys").overwrite(true)
             .output(cluster.uri("/again/out/").replace(LoopbackCluster.HOST, "localhost")), context);
         assertEquals(localOutputs(tally().input(shared + "/two").option("named", "keys")),
             cluster.contents("/again/out"));
@@ -248,7 +250,7 @@ final class SparkClusterIT {
         SparkMapReduce.run(tallyOnHdfs("/two", "/kept"), context);
         final Map<String, String> before = cluster.contents("/kept");
         assertSays("not b", assertThrows(JobFailedException.class, () -> SparkMapReduce.run(
-            tallyOnHdfs("/two", "/kept").option("named", "keys").option("fail", "b"), context)));
+            tallyOnHdfs("/two", "/kept").overwrite(true).option("named", "keys").option("fail", "b"), context)));
         assertEquals(before, cluster.contents("/kept"));
     }
 

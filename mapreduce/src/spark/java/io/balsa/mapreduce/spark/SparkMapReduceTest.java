@@ -171,11 +171,19 @@ final class SparkMapReduceTest {
     }
 
     @Test
-    void aFileOfManySplitsIsWarnedOfOnce() throws Exception {
-        Files.writeString(directory.resolve("texts/latin"), "\u00e9\n".repeat(20_000), StandardCharsets.ISO_8859_1);
-        final JobResult local = MapReduce.run(job("wc", "local").splitBytes(1 << 14));
-        assertEquals(1, local.warnings().size(), local.warnings()::toString);
-        assertEquals(local.warnings(), runOnSpark(job("wc", "spark-out").splitBytes(1 << 14)).warnings());
+    void bytesThatAreNoTextFailTheJobWithTheirLine() throws Exception {
+        Files.writeString(directory.resolve("texts/latin"), "a\n\u00e9\n", StandardCharsets.ISO_8859_1);
+        assertFailsAsLocally(job("wc", "local"), job("wc", "spark-out"));
+    }
+
+    @Test
+    void anotherJobsResultIsReplacedOnlyOnRequest() throws Exception {
+        runOnSpark(job("grep", "spark-out"));
+        assertTrue(assertThrows(InvalidJobException.class, () -> runOnSpark(job("wc", "spark-out"))).getMessage()
+            .contains("give --overwrite"));
+        runOnSpark(job("wc", "spark-out").overwrite(true));
+        MapReduce.run(job("wc", "local"));
+        assertSameOutputs();
     }
 
     @Test

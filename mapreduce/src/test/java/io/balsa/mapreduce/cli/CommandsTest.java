@@ -108,7 +108,8 @@ final class CommandsTest {
         Files.createDirectories(dir.resolve("out"));
         Files.writeString(dir.resolve("out/mr-out-7"), "old 1\n");
         saysInOneLine(2, "mr-out-7", "run", "wc", "--input", dir + "/in.txt", "--out", dir + "/out", "--reduces", "7");
-        assertEquals(0, mr("run", "wc", "--input", dir + "/in.txt", "--out", dir + "/out", "--reduces", "8").status());
+        saysInOneLine(2, "give --overwrite", "run", "wc", "--input", dir + "/in.txt", "--out", dir + "/out");
+        assertEquals(0, mr("run", "wc", "--input", dir + "/in.txt", "--out", dir + "/out", "--overwrite").status());
         assertFalse(Files.readString(dir.resolve("out/mr-out-7")).contains("old"));
     }
 

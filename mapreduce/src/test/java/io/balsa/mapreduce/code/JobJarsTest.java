@@ -49,6 +49,7 @@ final class JobJarsTest {
     /** Each line is a map task. */
     private Job job(String questions) throws IOException {
         return new Probe().define(Map.of()).skipRecords(0).jar(jar).splitBytes(5).output(dir.resolve("out"))
+            .overwrite(true)
             .input(Files.writeString(dir.resolve("in"), questions).toString());
     }
 

@@ -9,6 +9,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import java.util.List;
 
+import io.balsa.mapreduce.internal.JobSpec;
 import io.balsa.mapreduce.wire.Ended;
 import io.balsa.mapreduce.wire.JobStatus;
 import io.balsa.mapreduce.wire.Request;
@@ -16,6 +17,8 @@ import io.balsa.mapreduce.wire.TaskKind;
 import io.balsa.mapreduce.wire.WorkerStatus;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 /** Which worker retries a task, and what the status says meanwhile. */
 final class RetriesTest {
@@ -48,6 +51,19 @@ final class RetriesTest {
         service.pass(60);
         assertTrue(service.job().isPublishing());
         assertEquals(1, status().map().failures());
+    }
+
+    @ParameterizedTest
+    @CsvSource({"true, 1", "false, 4"})
+    void badInputEndsAStrictJobInItsFirstAttempt(boolean strict, int attempts) {
+        final JobSpec spec = Play.spec(1, false);
+        service.submit(JOB, 1, strict ? spec.withStrictRules() : spec.withoutStrictRules(), 4);
+        for (int workers = 0; workers < 2; workers++) {
+            service.join(1, 0, (id, worker) -> new Request.TaskFailed(id, worker, "bad input: /in, line 2"));
+        }
+        service.pass(30);
+        assertTrue(service.job().message().startsWith("bad input: /in, line 2"), service.job()::message);
+        assertEquals(attempts, service.job().maps().get(0).issued());
     }
 
     @Test

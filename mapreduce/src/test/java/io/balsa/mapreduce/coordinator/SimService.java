@@ -11,6 +11,7 @@ import java.util.function.BiFunction;
 import java.util.function.Consumer;
 import java.util.function.IntSupplier;
 
+import io.balsa.mapreduce.internal.JobSpec;
 import io.balsa.mapreduce.wire.Answer;
 import io.balsa.mapreduce.wire.AttemptId;
 import io.balsa.mapreduce.wire.Request;
@@ -133,8 +134,12 @@ final class SimService implements Replica {
     }
 
     void submit(long job, int maps, int reduces, int attempts) {
-        state.propose(new Request.Submit(job, reduces, attempts, Play.RENEWED, List.of(),
-            Play.planned(job, maps, Play.spec(reduces, false)).spec()), accepted -> {});
+        submit(job, maps, Play.spec(reduces, false), attempts);
+    }
+
+    void submit(long job, int maps, JobSpec spec, int attempts) {
+        state.propose(new Request.Submit(job, spec.reduces(), attempts, Play.RENEWED, List.of(),
+            Play.planned(job, maps, spec).spec()), accepted -> {});
     }
 
     /** Stops before the tick that would touch the files of a finished job. */

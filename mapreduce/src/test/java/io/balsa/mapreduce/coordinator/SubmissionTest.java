@@ -130,6 +130,15 @@ final class SubmissionTest {
     }
 
     @Test
+    void aResultInTheFolderRefusesOnlyAnotherJob() throws IOException {
+        final Request.Submit first = submit(JOB, job(1));
+        Files.writeString(dir.resolve("out/mr-out-0"), "of the first");
+        assertRefused("give --overwrite", JOB + 1, job(1));
+        assertEquals(first, submit(JOB, job(1)));
+        assertTrue(Files.exists(JobFiles.submittedDir(first.spec().decode(), JOB)));
+    }
+
+    @Test
     void aWorkerThatKnowsNoPlansCannotDecodeTheJobOfATask() {
         submit(JOB, job(1));
         final Answer.RunMap map = assertInstanceOf(Answer.RunMap.class, ask(new Request.Claim(Play.worker(1), 1)));

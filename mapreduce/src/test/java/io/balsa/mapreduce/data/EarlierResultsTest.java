@@ -14,6 +14,7 @@ import io.balsa.mapreduce.InvalidJobException;
 import io.balsa.mapreduce.Job;
 import io.balsa.mapreduce.MapReduce;
 import io.balsa.mapreduce.Texts;
+import io.balsa.mapreduce.samples.Indexer;
 import io.balsa.mapreduce.samples.WordCount;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.function.Executable;
@@ -50,15 +51,42 @@ final class EarlierResultsTest {
         assertEquals(List.of(dir.resolve("out").resolve(name)), Texts.allFiles(dir.resolve("out")));
     }
 
+    @ParameterizedTest
+    @ValueSource(strings = {"mr-out-0", "_SUCCESS"})
+    void anotherJobsResultIsReplacedOnlyOnRequest(String name) throws Exception {
+        final Job job = jobBeside(name);
+        assertRefused("holds " + name + " of another job; give --overwrite", () -> MapReduce.run(job));
+        assertRefused("holds " + name, () -> MapReduce.runSequentially(job));
+        assertEquals("old", Files.readString(dir.resolve("out").resolve(name)));
+        MapReduce.runSequentially(job.overwrite(true));
+        assertEquals("a 1\n", Files.readString(dir.resolve("out/mr-out-0")));
+        assertRefused("holds mr-out-0", () -> MapReduce.run(job.overwrite(false)));
+        assertEquals(1, MapReduce.runSequentially(job.lab()).outputs().size());
+    }
+
+    @Test
+    void aSampleOfTheLabReplacesNothingUnasked() throws IOException {
+        final Path out = Files.createDirectory(dir.resolve("out"));
+        final String input = Files.writeString(out.resolve("mr-out-0"), "old").toString();
+        assertRefused("holds mr-out-0", () -> MapReduce.run(new Indexer().define(Map.of()).input(input).output(out)));
+    }
+
+    @Test
+    void aJobOfLevel9ReplacesResultsWithoutTheOption() throws IOException {
+        final Job job = jobBeside();
+        assertTrue(job.spec().withoutStrictRules().replacesResults());
+        assertEquals(job.spec().withoutStrictRules(), job.overwrite(true).spec().withoutStrictRules());
+    }
+
     @Test
     void otherFilesMayStay() throws Exception {
-        MapReduce.runSequentially(jobBeside("notes", "part-1.txt", ".part-r-00000.crc", "202401_1", "mr-out-0"));
+        MapReduce.runSequentially(jobBeside("notes", "part-1.txt", ".part-r-00000.crc", "202401_1"));
         assertEquals("a 1\n", Files.readString(dir.resolve("out/mr-out-0")));
     }
 
     @Test
     void aMapOnlyJobIsToldOfItsMaps() throws IOException {
-        final Job job = jobBeside("mr-out-0", "mr-out-1").reduces(0);
+        final Job job = jobBeside("mr-out-0", "mr-out-1").reduces(0).overwrite(true);
         assertRefused("holds mr-out-1 of an earlier job, and this job's maps write only up to mr-out-0",
             () -> MapReduce.run(job));
     }

@@ -3,6 +3,7 @@ package io.balsa.mapreduce.data;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertThrows;
+import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import java.io.IOException;
 import java.nio.file.FileAlreadyExistsException;
@@ -16,6 +17,8 @@ import io.balsa.mapreduce.Texts;
 import io.balsa.mapreduce.task.OutputFile;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Beside a job's outputs stay those files only that no job has written. */
 final class PublicationTest {
@@ -28,7 +31,64 @@ final class PublicationTest {
             Files.writeString(directory.resolve("." + name), "new");
             outputs.add(new OutputFile(name, "." + name, 3));
         }
-        Publication.publish(directory, outputs);
+        Publication.publish(directory, outputs, true);
+    }
+
+    /** Writes two outputs that hold the name of their job, under temporary names. */
+    private List<OutputFile> outputsOf(String job) throws IOException {
+        final List<OutputFile> outputs = new ArrayList<>();
+        for (final String name : List.of("mr-out-0", "mr-out-1")) {
+            outputs.add(new OutputFile(name, "." + job + name, job.length()));
+            Files.writeString(directory.resolve("." + job + name), job);
+        }
+        return outputs;
+    }
+
+    private void assertResultOf(String job) throws IOException {
+        assertEquals(job, Files.readString(directory.resolve("mr-out-0")));
+        assertEquals(job, Files.readString(directory.resolve("mr-out-1")));
+        assertTrue(Files.exists(directory.resolve("_SUCCESS")));
+    }
+
+    private void assertRefused(List<OutputFile> outputs) {
+        final String message = assertThrows(FileAlreadyExistsException.class,
+            () -> Publication.publish(directory, outputs, false)).getMessage();
+        assertTrue(message.contains("another job's result"), message);
+    }
+
+    @Test
+    void ofTwoJobsWithOneFolderTheFirstToPublishKeepsIt() throws Exception {
+        final List<OutputFile> first = outputsOf("a");
+        final List<OutputFile> second = outputsOf("b");
+        Publication.publish(directory, first, false);
+        assertRefused(second);
+        Publication.publish(directory, first, false);
+        assertResultOf("a");
+        Files.delete(directory.resolve("mr-out-0"));
+        assertRefused(second);
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void aJobThatWasCutOffKeepsItsFolderAndResumes(boolean unlinked) throws Exception {
+        final List<OutputFile> outputs = outputsOf("a");
+        Files.createLink(directory.resolve("mr-out-0"), directory.resolve(".amr-out-0"));
+        if (unlinked) {
+            Files.delete(directory.resolve(".amr-out-0"));
+        }
+        assertRefused(outputsOf("b"));
+        Publication.publish(directory, outputs, false);
+        assertResultOf("a");
+        assertEquals(Set.of("mr-out-0", "mr-out-1", ".bmr-out-0", ".bmr-out-1"), left());
+    }
+
+    @Test
+    void aJobThatResumesLeavesAloneWhatHasOverwrittenIt() throws Exception {
+        final List<OutputFile> outputs = outputsOf("a");
+        Files.move(directory.resolve(".amr-out-0"), directory.resolve("mr-out-0"));
+        Publication.publish(directory, outputsOf("b"), true);
+        assertRefused(outputs);
+        assertResultOf("b");
     }
 
     private Set<String> left() throws IOException {
@@ -60,7 +120,7 @@ final class PublicationTest {
         Files.writeString(directory.resolve(".first"), "newer");
         Files.createDirectory(directory.resolve(".second")); // which cannot replace a file
         assertThrows(IOException.class, () -> Publication.publish(directory,
-            List.of(new OutputFile("mr-out-0", ".first", 5), new OutputFile("mr-out-1", ".second", 5))));
+            List.of(new OutputFile("mr-out-0", ".first", 5), new OutputFile("mr-out-1", ".second", 5)), true));
         assertFalse(Files.exists(directory.resolve("_SUCCESS")));
     }
 
@@ -70,10 +130,10 @@ final class PublicationTest {
         final Path marker = directory.resolve("_SUCCESS");
         publish("mr-out-0");
         Files.move(marker, directory.resolve(".mr-out-0_SUCCESS")); // cut off before its last step
-        Publication.publish(directory, outputs);
+        Publication.publish(directory, outputs, true);
         assertEquals(Set.of("mr-out-0"), left());
         Files.delete(marker); // a later job has begun to publish
-        Publication.publish(directory, outputs);
+        Publication.publish(directory, outputs, true);
         assertFalse(Files.exists(marker));
     }
 
@@ -84,7 +144,7 @@ final class PublicationTest {
         Files.writeString(out.resolve(".new"), "new");
         for (final OutputFile output : List.of(new OutputFile("../mine", ".new", 3),
             new OutputFile("mr-out-0", mine.toString(), 3))) {
-            assertThrows(IOException.class, () -> Publication.publish(out, List.of(output)));
+            assertThrows(IOException.class, () -> Publication.publish(out, List.of(output), true));
         }
         assertEquals("old", Files.readString(mine));
     }
@@ -95,9 +155,9 @@ final class PublicationTest {
         publish("mr-out-0", "late-out-0");
         final List<OutputFile> first =
             List.of(new OutputFile("mr-out-0", ".gone", 3), new OutputFile("early-out-0", ".gone", 3));
-        assertThrows(IOException.class, () -> Publication.publish(directory, first));
+        assertThrows(IOException.class, () -> Publication.publish(directory, first, true));
         assertEquals(Set.of("mr-out-0", "late-out-0", ".mr-named-outputs"), left());
-        Publication.publish(directory, first.subList(0, 1));
+        Publication.publish(directory, first.subList(0, 1), true);
         assertEquals(Set.of("mr-out-0", "late-out-0", ".mr-named-outputs"), left());
     }
 
@@ -105,7 +165,7 @@ final class PublicationTest {
     void anOldOutputDoesNotPassForOneThatIsLost() throws Exception {
         Files.writeString(directory.resolve("mr-out-0"), "of another job");
         assertThrows(IOException.class,
-            () -> Publication.publish(directory, List.of(new OutputFile("mr-out-0", ".lost", 3))));
+            () -> Publication.publish(directory, List.of(new OutputFile("mr-out-0", ".lost", 3)), true));
     }
 
     @Test
@@ -125,12 +185,12 @@ final class PublicationTest {
         final List<OutputFile> outputs = List.of(new OutputFile("mr-out-2", ".there", 1),
             new OutputFile("mr-out-3", ".gone", 1));
         Files.writeString(directory.resolve(".there"), "x");
-        assertThrows(IOException.class, () -> Publication.publish(directory, outputs));
+        assertThrows(IOException.class, () -> Publication.publish(directory, outputs, true));
         assertFalse(Files.exists(directory.resolve("mr-out-2")));
 
         Files.createDirectories(directory.resolve(".gone")); // which cannot replace a file
         Files.writeString(directory.resolve("mr-out-3"), "old");
-        assertThrows(IOException.class, () -> Publication.publish(directory, outputs));
+        assertThrows(IOException.class, () -> Publication.publish(directory, outputs, true));
         assertFalse(Files.exists(directory.resolve("mr-out-2")));
     }
 }

@@ -261,7 +261,7 @@ final class TasksTest {
         assertEquals(Texts.contents(directory.resolve("expected")), outputs);
         assertFalse(String.join("", outputs.values()).contains("three"));
         assertTrue(String.join("", outputs.values()).contains("five 1\n"));
-        assertThrows(JobFailedException.class, () -> MapReduce.run(job.skipRecords(1)));
+        assertThrows(JobFailedException.class, () -> MapReduce.run(job.skipRecords(1).overwrite(true)));
     }
 
     @Test

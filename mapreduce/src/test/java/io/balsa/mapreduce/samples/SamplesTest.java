@@ -2,6 +2,7 @@ package io.balsa.mapreduce.samples;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import java.io.ByteArrayOutputStream;
@@ -12,18 +13,16 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
-import java.util.logging.Level;
-import java.util.logging.Logger;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 import io.balsa.mapreduce.InputFormat;
 import io.balsa.mapreduce.Job;
+import io.balsa.mapreduce.JobFailedException;
 import io.balsa.mapreduce.JobResult;
 import io.balsa.mapreduce.MapReduce;
 import io.balsa.mapreduce.Texts;
 import io.balsa.mapreduce.cli.Samples;
-import io.balsa.mapreduce.data.Warnings;
 import io.balsa.mapreduce.internal.JobSpec;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
@@ -35,20 +34,17 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 /** Every sample against the sequential run, byte for byte, in memory that holds all and in the least there can be. */
 final class SamplesTest {
-    private static final Logger LOG = Logger.getLogger(Warnings.class.getName());
-
     @TempDir
     private static Path directory;
     private static Path texts;
 
     @BeforeAll
     static void writeTexts() throws Exception {
-        LOG.setLevel(Level.OFF); // some texts are odd, and every run would say so
         texts = directory.resolve("texts");
         Texts.write(texts, 7, 7, 30_000);
         Files.writeString(texts.resolve("empty.txt"), "");
         Files.writeString(texts.resolve("odd.txt"), "\n\n  A\u0000b\u00c0\ud83d\ude00 x\r\r\n\t\u4e2d\u6587 last");
-        Files.write(texts.resolve("noutf.txt"), new byte[] {'a', (byte) 0xc3, 'b', ' ', (byte) 0xed, (byte) 0xa0,
+        Files.write(directory.resolve("noutf"), new byte[] {'a', (byte) 0xc3, 'b', ' ', (byte) 0xed, (byte) 0xa0,
             (byte) 0x80, 'c', (byte) 0xe4, (byte) 0xb8, '\n', (byte) 0xff, (byte) 0x80, 'd', (byte) 0xf0, (byte) 0x9f});
     }
 
@@ -81,6 +77,31 @@ final class SamplesTest {
             assertEquals(expected.recordsOut(), result.recordsOut());
             // Nothing is left of what was in between.
             assertEquals(reference.size(), Texts.allFiles(out).size());
+        }
+    }
+
+    private static Job overNoText(String name, String output) {
+        return Samples.named(name).orElseThrow().define(Map.of()).input(directory + "/noutf")
+            .output(directory.resolve("noutf-" + output));
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"wc", "wc-typed", "wc-lab", "indexer", "grep", "top-k", "inverted-index"})
+    void aSampleOfTextFailsAtOtherBytes(String name) {
+        final String message =
+            assertThrows(JobFailedException.class, () -> MapReduce.runSequentially(overNoText(name, name)))
+                .getMessage();
+        assertTrue(message.contains("noutf, line 1 has bytes that are not UTF-8"), message);
+    }
+
+    @Test
+    @Tag("system")
+    void sortAndJobsWithoutAnEncodingTakeAnyBytes() throws Exception {
+        assertEquals(Files.readString(directory.resolve("noutf"), StandardCharsets.ISO_8859_1) + "\n", Files.readString(
+            MapReduce.run(overNoText("sort", "sorted")).outputs().getFirst(), StandardCharsets.ISO_8859_1));
+        for (final String name : List.of("wc", "wc-typed", "wc-lab")) {
+            assertEquals("a 1\nb 1\nc 1\nd 1\n",
+                Files.readString(MapReduce.run(overNoText(name, "raw-" + name).encoding("none")).outputs().getFirst()));
         }
     }
 
@@ -122,7 +143,7 @@ final class SamplesTest {
         final Path text = Files.writeString(directory.resolve("marks.txt"),
             "\u092d\u093e\u0937\u093e re\u0301sume\u0301 1\u20e3");
         final Job job = Samples.named(sample).orElseThrow().define(Map.of()).input(text.toString())
-            .output(directory.resolve("marks"));
+            .output(directory.resolve("marks")).overwrite(true);
         assertEquals("re\u0301sume\u0301 1\n\u092d\u093e\u0937\u093e 1\n",
             Files.readString(MapReduce.run(job).outputs().getFirst()));
         assertEquals("re\u0301sume\u0301 1\n\u092d\u093e\u0937\u093e 1\n",

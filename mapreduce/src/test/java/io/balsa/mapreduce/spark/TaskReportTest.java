@@ -15,7 +15,7 @@ class TaskReportTest {
     void textsOfAnyLengthSurviveTheShuffle() throws Exception {
         final String text = "\u4e2d".repeat(70_000);
         final TaskReport report = new TaskReport(List.of(new OutputFile("mr-out-0", ".t", 3)),
-            new Counters(new TreeMap<>(Map.of(text, 4L))), 5, 6, Map.of("/" + text, text));
+            new Counters(new TreeMap<>(Map.of(text, 4L))), 5, 6);
         assertEquals(report, TaskReport.decode(report.encode(), 0));
     }
 }

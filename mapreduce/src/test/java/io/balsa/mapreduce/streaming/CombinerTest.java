@@ -52,7 +52,7 @@ final class CombinerTest {
     private Job job(String reads, String writes, String... files) throws IOException {
         final Job job = Job.named("test").mapperCommand("cat").reducerCommand(TOTALS).maxAttempts(1)
             .file("src/test/resources/streaming/totals.awk").variable("READS", reads).variable("WRITES", writes)
-            .output(dir.resolve("out"));
+            .output(dir.resolve("out")).overwrite(true);
         for (int file = 0; file < files.length; file++) {
             job.input(Files.writeString(dir.resolve("in" + file), files[file]).toString());
         }

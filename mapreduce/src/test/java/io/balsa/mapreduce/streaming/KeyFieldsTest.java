@@ -56,7 +56,7 @@ final class KeyFieldsTest {
     private Job job(String input, String... settings) throws IOException {
         return Job.named("test").mapperCommand("cat").reducerCommand("cat").maxAttempts(1).options(options(settings))
             .input(Files.writeString(dir.resolve("in"), input).toString())
-            .output(Files.createTempDirectory(dir, "out"));
+            .output(Files.createTempDirectory(dir, "out")).overwrite(true);
     }
 
     private static List<String> read(List<Path> files) throws IOException {

@@ -48,7 +48,8 @@ final class StreamingTest {
 
     private Job job(String mapper, String reducer, String input) throws IOException {
         return Job.named("test").mapperCommand(mapper).reducerCommand(reducer).maxAttempts(1)
-            .input(Files.writeString(dir.resolve("in"), input, ISO_8859_1).toString()).output(dir.resolve("out"));
+            .input(Files.writeString(dir.resolve("in"), input, ISO_8859_1).toString()).output(dir.resolve("out"))
+            .overwrite(true);
     }
 
     private static String output(Job job) throws Exception {

@@ -41,7 +41,8 @@ final class SurroundingsTest {
 
     private Job job(String mapper, String input) throws IOException {
         return Job.named("test").mapperCommand(mapper).reduces(0).maxAttempts(1)
-            .input(Files.writeString(dir.resolve("in"), input, ISO_8859_1).toString()).output(dir.resolve("out"));
+            .input(Files.writeString(dir.resolve("in"), input, ISO_8859_1).toString()).output(dir.resolve("out"))
+            .overwrite(true);
     }
 
     private String sideFile(String name, String text) throws IOException {
@@ -248,11 +249,12 @@ final class SurroundingsTest {
     }
 
     @Test
-    void bytesThatAreNoTextReachACommandUnchangedWithAWarning() throws Exception {
+    void bytesThatAreNoTextReachACommandUnchanged() throws Exception {
         final JobResult result = MapReduce.run(job("cat", "caf\u00e9\n"));
         assertEquals("caf\u00e9\n", Files.readString(result.outputs().getFirst(), ISO_8859_1));
-        assertEquals(List.of(dir.resolve("in") + ", line 1 has bytes that are not UTF-8, which the command gets "
-            + "unchanged; give --encoding, or run programs such as grep with LC_ALL=C"), result.warnings());
+        assertEquals(List.of(), result.warnings());
+        MapReduce.run(job("cat", "caf\u00e9\rb\r"));
+        assertEquals("caf\u00e9\nb\n", Files.readString(result.outputs().getFirst(), ISO_8859_1));
     }
 
     @Test

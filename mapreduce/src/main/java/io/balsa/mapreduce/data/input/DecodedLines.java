@@ -1,7 +1,6 @@
 package io.balsa.mapreduce.data.input;
 
 import java.io.IOException;
-import java.nio.charset.StandardCharsets;
 import java.util.Arrays;
 
 import io.balsa.mapreduce.InputFormat;
@@ -15,10 +14,9 @@ import io.balsa.mapreduce.task.TaskException;
  * wherever a split begins.
  */
 final class DecodedLines {
-    private static final char REPLACED = '\uFFFD';
-
     private final Split split;
     private final TextKind kind;
+    private final Decoding decoding;
     private final boolean withEnds;
     private final int most;
     private final byte[] lf;
@@ -29,17 +27,17 @@ final class DecodedLines {
     private long position;
     private int filled;
     private boolean ended;
-    private long firstReplaced = -1;
 
     /**
      * @param record   is given to the consumer again and again
      * @param withEnds whether records keep their line ends
      * @param most     how long a line may be
      */
-    DecodedLines(Split split, TextKind kind, InputRecord record, boolean withEnds, int most) {
+    DecodedLines(Split split, TextKind kind, Decoding decoding, InputRecord record, boolean withEnds, int most) {
         this.record = record;
         this.split = split;
         this.kind = kind;
+        this.decoding = decoding;
         this.most = most;
         this.withEnds = withEnds;
         lf = TextKind.unit('\n', kind.charset());
@@ -50,11 +48,6 @@ final class DecodedLines {
     /** Returns where reading must begin: at a whole character that lies before the split. */
     long start() {
         return Math.max(0, split.from() - 1) / lf.length * lf.length;
-    }
-
-    /** Returns the position of the first line with bytes that its encoding does not have, -1 without one. */
-    long firstReplaced() {
-        return firstReplaced;
     }
 
     /** @param to a line that begins here or behind is not read */
@@ -109,17 +102,21 @@ final class DecodedLines {
         return -1;
     }
 
-    private void give(int start, int to, RecordConsumer consumer) throws TaskException {
+    private void give(int start, int to, RecordConsumer consumer) throws IOException, TaskException {
         final int from = position + start == 0 ? kind.mark() : start;
-        final String text = new String(buffer, from, to - from, kind.charset());
-        if (firstReplaced < 0 && text.indexOf(REPLACED) >= 0) {
-            firstReplaced = position + from;
+        final byte[] line = decoding.convert(buffer, from, to, position);
+        int length = line.length;
+        final boolean hasLf = length > 0 && line[length - 1] == '\n';
+        if (hasLf) {
+            length--;
         }
-        final int end = text.length() - (text.endsWith("\r\n") ? 2
-            : text.endsWith("\n") || kind.endsWithCr() && text.endsWith("\r") ? 1 : 0);
-        final String line = text.substring(0, end) + (withEnds && end < text.length() ? "\n" : "");
-        final byte[] bytes = line.getBytes(StandardCharsets.UTF_8);
-        consumer.accept(record.wrap(split.file(), position + from, bytes, 0, bytes.length));
+        if ((hasLf || kind.endsWithCr()) && length > 0 && line[length - 1] == '\r') {
+            length--;
+        }
+        if (withEnds && length < line.length) {
+            line[length++] = '\n';
+        }
+        consumer.accept(record.wrap(split.file(), position + from, line, 0, length));
         consumer.buffersChange();
     }
 

@@ -1,9 +1,10 @@
 package io.balsa.mapreduce.data.input;
 
 import java.io.IOException;
-import java.nio.charset.Charset;
 import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
+import java.nio.file.Path;
 import java.util.Arrays;
 import java.util.Optional;
 
@@ -13,6 +14,7 @@ import io.balsa.mapreduce.internal.JobSpec;
 import io.balsa.mapreduce.task.Split;
 import io.balsa.mapreduce.task.TaskControl;
 import io.balsa.mapreduce.task.TaskException;
+import io.balsa.mapreduce.task.TaskFailed;
 
 /**
  * Cuts splits into records, a little of one in memory at a time. A line belongs to the split in which it begins:
@@ -41,9 +43,7 @@ public final class SplitReader {
     private boolean ended;
     /** The length of the file's byte order mark. */
     private int mark;
-    /** Whether text is looked at for what its encoding does not allow: until something was found. */
-    private boolean checks;
-    private Optional<String> warning = Optional.empty();
+    private Decoding decoding;
 
     /** Bytes of a task's memory that its reader may take; the rest is for pairs. */
     public static long memoryOf(JobSpec spec) {
@@ -60,10 +60,18 @@ public final class SplitReader {
         buffer = new byte[Math.clamp(memory / 2, LEAST_CHUNK, CHUNK) + SLACK];
     }
 
-    /** Whether the records of a file are its own bytes. */
-    public static boolean givesBytesOf(Split split, JobSpec spec) throws IOException {
-        try (InputFile input = open(InputFiles.LOCAL, split, spec, Window.Source.UNCOUNTED)) {
-            return input.kind().isPlain() && input.kind().mark() == 0 && !input.isPacked();
+    /** Returns the submitted bytes of a whole file if its records are those, checked as {@link #read} does. */
+    public static Optional<byte[]> plainBytesOf(Split whole, JobSpec spec, boolean typed)
+        throws IOException, TaskFailed {
+        try (InputFile input = open(InputFiles.LOCAL, whole, spec, Window.Source.UNCOUNTED)) {
+            if (!input.kind().isPlain() || input.kind().mark() > 0 || input.isPacked()) {
+                return Optional.empty();
+            }
+            final byte[] bytes =
+                Arrays.copyOf(Files.readAllBytes(Path.of(whole.file())), Math.toIntExact(whole.length()));
+            checkUnchanged(InputFiles.LOCAL, whole);
+            new Decoding(InputFiles.LOCAL, spec, whole, input.kind(), typed).check(bytes, 0, bytes.length, 0);
+            return Optional.of(bytes);
         }
     }
 
@@ -71,17 +79,17 @@ public final class SplitReader {
      * Gives all records of a split to {@code consumer}; a last line without an end is one too. The next call overwrites
      * their bytes.
      *
-     * @return what may be wrong with the text, in one line that names the file and what to do
+     * @param typed whether the job's mapper is a {@code Mapper}, which takes its records for text
+     * @return a line about bytes that are not of the encoding, where they do not fail the job
      * @throws IOException if the file cannot be read, or differs from what was submitted
      */
-    public Optional<String> read(Split next, RecordConsumer consumer) throws IOException, TaskException {
+    public Optional<String> read(Split next, boolean typed, RecordConsumer consumer) throws IOException, TaskException {
         split = next;
         position = 0;
         filled = 0;
         ended = false;
-        checks = !spec.encoding().equals(JobSpec.NO_ENCODING);
-        warning = Optional.empty();
         try (InputFile file = open(files, split, spec, control::reserveWindow)) {
+            decoding = new Decoding(files, spec, split, file.kind(), typed);
             // If an older program has cut a packed file, the task that reads its beginning reads it all.
             if (!file.isPacked() || split.from() == 0) {
                 read(file, consumer);
@@ -90,11 +98,11 @@ public final class SplitReader {
                 checkUnchanged(files, split);
             }
         }
-        return warning;
+        return decoding.warning();
     }
 
     /** Fails if the file of a split differs from what was submitted: it may have changed while it was read. */
-    public static void checkUnchanged(InputFiles files, Split split) throws IOException {
+    private static void checkUnchanged(InputFiles files, Split split) throws IOException {
         try {
             InputFile.checkUnchanged(files, split);
         } catch (final IOException e) {
@@ -105,9 +113,6 @@ public final class SplitReader {
     private void read(InputFile file, RecordConsumer consumer) throws IOException, TaskException {
         final TextKind kind = file.kind();
         mark = kind.mark();
-        if (!kind.doubt().isEmpty() && split.from() == 0) {
-            warn(split.file() + " " + kind.doubt());
-        }
         final boolean whole = file.isPacked() || Splits.isWhole(spec);
         final long to = whole ? NO_END : split.to();
         if (format == InputFormat.WHOLE_FILES) {
@@ -118,11 +123,8 @@ public final class SplitReader {
             readLines(input(file, position), to, consumer);
         } else {
             final DecodedLines lines =
-                new DecodedLines(split, kind, record, format == InputFormat.BLOCKS, (int) (memory / 2));
+                new DecodedLines(split, kind, decoding, record, format == InputFormat.BLOCKS, (int) (memory / 2));
             lines.read(input(file, lines.start()), to, consumer);
-            if (checks && lines.firstReplaced() >= 0) {
-                warnOfEncoding(lines.firstReplaced(), kind.charset(), true);
-            }
         }
     }
 
@@ -147,18 +149,6 @@ public final class SplitReader {
         }
     }
 
-    private void warn(String what) {
-        checks = false;
-        warning = Optional.of(what);
-    }
-
-    /** @param isDecoded whether the bytes are turned into letters before the job sees them */
-    private void warnOfEncoding(long at, Charset charset, boolean isDecoded) {
-        warn(LineNumber.describe(files, split.file(), at, spec) + " has bytes that are not " + charset
-            + (isDecoded ? ", and letters are lost; give --encoding, such as windows-1252"
-                : ", which the command gets unchanged; give --encoding, or run programs such as grep with LC_ALL=C"));
-    }
-
     private void readWhole(TaskInput in, TextKind kind, RecordConsumer consumer) throws IOException, TaskException {
         do {
             fill(in);
@@ -167,23 +157,13 @@ public final class SplitReader {
             }
         } while (!ended);
         if (kind.charset().equals(StandardCharsets.UTF_8)) {
-            check(mark, filled);
+            decoding.check(buffer, mark, filled, 0);
             consumer.accept(record.wrap(split.file(), mark, buffer, mark, filled - mark));
         } else {
-            final String decoded = new String(buffer, mark, filled - mark, kind.charset());
-            final byte[] text = decoded.getBytes(StandardCharsets.UTF_8);
+            final byte[] text = decoding.convert(buffer, mark, filled, 0);
             consumer.accept(record.wrap(split.file(), mark, text, 0, text.length));
         }
         consumer.buffersChange();
-    }
-
-    private void check(int start, int end) {
-        if (checks) {
-            final int malformed = Utf8.firstMalformed(buffer, start, end);
-            if (malformed >= 0) {
-                warnOfEncoding(position + malformed, StandardCharsets.UTF_8, spec.mapperCommand().isEmpty());
-            }
-        }
     }
 
     private void readLines(TaskInput in, long to, RecordConsumer consumer) throws IOException, TaskException {
@@ -238,12 +218,12 @@ public final class SplitReader {
         return Math.max(start, Newlines.last(buffer, start, filled) + 1);
     }
 
-    private void emit(int from, int end, RecordConsumer consumer) throws TaskException {
+    private void emit(int from, int end, RecordConsumer consumer) throws IOException, TaskException {
         final int start = position + from == 0 ? mark : from;
         if (start == end) {
             return; // nothing but a byte order mark
         }
-        check(start, end);
+        decoding.check(buffer, start, end, position);
         if (format == InputFormat.BLOCKS) {
             consumer.accept(record.wrap(split.file(), position + start, buffer, start, end - start));
             return;

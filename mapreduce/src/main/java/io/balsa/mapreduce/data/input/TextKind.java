@@ -11,10 +11,9 @@ import io.balsa.mapreduce.internal.JobSpec;
  * @param charset its encoding: what its byte order mark says, else the job, else UTF-8
  * @param mark    the length of its byte order mark, 0 without one
  * @param endsWithCr whether lines end with a carriage return alone, as old programs for the Mac write them
- * @param doubt   why it may be no text, or text in another encoding, in one clause; empty if nothing speaks for it
  */
-record TextKind(Charset charset, int mark, boolean endsWithCr, String doubt) {
-    private static final TextKind BYTES = new TextKind(StandardCharsets.UTF_8, 0, false, "");
+record TextKind(Charset charset, int mark, boolean endsWithCr) {
+    private static final TextKind BYTES = new TextKind(StandardCharsets.UTF_8, 0, false);
     /** The longest come first, since the byte order mark of UTF-32LE begins with that of UTF-16LE. */
     private static final ByteOrderMark[] MARKS = {
         new ByteOrderMark("UTF-32LE", 0xff, 0xfe, 0, 0), new ByteOrderMark("UTF-32BE", 0, 0, 0xfe, 0xff),
@@ -41,21 +40,15 @@ record TextKind(Charset charset, int mark, boolean endsWithCr, String doubt) {
         for (final ByteOrderMark mark : MARKS) {
             if (mark.isAt(head)) {
                 final Charset charset = Charset.forName(mark.charset);
-                return new TextKind(charset, mark.bytes.length, hasOnlyCr(head, charset), "");
+                return new TextKind(charset, mark.bytes.length, hasOnlyCr(head, charset));
             }
         }
         final int[] zeros = countZeros(head);
-        final boolean littleEndian = zeros[1] >= zeros[0];
         final Charset charset = spec.encoding().isEmpty() ? StandardCharsets.UTF_8
-            : ordered(Charset.forName(spec.encoding()), littleEndian);
-        if (!charset.equals(StandardCharsets.UTF_8) || zeros[0] + zeros[1] == 0) {
-            return new TextKind(charset, 0, hasOnlyCr(head, charset), "");
-        }
-        final boolean wide = Math.max(zeros[0], zeros[1]) > head.length / 4 && Math.min(zeros[0], zeros[1]) == 0;
-        return new TextKind(charset, 0, false, wide
-            ? "looks like UTF-16 without a byte order mark; if it is, give --encoding UTF-16"
-                + (littleEndian ? "LE" : "BE")
-            : "looks like binary data and not like text; give --encoding none if the job reads such data");
+            : ordered(Charset.forName(spec.encoding()), zeros[1] >= zeros[0]);
+        // Among zeros, the byte of a carriage return ends no line.
+        final boolean isData = charset.equals(StandardCharsets.UTF_8) && zeros[0] + zeros[1] > 0;
+        return new TextKind(charset, 0, !isData && hasOnlyCr(head, charset));
     }
 
     /** Tells whether the job can take the bytes after the byte order mark without a conversion. */

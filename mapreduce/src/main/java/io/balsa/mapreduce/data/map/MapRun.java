@@ -95,7 +95,7 @@ public final class MapRun {
         final Stream<String> examples = Stream.concat(warning().map(MapWarning::example).stream(),
             skipped.stream().limit(Sums.MAX_EXAMPLES).map(SkippedRecord::toString));
         return new MapResult(runs, new Sums(mapping.recordsIn(), sink.emitted(), skipped.size(), examples.toList(),
-            scope.counters()), skipped, mapping.warnings());
+            scope.counters()), skipped);
     }
 
     /** Coordinators that take indexed runs know no splits, and older ones expect the text alone. */

@@ -49,7 +49,7 @@ public final class Mapping {
     }
 
     /** What may be wrong with the text that was read, by file: all splits of one may say the same. */
-    public Map<String, String> warnings() {
+    Map<String, String> warnings() {
         return warnings;
     }
 
@@ -63,6 +63,11 @@ public final class Mapping {
         final Object mapper = code.mapper();
         return mapper instanceof Mapper<?, ?> typed
             ? TypedMapper.of(typed, code.keyCodec(), code.valueCodec()) : (ByteMapper) mapper;
+    }
+
+    /** Tells whether a result of {@link #mapper} stands for a {@link Mapper}. */
+    public static boolean isTyped(ByteMapper mapper) {
+        return mapper instanceof TypedMapper;
     }
 
     /**
@@ -80,7 +85,9 @@ public final class Mapping {
     private void run(Split split, JobCode code, MapSink sink) throws Exception {
         final ByteMapper mapper = mapper(code);
         mapper.open(scope);
-        reader.read(split, spec.maxSkipped() == 0 ? strict(mapper, sink) : lenient(mapper, sink, code.hasNumbers()))
+        final RecordConsumer consumer =
+            spec.maxSkipped() == 0 ? strict(mapper, sink) : lenient(mapper, sink, code.hasNumbers());
+        reader.read(split, isTyped(mapper), consumer)
             .ifPresent(warning -> warnings.putIfAbsent(split.file(), warning));
         mapper.close(sink);
         sink.settle();
@@ -88,7 +95,7 @@ public final class Mapping {
 
     private RecordConsumer strict(ByteMapper mapper, MapSink sink) {
         // Keys of a typed mapper lie in bytes that nobody else sees: they need not be copied after each record.
-        final boolean ownKeys = mapper instanceof TypedMapper;
+        final boolean ownKeys = isTyped(mapper);
         return new RecordConsumer() {
             @Override
             public void accept(InputRecord record) {

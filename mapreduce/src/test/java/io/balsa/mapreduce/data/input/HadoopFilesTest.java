@@ -130,7 +130,7 @@ final class HadoopFilesTest {
 
     @Test
     void aJobOfAnEarlierVersionReadsSuchAFileAsItBegan() throws Exception {
-        final JobSpec earlier = job("part", recorded("empty.deflate"));
+        final JobSpec earlier = job("part", recorded("empty.deflate")).withoutStrictRules();
         assertTrue(Records.of(earlier).texts().getFirst().startsWith("0:x"));
     }
 }

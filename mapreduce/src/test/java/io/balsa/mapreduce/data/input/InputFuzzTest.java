@@ -16,6 +16,7 @@ import io.balsa.mapreduce.InputFormat;
 import io.balsa.mapreduce.InvalidJobException;
 import io.balsa.mapreduce.internal.JobSpec;
 import io.balsa.mapreduce.samples.WordCount;
+import io.balsa.mapreduce.task.TaskFailed;
 import io.balsa.raft.testkit.fuzz.Fuzzer;
 import io.balsa.raft.testkit.internal.MemoryDir;
 import org.junit.jupiter.api.Tag;
@@ -39,7 +40,7 @@ class InputFuzzTest {
             final JobSpec whole = job(input, 1 << 30);
             final JobSpec split = job(input, input.length / 3 + 1);
             return () -> {
-                assertEquals(Records.of(whole).texts(), Records.of(split).texts());
+                assertEquals(linesOrFailure(whole), linesOrFailure(split));
                 return true;
             };
         }).refusal(InvalidJobException.class).refusal(IOException.class, dir.toString())
@@ -55,9 +56,17 @@ class InputFuzzTest {
         }
         Fuzzer.prepared("input-packed", input -> {
             final JobSpec job = job(input, 1 << 30);
-            return () -> !Records.of(job).texts().isEmpty();
+            return () -> !linesOrFailure(job).isEmpty();
         }).refusal(InvalidJobException.class).refusal(IOException.class, dir.toString()).allocates(128 << 20, 1024)
             .run(samples, 100);
+    }
+
+    private static List<String> linesOrFailure(JobSpec job) throws Exception {
+        try {
+            return Records.of(job).texts();
+        } catch (final TaskFailed notText) {
+            return List.of(notText.getMessage());
+        }
     }
 
     private JobSpec job(byte[] contents, int splitBytes) throws IOException {

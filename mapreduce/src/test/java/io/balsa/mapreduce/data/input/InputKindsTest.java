@@ -11,6 +11,7 @@ import java.io.OutputStream;
 import java.nio.charset.Charset;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.StandardOpenOption;
 import java.util.Arrays;
 import java.util.HexFormat;
 import java.util.List;
@@ -24,6 +25,8 @@ import io.balsa.mapreduce.InvalidJobException;
 import io.balsa.mapreduce.Job;
 import io.balsa.mapreduce.internal.JobSpec;
 import io.balsa.mapreduce.samples.WordCount;
+import io.balsa.mapreduce.task.Split;
+import io.balsa.mapreduce.task.TaskFailed;
 import org.apache.commons.compress.compressors.bzip2.BZip2CompressorOutputStream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -38,6 +41,8 @@ import org.tukaani.xz.XZOutputStream;
 /** Files are read by what is in them, whatever their names say. */
 final class InputKindsTest {
     private static final String TEXT = "Apple \u00c4pfel\ncaf\u00e9 \ud83d\ude00\n\nthe last";
+    private static final byte[] LATIN =
+        ("plain\n".repeat(3) + "caf\u00e9 na\u00efve\n".repeat(9)).getBytes(Charset.forName("windows-1252"));
 
     @TempDir
     private Path directory;
@@ -189,28 +194,55 @@ final class InputKindsTest {
         }
     }
 
-    @Test
-    void oneWarningNamesFileLineAndOptionWhereTextIsNotUtf8() throws Exception {
-        final byte[] latin = ("plain\n".repeat(3) + "caf\u00e9 na\u00efve\n".repeat(9)).getBytes(
-            Charset.forName("windows-1252"));
-        final Records read = Records.of(spec(latin, "", 1 << 20, InputFormat.BLOCKS));
-        assertEquals(List.of(directory.resolve("input") + ", line 4 has bytes that are not UTF-8, and letters are "
-            + "lost; give --encoding, such as windows-1252"), read.warnings());
-        final Records right = Records.of(spec(latin, "windows-1252", 30, InputFormat.LINES));
-        assertEquals(List.of(), right.warnings());
-        assertTrue(right.texts().contains("18:caf\u00e9 na\u00efve"), () -> right.texts().toString());
+    private String failure(JobSpec spec) {
+        return assertThrows(TaskFailed.class, () -> Records.of(spec)).getMessage();
+    }
+
+    @ParameterizedTest
+    @EnumSource
+    void textThatIsNotUtf8FailsWithFileLineAndOption(InputFormat format) throws Exception {
+        assertEquals("bad input: " + directory.resolve("input") + ", line 4 has bytes that are not UTF-8; give the "
+            + "file's --encoding, such as windows-1252, or none for raw bytes", failure(spec(LATIN, "", 7, format)));
+        final Records right = Records.of(spec(LATIN, "windows-1252", 30, format));
+        assertTrue(right.texts().toString().contains("caf\u00e9 na\u00efve"), () -> right.texts().toString());
+    }
+
+    @ParameterizedTest
+    @CsvSource({"610a810a,windows-1252,not windows-1252; give", "610de90d62,'',not UTF-8; give",
+        "610ae9,'',not UTF-8; give", "efbbbf610ae90a,windows-1252,byte order mark names",
+        "fffe61000a0000d80a00,'',not UTF-16LE", "61000a0062,UTF-16LE,not UTF-16LE"})
+    void everyEncodingIsDecodedStrictly(String bytes, String encoding, String text) throws Exception {
+        for (final InputFormat format : InputFormat.values()) {
+            final String message = failure(spec(HexFormat.of().parseHex(bytes), encoding, 100, format));
+            assertTrue(message.contains("input, line 2 has bytes") && message.contains(text), message);
+        }
     }
 
     @Test
-    void dataThatIsNoTextIsWarnedOfUnlessTheJobWantsIt() throws Exception {
-        final byte[] wide = "no mark".getBytes(Charset.forName("UTF-16LE"));
-        assertTrue(Records.of(spec(wide, "", 100, InputFormat.LINES)).warnings().get(0)
-            .endsWith("looks like UTF-16 without a byte order mark; if it is, give --encoding UTF-16LE"));
-        final byte[] data = {7, 0, 0, 9, 0, 1, 2, 3};
-        assertTrue(Records.of(spec(data, "", 100, InputFormat.LINES)).warnings().get(0).contains("binary data"));
-        final Records asked = Records.of(spec(pack(Packing.GZIP, data), "none", 100, InputFormat.WHOLE_FILES));
-        assertEquals(List.of(), asked.warnings());
-        assertTrue(asked.texts().get(0).startsWith("0:\u001f"), "packed as it is");
+    void aReplacementCharacterOfTheFileIsText() throws Exception {
+        assertEquals(List.of("2:a\ufffd"), lines("a\ufffd".getBytes(Charset.forName("UTF-16"))));
+    }
+
+    @Test
+    void aFileThatGrowsMayBeSubmittedWithinACharacter() throws Exception {
+        final JobSpec spec = spec(new byte[] {'a', '\n', (byte) 0xc3}, "", 100, InputFormat.LINES);
+        final List<Split> splits = Splits.of(spec, Path.of(spec.workDir()), InputFiles.LOCAL);
+        Files.write(directory.resolve("input"), new byte[] {(byte) 0xa9, '\n'}, StandardOpenOption.APPEND);
+        assertEquals(List.of("0:a", "2:\ufffd"), Records.of(spec, splits, InputFiles.LOCAL).texts());
+    }
+
+    @Test
+    void aJobOfLevel9LosesLettersWithAWarning() throws Exception {
+        final Records read = Records.of(spec(LATIN, "", 1 << 20, InputFormat.LINES).withoutStrictRules());
+        assertEquals(List.of(directory.resolve("input") + ", line 4 has bytes that are not UTF-8, and letters are "
+            + "lost; give --encoding, such as windows-1252"), read.warnings());
+        assertEquals("18:caf\ufffd na\ufffdve", read.texts().get(3));
+    }
+
+    @Test
+    void withoutAnEncodingPackedDataStaysPacked() throws Exception {
+        final Records asked = Records.of(spec(pack(Packing.GZIP, LATIN), "none", 100, InputFormat.WHOLE_FILES));
+        assertTrue(asked.texts().get(0).startsWith("0:\u001f"), asked.texts()::toString);
     }
 
     @Test

@@ -22,9 +22,12 @@ import io.balsa.mapreduce.JobResult;
 import io.balsa.mapreduce.MapOutput;
 import io.balsa.mapreduce.MapReduce;
 import io.balsa.mapreduce.Mapper;
+import io.balsa.mapreduce.TaskThreads;
+import io.balsa.mapreduce.data.Tasks;
 import io.balsa.mapreduce.samples.WordCount;
 import io.balsa.mapreduce.task.MapInput;
 import io.balsa.mapreduce.task.Split;
+import io.balsa.mapreduce.worker.LocalRun;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -129,12 +132,17 @@ final class InputPlanTest {
         final Job job = wordCount().mapper(LinesOfFile.class).format(InputFormat.LINES).input(in.toString())
             .taskMemory(4 << 20).output(dir.resolve("out"));
 
-        final JobResult local = MapReduce.run(job.skipRecords(1));
+        final LocalRun.End lenient = LocalRun.run(job.skipRecords(1).spec().withoutStrictRules(), new Tasks(),
+            TaskThreads.platform(2), status -> {});
+        assertEquals(expected, Files.readString(dir.resolve("out/mr-out-0")));
+        final List<String> warnings = lenient.status().warnings();
+        assertEquals(4, warnings.size());
+        assertTrue(warnings.getFirst().startsWith(in + "/f1000, line 2 has bytes"), warnings::toString);
+        assertEquals("the like holds for 37 more files", warnings.getLast());
+
+        final JobResult local = MapReduce.run(job.encoding("ISO-8859-1").overwrite(true));
         assertEquals(expected, Files.readString(local.outputs().getFirst()));
         assertEquals(40, local.skipped().size());
-        assertEquals(4, local.warnings().size());
-        assertTrue(local.warnings().getFirst().startsWith(in + "/f1000, line 2 has bytes"), local.warnings()::toString);
-        assertEquals("the like holds for 37 more files", local.warnings().getLast());
 
         final JobResult sequential = MapReduce.runSequentially(job.skipRecords(40));
         assertEquals(expected, Files.readString(sequential.outputs().getFirst()));

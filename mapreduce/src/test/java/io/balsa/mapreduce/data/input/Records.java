@@ -25,7 +25,7 @@ final class Records {
         final Records records = new Records();
         final SplitReader reader = new SplitReader(files, spec, TaskControl.ALONE);
         for (final Split split : splits) {
-            reader.read(split, new RecordConsumer() {
+            reader.read(split, false, new RecordConsumer() {
                 @Override
                 public void accept(InputRecord record) {
                     records.texts.add(record.position() + ":" + record.text());
