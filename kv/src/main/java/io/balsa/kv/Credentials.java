@@ -6,6 +6,7 @@ import java.util.Optional;
 
 import io.balsa.aeron.ClusterKey;
 import io.balsa.kv.resp.Connector;
+import io.balsa.kv.resp.KeyedLinks;
 import io.balsa.kv.resp.TlsContext;
 import org.jspecify.annotations.NullMarked;
 
@@ -60,9 +61,21 @@ public final class Credentials {
         return loggingIn(new Connector.Login.Password(Objects.requireNonNull(user), Objects.requireNonNull(password)));
     }
 
-    /** Authenticates with the cluster key in the place of a password. The key gives all rights, and is never sent. */
+    /**
+     * Authenticates with the cluster key in the place of a password. The key gives all rights, and is never sent. From
+     * level 10 it also encrypts the connection, without any TLS settings. Until a node has proved that level, the
+     * client asks for it in the clear, where the answer can be forged; {@link #withClusterKeyTls} rules that out.
+     */
     public Credentials withClusterKey(ClusterKey key) {
         return loggingIn(new Connector.Login.Key(Objects.requireNonNull(key)));
+    }
+
+    /**
+     * Authenticates as {@link #withClusterKey} does, and never connects without TLS. Nodes of 1.7.0, and nodes without
+     * the key, cannot be reached so.
+     */
+    public Credentials withClusterKeyTls(ClusterKey key) {
+        return loggingIn(new Connector.Login.Key(Objects.requireNonNull(key), KeyedLinks.ofClient(true)));
     }
 
     private Credentials secured(Optional<TlsContext.Identity> own, Optional<Path> trusted) {

@@ -19,7 +19,8 @@ final class ExposedPort {
     /** Returns the warning that follows from the options alone. */
     static Optional<String> atStart(KvNode.Options options) {
         return isExposed(options) && options.tls().isEmpty() ? Optional.of("clients are served on " + options.respHost()
-            + " without TLS: data and passwords cross the network in the clear. Give --tls-cert and --tls-key")
+            + " without TLS: their data and passwords cross the network in the clear, unless they log in with the "
+            + "cluster key. Give --tls-cert and --tls-key")
             : Optional.empty();
     }
 

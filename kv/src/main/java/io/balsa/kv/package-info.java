@@ -12,11 +12,13 @@
  *
  * <h2>For tools and other nodes</h2>
  * <pre>
- * BALSA.DIRECT                  OK; from now on requests on this connection are not passed on
+ * BALSA.DIRECT [LEVEL]          OK; from now on requests on this connection are not passed on. With LEVEL, a node that
+ *                               seals with a cluster key and has no certificate tells its committed level instead
  * BALSA.SHARED                  OK; from now on writes of different sessions on this connection keep no order
  * BALSA.NODES                   host:port at which clients reach the other members
  * BALSA.PATTERNS                the patterns that have a subscriber; after BALSA.DIRECT, like PUBSUB, only at this node
- * BALSA.KEY [proof]             a challenge; with the proof that the client holds the cluster key, OK and all rights
+ * BALSA.KEY [proof [challenge]] a challenge; with the proof that the client holds the cluster key, all rights, and OK
+ *                               or the node's proof for the client's challenge. Without TLS it implies BALSA.DIRECT
  * BALSA.AS user password        after BALSA.KEY: the next requests are passed on for the client with these two numbers
  * BALSA.CLUSTER                 the cluster id as a signed integer; after BALSA.DIRECT it needs no login
  * BALSA.USERS [change]          how often the users were changed; after BALSA.KEY, with a change: 1, or 0 if outdated

@@ -19,6 +19,7 @@ import picocli.CommandLine.Option;
 /** Finds how a command secures its connections and authenticates. No option takes a secret itself. */
 final class CredentialOptions {
     private static final String PASSWORD = "BALSA_PASSWORD";
+    private static final String KEY_TLS = "BALSA_CLUSTER_KEY_TLS";
     private static final Pattern BLANK_END = Pattern.compile("^\\h|\\h$");
 
     @Option(names = "--tls", description = "speak TLS; the other --tls options imply it")
@@ -46,6 +47,10 @@ final class CredentialOptions {
             + ClusterKey.FILE_VARIABLE + " or " + ClusterKey.VARIABLE + ")")
     private Path clusterKeyFile;
 
+    @Option(names = "--cluster-key-tls", description = "with the cluster key, use TLS without asking the node for its "
+        + "level; needs no certificates (default: " + KEY_TLS + "=true)")
+    private boolean keyTls;
+
     Credentials load(Map<String, String> environment) {
         try {
             return withLogin(secured(environment), environment);
@@ -70,18 +75,35 @@ final class CredentialOptions {
             if (user != null || passwordFile != null) {
                 throw new UsageException("--cluster-key-file, or --user and --password-file: one of them");
             }
-            return credentials.withClusterKey(ClusterKey.read(clusterKeyFile));
+            return withKey(credentials, ClusterKey.read(clusterKeyFile), environment);
         }
         final Optional<String> name = either(user, environment.get("BALSA_USER"));
         final Optional<String> password =
             either(passwordFile == null ? null : password(passwordFile), environment.get(PASSWORD));
+        final Optional<ClusterKey> found =
+            name.isEmpty() && password.isEmpty() ? ClusterKey.fromEnvironment(environment) : Optional.empty();
+        if (found.isPresent()) {
+            return withKey(credentials, found.get(), environment);
+        }
+        if (keyTls) {
+            throw new UsageException("--cluster-key-tls needs a login with the cluster key; give --cluster-key-file");
+        }
         if (password.isPresent()) {
             return credentials.withPassword(name.orElse(User.DEFAULT_NAME), password.get());
         }
         if (name.isPresent()) {
             throw new UsageException("user " + name.get() + " needs a password; give --password-file or " + PASSWORD);
         }
-        return ClusterKey.fromEnvironment(environment).map(credentials::withClusterKey).orElse(credentials);
+        return credentials;
+    }
+
+    private Credentials withKey(Credentials credentials, ClusterKey clusterKey, Map<String, String> environment) {
+        final String variable = either(null, environment.get(KEY_TLS)).orElse("false");
+        if (!variable.equals("true") && !variable.equals("false")) {
+            throw new UsageException(KEY_TLS + " must be true or false");
+        }
+        return keyTls || variable.equals("true") ? credentials.withClusterKeyTls(clusterKey)
+            : credentials.withClusterKey(clusterKey);
     }
 
     /** Returns the one line of a file, and warns of blanks at its ends. */

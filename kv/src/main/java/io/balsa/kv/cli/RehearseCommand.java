@@ -13,6 +13,7 @@ import java.util.Map;
 import java.util.TreeMap;
 import java.util.concurrent.Callable;
 
+import io.balsa.aeron.ClusterKey;
 import io.balsa.kv.Credentials;
 import io.balsa.kv.KvClient;
 import io.balsa.kv.KvNode;
@@ -45,16 +46,17 @@ final class RehearseCommand implements Callable<Integer> {
         final List<KvNode> nodes = new ArrayList<>();
         try {
             final Map<Integer, String> members = members();
+            final ClusterKey key = ClusterKey.generate(); // so that the first TLS handshake is quick too
             for (int id = 0; id < NODES; id++) {
                 nodes.add(KvNode.start(Options.builder(id, members, 0, dir.resolve("node" + id)).bootstrap(true)
-                    .http(HttpSettings.onPort(0)).build()));
+                    .clusterKey(key).http(HttpSettings.onPort(0)).build()));
             }
             final List<String> addresses = nodes.stream().map(KvNode::respAddress).toList();
             try (KvClient client = KvClient.connect(addresses, TIMEOUT)) {
                 client.set(Arguments.key("key"), Arguments.key("value"));
                 client.get(Arguments.key("key"));
             }
-            StatusRequests.ask(addresses, TIMEOUT, Credentials.NONE);
+            StatusRequests.ask(addresses, TIMEOUT, Credentials.NONE.withClusterKey(key));
             return ExitStatus.OK;
         } finally {
             nodes.forEach(KvNode::close);

@@ -28,8 +28,11 @@ public sealed interface AccessRequest extends Request {
     record Challenge() implements AccessRequest {
     }
 
-    /** {@code BALSA.KEY proof}: answers the last challenge; see {@link KeyProof}. */
-    record Proof(String proof) implements AccessRequest {
+    /**
+     * {@code BALSA.KEY proof [challenge]}: answers the last challenge, and may ask for the node's proof in return; see
+     * {@link KeyProof}.
+     */
+    record Proof(String proof, Optional<String> challenge) implements AccessRequest {
     }
 
     /** {@code BALSA.AS}: says that the sending node forwards the next requests on behalf of {@code caller}. */

@@ -28,6 +28,12 @@ final class AccessWords {
             words.words().getLast());
     }
 
+    /** Parses the arguments of {@code BALSA.KEY [proof [challenge]]}. The caller must have checked their number. */
+    static Request key(TextWords words) {
+        return words.size() == 0 ? new AccessRequest.Challenge()
+            : new AccessRequest.Proof(words.get(0), words.size() == 2 ? Optional.of(words.get(1)) : Optional.empty());
+    }
+
     /**
      * Parses the arguments of {@code HELLO [2|3 [AUTH user password] [SETNAME name]]}. Any other version gives an
      * {@code Immediate} with the error, and a wrong option throws.

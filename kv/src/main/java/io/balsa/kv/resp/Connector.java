@@ -2,11 +2,15 @@ package io.balsa.kv.resp;
 
 import static java.nio.charset.StandardCharsets.US_ASCII;
 
+import java.io.EOFException;
 import java.io.IOException;
 import java.net.InetSocketAddress;
+import java.security.SecureRandom;
 import java.security.cert.CertificateException;
 import java.security.cert.CertificateExpiredException;
 import java.security.cert.CertificateNotYetValidException;
+import java.util.HexFormat;
+import java.util.List;
 import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.concurrent.TimeUnit;
@@ -16,13 +20,22 @@ import javax.net.ssl.SSLException;
 import io.balsa.aeron.ClusterKey;
 import io.balsa.kv.data.ErrorWords;
 import io.balsa.kv.data.KvReply;
+import io.balsa.raft.spi.Levels;
 
-/** Opens connections to nodes: with or without TLS, and logs in. For any thread. */
+/**
+ * Opens connections to nodes: with or without TLS, and logs in. A holder of the cluster key that has no {@code tls}
+ * uses {@link KeyTls} where {@link KeyedLinks} says so. A failed handshake is never followed by a login in the clear.
+ * For any thread.
+ */
 public record Connector(Optional<TlsContext> tls, Login login) {
     /** Connects without TLS, as the default user. */
     public static final Connector PLAIN = new Connector(Optional.empty(), new Login.None());
     /** What a node with TLS answers, in the clear, to a client without. */
     public static final String TLS_ONLY = "this port speaks TLS only; connect with TLS (--tls)";
+    /** Why a node refuses a proof of the cluster key that has come in the clear. */
+    public static final String KEY_NEEDS_TLS = "from level " + Levels.KEYED_LINKS + " a login with the cluster key "
+        + "needs TLS, which the clients of 2.0.0 use by themselves; upgrade this client";
+    private static final int CHALLENGE_BYTES = 32;
     private static final long MAX_LOGIN_NS = TimeUnit.SECONDS.toNanos(15);
 
     /** Says how a client authenticates. */
@@ -39,15 +52,42 @@ public record Connector(Optional<TlsContext> tls, Login login) {
             }
         }
 
-        /** Proves to hold the cluster key; stays the default user at a node that has no key. */
-        record Key(ClusterKey key) implements Login {
+        /** Proves to hold the cluster key. Outside {@link KeyTls} it stays the default user at a node without one. */
+        record Key(ClusterKey key, KeyedLinks links) implements Login {
+            /** Logs in as a client that has yet to learn the level. */
+            public Key(ClusterKey key) {
+                this(key, KeyedLinks.ofClient(false));
+            }
         }
+    }
+
+    /** Holds the source of challenges, which is slow to set up for a short-lived client that needs none. */
+    private static final class Challenges {
+        static final SecureRandom RANDOM = new SecureRandom();
     }
 
     /** Decides whether a client follows a node's NOTLEADER without a login at that node, which it may ask for more. */
     @FunctionalInterface
     public interface HintRule {
         boolean accepts(KvReply.Failure notLeader, RespConnection connection, long deadlineNs) throws IOException;
+    }
+
+    /** Returns a connector like this one, whose login with the key goes by {@code links}. */
+    public Connector with(KeyedLinks links) {
+        return login instanceof Login.Key holder ? new Connector(tls, new Login.Key(holder.key(), links)) : this;
+    }
+
+    /** Remembers the level that {@code connection} has proved. Its node must be known to be of the right cluster. */
+    public void learnFrom(RespConnection connection) {
+        if (login instanceof Login.Key holder) {
+            holder.links().onProvedLevel(connection.provedLevel());
+        }
+    }
+
+    /** Tells whether {@code connection} is in the clear, and a new one would have TLS. Does not block. */
+    public boolean isOutdated(RespConnection connection) {
+        return !connection.isEncrypted() && login instanceof Login.Key holder && holder.links().areCommitted()
+            && holder.key().sendsSealed();
     }
 
     /** Connects and logs in, with {@code deadlineNs} as both deadlines of {@link #open(HostPort, long, long)}. */
@@ -75,7 +115,7 @@ public record Connector(Optional<TlsContext> tls, Login login) {
      * @param leavesFor if present, the node is asked who leads before it gets a password, which saves a slow check at a
      *     follower. The connection may still be to a follower, as with any other login, or if it knows no leader
      * @param cluster the id that a learned address must show. The caller still checks it after the login, since not
-     *     every kind of login asks for it
+     *     every kind of login asks for it, and then calls {@link #learnFrom}
      * @throws OtherClusterException if the node tells another id before it gets a password, or after it refuses the key
      * @throws NotLeaderException if the node names a leader that {@code leavesFor} accepts
      */
@@ -84,31 +124,91 @@ public record Connector(Optional<TlsContext> tls, Login login) {
         throws IOException {
         final long timeoutNs = answerByNs - System.nanoTime();
         final LongSupplier nextAnswerByNs = () -> Math.min(loginByNs, System.nanoTime() + timeoutNs);
-        try {
-            final RespConnection connection = new RespConnection(address, resolved, tls, answerByNs);
+        final KeyedLinks.Way way = tls.isEmpty() && login instanceof Login.Key(ClusterKey key, KeyedLinks links)
+            ? links.wayFor(key) : KeyedLinks.Way.CLEAR;
+        if (way != KeyedLinks.Way.TLS) {
             try {
-                requireOk(address, connection.ask(nextAnswerByNs.getAsLong(), "BALSA.DIRECT"));
-                if (login instanceof Login.Password) {
-                    requireCluster(connection, address, cluster, nextAnswerByNs.getAsLong());
-                    if (leavesFor.isPresent()) {
-                        requireLeader(connection, leavesFor.get(), nextAnswerByNs.getAsLong());
+                final RespConnection connection =
+                    new RespConnection(address, resolved, tls.map(context -> context::secure), answerByNs);
+                boolean isLoggedIn = false;
+                try {
+                    isLoggedIn = enterDirectMode(connection, address, way, nextAnswerByNs.getAsLong())
+                        && logIn(connection, address, nextAnswerByNs, Math.min(loginByNs, answerByNs + MAX_LOGIN_NS),
+                            leavesFor, cluster);
+                } finally {
+                    if (!isLoggedIn) {
+                        connection.close();
                     }
                 }
-                switch (login) {
-                    case Login.None none -> {
-                        // the node says so at the first request if it wants more
+                if (isLoggedIn) {
+                    return connection;
+                }
+            } catch (SSLException e) {
+                throw explained(e);
+            }
+        }
+        return openWithKeyTls(address, resolved, nextAnswerByNs, cluster);
+    }
+
+    /** Switches to direct mode. Returns false if {@code way} asks for the level, and the answer calls for TLS. */
+    private static boolean enterDirectMode(RespConnection connection, HostPort address, KeyedLinks.Way way,
+                                           long deadlineNs)
+        throws IOException {
+        final KvReply reply = way == KeyedLinks.Way.ASK ? connection.ask(deadlineNs, "BALSA.DIRECT", "LEVEL")
+            : connection.ask(deadlineNs, "BALSA.DIRECT");
+        if (way == KeyedLinks.Way.ASK && reply instanceof KvReply.Int(long level)) {
+            return !KeyedLinks.takesTls(level);
+        }
+        requireOk(address, reply);
+        return true;
+    }
+
+    /** Logs in. Returns false if the node takes the key only under TLS, as when the level has just risen. */
+    private boolean logIn(RespConnection connection, HostPort address, LongSupplier answerByNs, long passwordByNs,
+                          Optional<HintRule> leavesFor, OptionalLong cluster)
+        throws IOException {
+        switch (login) {
+            case Login.None none -> {
+                // the node says so at the first request if it wants more
+            }
+            case Login.Password(String user, String password) -> {
+                requireCluster(connection, address, cluster, answerByNs.getAsLong());
+                if (leavesFor.isPresent()) {
+                    requireLeader(connection, leavesFor.get(), answerByNs.getAsLong());
+                }
+                requireOk(address, connection.ask(passwordByNs, "AUTH", user, password));
+            }
+            case Login.Key holder -> {
+                try {
+                    prove(holder.key(), connection, address, answerByNs);
+                } catch (DeniedException e) {
+                    if (tls.isEmpty() && KEY_NEEDS_TLS.equals(e.getMessage())) {
+                        return false;
                     }
-                    case Login.Password(String user, String password) ->
-                        requireOk(address, connection.ask(Math.min(loginByNs, answerByNs + MAX_LOGIN_NS),
-                            "AUTH", user, password));
-                    case Login.Key(ClusterKey key) -> {
-                        try {
-                            prove(key, connection, address, nextAnswerByNs);
-                        } catch (DeniedException e) {
-                            requireCluster(connection, address, cluster, nextAnswerByNs.getAsLong());
-                            throw e;
-                        }
-                    }
+                    requireCluster(connection, address, cluster, answerByNs.getAsLong());
+                    throw e;
+                }
+            }
+        }
+        return true;
+    }
+
+    /** Connects with {@link KeyTls}, and returns the connection only after both sides have proved the key. */
+    private RespConnection openWithKeyTls(HostPort address, InetSocketAddress resolved, LongSupplier answerByNs,
+                                          OptionalLong cluster)
+        throws IOException {
+        try {
+            final RespConnection connection =
+                new RespConnection(address, resolved, Optional.of(KeyTls::secure), answerByNs.getAsLong());
+            try {
+                try {
+                    proveMutually(((Login.Key) login).key(), connection, address, answerByNs);
+                } catch (DeniedException e) {
+                    requireCluster(connection, address, cluster, answerByNs.getAsLong());
+                    throw e;
+                }
+                if (cluster.isEmpty()) {
+                    learnFrom(connection);
                 }
                 return connection;
             } catch (IOException | RuntimeException | Error e) {
@@ -116,8 +216,40 @@ public record Connector(Optional<TlsContext> tls, Login login) {
                 throw e;
             }
         } catch (SSLException e) {
-            throw explained(e);
+            if (e.getCause() instanceof EOFException closed) {
+                throw new EOFException("the node closed the connection in the TLS handshake: " + closed.getMessage());
+            }
+            throw new IOException("no TLS handshake under the cluster key (" + e.getMessage() + "); check that the "
+                + "node has the key and runs 2.0.0 or later, and give the --tls options if it has a certificate", e);
         }
+    }
+
+    /**
+     * Proves the key as {@link #prove} does, and checks the node's proof in return. Until then anybody may be at the
+     * other end, so a missing challenge is a failure. The first round trip also switches to direct mode.
+     */
+    private static void proveMutually(ClusterKey key, RespConnection connection, HostPort address,
+                                      LongSupplier answerByNs)
+        throws IOException {
+        connection.send(List.of("BALSA.DIRECT".getBytes(US_ASCII), "LEVEL".getBytes(US_ASCII)));
+        final KvReply level = connection.ask(answerByNs.getAsLong(), "BALSA.KEY");
+        if (connection.receive(answerByNs.getAsLong()) instanceof KvReply.Bulk(byte[] challenge) && challenge != null) {
+            final byte[] random = new byte[CHALLENGE_BYTES];
+            Challenges.RANDOM.nextBytes(random);
+            final String own = HexFormat.of().formatHex(random);
+            final KvReply reply = connection.ask(answerByNs.getAsLong(), "BALSA.KEY",
+                new String(KeyProof.of(key, challenge, connection.serverKey()), US_ASCII), own);
+            if (reply instanceof KvReply.Bulk(byte[] proof)
+                && KeyProof.isReturn(proof, key, own.getBytes(US_ASCII), connection.serverKey())) {
+                connection.provedKeyMutually(level instanceof KvReply.Int(long told) ? told : 0);
+                return;
+            }
+            if (reply instanceof KvReply.Failure) {
+                requireOk(address, reply);
+            }
+        }
+        throw new DeniedException("it does not prove that it holds the cluster key, and got no request; check what "
+            + "listens there", false, null);
     }
 
     /** Checks the id without a login, which another cluster would refuse as if the credentials were wrong. */
@@ -188,7 +320,7 @@ public record Connector(Optional<TlsContext> tls, Login login) {
             return new DeniedException("its certificate is not trusted (" + root.getMessage() + "); " + switch (root) {
                 case CertificateExpiredException late -> "it has expired: renew it";
                 case CertificateNotYetValidException early -> "it is not valid yet: wait, or correct this host's clock";
-                default -> "check the authority (--tls-ca) and the names in the certificate";
+                default -> "check the authority (--tls-ca), that the node has --tls-cert, and the names in that";
             }, false, e);
         }
         return String.valueOf(e.getMessage()).contains("Received fatal alert")

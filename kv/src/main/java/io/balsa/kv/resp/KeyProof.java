@@ -5,6 +5,9 @@ import static java.nio.charset.StandardCharsets.US_ASCII;
 import java.security.GeneralSecurityException;
 import java.security.MessageDigest;
 import java.util.HexFormat;
+import java.util.List;
+import java.util.OptionalInt;
+import java.util.stream.IntStream;
 import javax.crypto.Mac;
 import javax.crypto.spec.SecretKeySpec;
 
@@ -13,9 +16,12 @@ import io.balsa.aeron.ClusterKey;
 /**
  * Proves that a client holds the cluster key, without sending it. A proof answers one random challenge, so a recorded
  * one is useless. Under TLS it covers the node's public key, so a server with another certificate cannot pass it on.
+ * The node proves the key in return in the same way, with the secret of another purpose, so that a client's own proof
+ * cannot be reflected.
  */
 public final class KeyProof {
     private static final String PURPOSE = "kv login";
+    private static final String RETURN_PURPOSE = "kv node";
     private static final String HMAC = "HmacSHA256";
 
     private KeyProof() {
@@ -30,12 +36,26 @@ public final class KeyProof {
     }
 
     /**
-     * Tells whether {@code proof} answers {@code challenge} under any of the secrets that {@code key} accepts. Each
-     * comparison takes constant time.
+     * Returns the position of the accepted secret of {@code key} under which {@code proof} answers {@code challenge},
+     * or empty if the proof is wrong. Each comparison takes constant time.
      */
-    public static boolean isValid(byte[] proof, ClusterKey key, byte[] challenge, byte[] serverKey) {
-        return key.acceptedSecrets(PURPOSE).stream()
-            .anyMatch(secret -> MessageDigest.isEqual(proof(secret, challenge, serverKey), proof));
+    public static OptionalInt match(byte[] proof, ClusterKey key, byte[] challenge, byte[] serverKey) {
+        final List<byte[]> secrets = key.acceptedSecrets(PURPOSE);
+        return IntStream.range(0, secrets.size())
+            .filter(at -> MessageDigest.isEqual(proof(secrets.get(at), challenge, serverKey), proof)).findFirst();
+    }
+
+    /**
+     * Returns a node's proof for the client's {@code challenge}. It uses the secret at the position that the client's
+     * proof has {@linkplain #match matched}, since the client may lack the node's other one.
+     */
+    public static byte[] inReturn(ClusterKey key, int matched, byte[] challenge, byte[] serverKey) {
+        return proof(key.acceptedSecrets(RETURN_PURPOSE).get(matched), challenge, serverKey);
+    }
+
+    /** Tells whether {@code proof} is the return for a proof that {@link #of} has made from {@code key}. */
+    static boolean isReturn(byte[] proof, ClusterKey key, byte[] challenge, byte[] serverKey) {
+        return MessageDigest.isEqual(inReturn(key, 0, challenge, serverKey), proof);
     }
 
     /**

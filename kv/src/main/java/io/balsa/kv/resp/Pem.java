@@ -107,7 +107,7 @@ final class Pem {
     /**
      * Returns the DER element with {@code tag} whose content is the joined {@code parts}, which must be below 64 KiB.
      */
-    private static byte[] der(int tag, byte[]... parts) {
+    static byte[] der(int tag, byte[]... parts) {
         final int length = Stream.of(parts).mapToInt(part -> part.length).sum();
         final ByteArrayOutputStream out = new ByteArrayOutputStream();
         out.write(tag);

@@ -75,14 +75,14 @@ public final class RequestParser {
         ofBytes("BALSA.READS", 0, 1, words -> words.size() == 1 ? new OfConnection.Reads()
             : new OfConnection.SwitchReads(ReadingWords.parse(words.get(1)))),
         fixed("BALSA.AGE", 0, Control.AGE),
-        fixed("BALSA.DIRECT", MANY, Control.DIRECT),
+        ofText("BALSA.DIRECT", 0, MANY,
+            words -> words.size() == 1 && words.option(0).equals("level") ? Control.DIRECT_LEVEL : Control.DIRECT),
         fixed("BALSA.SHARED", 0, Control.SHARED),
         // access
         ofText("AUTH", 1, 2, AccessWords::auth, LISTED),
         ofText("HELLO", 0, MANY, words -> AccessWords.hello(words.words()), LISTED),
         ofText("ACL", 1, MANY, AccessWords::acl, LISTED),
-        ofText("BALSA.KEY", 0, 1,
-            words -> words.size() == 0 ? new AccessRequest.Challenge() : new AccessRequest.Proof(words.get(0))),
+        ofText("BALSA.KEY", 0, 2, AccessWords::key),
         ofText("BALSA.AS", 2, 2, words -> new AccessRequest.ActAs(new Caller(words.number(0), words.number(1)))),
         ofBytes("BALSA.USERS", 0, 1, words -> new Plain(words.size() == 1 ? new Call.UsersVersion()
             : new Call.ChangeUsers(UsersChange.of(words.get(1))))),

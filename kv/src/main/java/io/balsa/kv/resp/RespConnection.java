@@ -22,6 +22,7 @@ import java.util.stream.Stream;
 import javax.net.ssl.SSLSocket;
 
 import io.balsa.kv.data.Decimal;
+import io.balsa.kv.data.ErrorWords;
 import io.balsa.kv.data.KvReply;
 import io.balsa.kv.store.Caller;
 import io.balsa.raft.shared.ThreadGuard;
@@ -42,7 +43,7 @@ public final class RespConnection implements AutoCloseable {
     private static final ThreadFactory PLATFORM = Thread.ofPlatform().daemon().name("resp-send").factory();
 
     /** The plain socket below TLS. It is closed directly, since closing TLS would wait for a blocked writer. */
-    private final Socket socket = new Socket();
+    private final Socket socket;
     /** Runs the long writes of {@code flush()}. It drops those after {@code close}, which {@code receive} reports. */
     private final ExecutorService sender = new ThreadPoolExecutor(0, 1, SENDER_IDLE_SECONDS, TimeUnit.SECONDS,
         new LinkedBlockingQueue<>(), PLATFORM, new ThreadPoolExecutor.DiscardPolicy());
@@ -54,13 +55,22 @@ public final class RespConnection implements AutoCloseable {
     private final OutputStream out;
     private final byte[] serverKey;
     private boolean provedKey;
+    /** The committed level that the node has told before its proof of the key in return, or else 0. */
+    private long provedLevel;
     private boolean awaitsReceipt;
     private long receiptByNs;
     private Caller caller = Caller.ANONYMOUS;
 
+    /** Makes a client's TLS handshake on a connected socket. */
+    @FunctionalInterface
+    interface Handshake {
+        SSLSocket secure(Socket connected, HostPort address) throws IOException;
+    }
+
     /** Connects, with TLS if it is given. Logging in and choosing direct mode are left to the {@code Connector}. */
-    RespConnection(HostPort address, InetSocketAddress resolved, Optional<TlsContext> tls, long deadlineNs)
+    RespConnection(HostPort address, InetSocketAddress resolved, Optional<Handshake> tls, long deadlineNs)
         throws IOException {
+        socket = tls.isPresent() ? new RecordSocket() : new Socket();
         try {
             socket.setTcpNoDelay(true);
             socket.connect(resolved, millisUntil(deadlineNs));
@@ -72,8 +82,16 @@ public final class RespConnection implements AutoCloseable {
             replies = new ReplyReader(outer.getInputStream(), ReplyReader.Sender.MEMBER);
         } catch (IOException | RuntimeException | Error e) {
             socket.close();
+            if (socket instanceof RecordSocket records && records.hasPlainError(ErrorWords.MAX_CLIENTS)) {
+                throw new IOException(ErrorWords.MAX_CLIENTS + " reached", e); // a full node makes no handshake
+            }
             throw e;
         }
+    }
+
+    /** Tells whether this connection has TLS. */
+    public boolean isEncrypted() {
+        return serverKey.length > 0;
     }
 
     /** Returns the encoded public key of the node; empty without TLS. */
@@ -85,6 +103,16 @@ public final class RespConnection implements AutoCloseable {
     void provedKey() {
         provedKey = true;
         caller = Caller.KEY_HOLDER;
+    }
+
+    /** Records the login as {@link #provedKey()} does, and that the node, which has told {@code level}, holds it too. */
+    void provedKeyMutually(long level) {
+        provedKey();
+        provedLevel = level;
+    }
+
+    long provedLevel() {
+        return provedLevel;
     }
 
     /**
@@ -233,7 +261,11 @@ public final class RespConnection implements AutoCloseable {
         final byte[] bytes = unsent.toByteArray(); // writeTo() would hold a lock, and with it a carrier thread
         if (!hasMuchToSend()) {
             unsent.reset();
-            out.write(bytes);
+            if (bytes.length > RecordSocket.RECORD_BYTES && socket instanceof RecordSocket records) {
+                records.writeTogether(out, bytes);
+            } else {
+                out.write(bytes);
+            }
         } else {
             // Not kept for the next round: one large command must not cost its connection that much memory for good.
             unsent = new ByteArrayOutputStream();

@@ -6,6 +6,7 @@ import java.net.SocketTimeoutException;
 import java.nio.file.Path;
 import java.security.GeneralSecurityException;
 import java.security.KeyStore;
+import java.security.PrivateKey;
 import java.security.cert.X509Certificate;
 import java.time.Instant;
 import java.time.InstantSource;
@@ -111,6 +112,10 @@ public final class TlsContext {
         parameters.setProtocols(PROTOCOLS);
         parameters.setEndpointIdentificationAlgorithm("HTTPS");
         socket.setSSLParameters(parameters);
+        return shakeHands(socket);
+    }
+
+    static SSLSocket shakeHands(SSLSocket socket) throws IOException {
         try {
             socket.startHandshake();
         } catch (SocketTimeoutException e) {
@@ -211,9 +216,13 @@ public final class TlsContext {
     /** Returns key managers that present the certificate chain and key in {@code texts}. */
     private static KeyManager[] own(Identity files, Texts texts) throws GeneralSecurityException, IOException {
         final List<X509Certificate> chain = Pem.certificates(files.certificate, texts.certificate);
+        return presenting(Pem.key(files.key, texts.key, chain.getFirst()), chain);
+    }
+
+    static KeyManager[] presenting(PrivateKey key, List<X509Certificate> chain)
+        throws GeneralSecurityException, IOException {
         final KeyStore store = emptyStore();
-        store.setKeyEntry("own", Pem.key(files.key, texts.key, chain.getFirst()), NO_PASSPHRASE,
-            chain.toArray(X509Certificate[]::new));
+        store.setKeyEntry("own", key, NO_PASSPHRASE, chain.toArray(X509Certificate[]::new));
         final KeyManagerFactory factory = KeyManagerFactory.getInstance(KeyManagerFactory.getDefaultAlgorithm());
         factory.init(store, NO_PASSPHRASE);
         return factory.getKeyManagers();

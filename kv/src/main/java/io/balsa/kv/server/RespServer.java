@@ -181,7 +181,8 @@ public final class RespServer implements AutoCloseable {
             new ClientSnapshots(System::nanoTime),
             settings.requestDeadline.toNanos(), new AtomicLong(), new WebPages(System::nanoTime,
                 message -> GuardedLogger.of(RespServer.class).log(System.Logger.Level.WARNING, message)),
-            this::batchBytes, Logins.of(protection, new ReplicatedUsers(machine, router), new SecureRandom()),
+            this::batchBytes,
+            Logins.of(protection, new ReplicatedUsers(machine, router), new SecureRandom(), peerPorts.links()),
             new SizeRefusals(), node, clock);
         machine.shareHeapWith(shared.budget()::used);
         router.answerScriptsBy((request, deadlineNs) -> NodeCommands.answerScript(shared, request, deadlineNs));
@@ -299,6 +300,7 @@ public final class RespServer implements AutoCloseable {
         try {
             server.loops.forEach(loop -> loop.sockets.start());
             server.acceptor.start();
+            server.shared.access().keyedPort().prepare();
             server.loginChecker.start();
             server.followersPoller.start();
             Thread.ofVirtual().name("resp-users").start(server.guarded(server::confirmUsers));

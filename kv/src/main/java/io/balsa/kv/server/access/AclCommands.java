@@ -3,6 +3,7 @@ package io.balsa.kv.server.access;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.TimeoutException;
+import java.util.function.BooleanSupplier;
 
 import io.balsa.kv.data.KvReply;
 import io.balsa.kv.resp.AccessRequest;
@@ -23,27 +24,35 @@ public final class AclCommands {
     private static final long NONE = -1;
     private static final KvReply UNSETTLED = new KvReply.Failure(KvReply.Code.UNAVAILABLE,
         "an earlier change of users may yet be made, and could not be cancelled; not executed. Try again");
+    private static final KvReply LAPSED = new KvReply.Failure(KvReply.Code.UNAVAILABLE,
+        "this login with the cluster key has no TLS, and the level has risen; not executed. Connect again");
 
     private final LevelGate levels;
     private final KvStateMachine machine;
     private final Logins node;
     private final long requestTimeoutNs;
     private final Permissions permissions;
+    /** Tells whether the client has proved the key in the clear, and the level has risen. */
+    private final BooleanSupplier hasLapsed;
     /** The version of the users for which this connection's last unknown change was made, or {@code NONE}. */
     private long unknownVersion = NONE;
 
     public AclCommands(LevelGate levels, KvStateMachine machine, Logins node, long requestTimeoutNs,
-                       Permissions permissions) {
+                       Permissions permissions, BooleanSupplier hasLapsed) {
         this.levels = levels;
         this.machine = machine;
         this.node = node;
         this.requestTimeoutNs = requestTimeoutNs;
         this.permissions = permissions;
+        this.hasLapsed = hasLapsed;
     }
 
     public Response answer(AccessRequest.OfUsers request) throws TimeoutException {
         final long deadlineNs = System.nanoTime() + requestTimeoutNs;
         while (System.nanoTime() - deadlineNs < 0 && node.users().catchUp(deadlineNs)) {
+            if (hasLapsed.getAsBoolean()) { // a node that lags has only just heard of it from the leader
+                return Response.of(LAPSED);
+            }
             final Users users = machine.users();
             final KvReply.Failure refusal = permissions.refusal(users, request);
             if (refusal != null) {

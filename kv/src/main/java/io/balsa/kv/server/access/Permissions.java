@@ -122,7 +122,7 @@ public final class Permissions {
             case Request.Scan scan -> unless(users, Right.READ);
             case Request.Immediate answer -> answer.reply() instanceof KvReply.Failure ? null : unlessKnown(users);
             case Request.Control control -> switch (control) {
-                case QUIT, DIRECT, SHARED -> null;
+                case QUIT, DIRECT, DIRECT_LEVEL, SHARED -> null;
                 // it goes with the hint at the leader, which a direct connection gets before its login
                 case CLUSTER -> direct ? null : unlessKnown(users);
                 case STATUS, NODES, AGE -> unlessKnown(users);

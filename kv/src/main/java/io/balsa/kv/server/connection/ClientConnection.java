@@ -8,6 +8,7 @@ import java.util.concurrent.TimeoutException;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
+import javax.net.ssl.SSLEngine;
 import javax.net.ssl.SSLException;
 
 import io.balsa.kv.data.KvReply;
@@ -58,6 +59,7 @@ public final class ClientConnection implements Client, SocketLoop.Handler {
     private final Runnable proceed = this::proceed;
     private final Runnable onAnswer;
     private final Pipeline pipeline;
+    private final LoginCommands logins;
     private final BlockingRequests blocking;
     private final Conversation conversation;
     private final Permissions permissions;
@@ -84,6 +86,8 @@ public final class ClientConnection implements Client, SocketLoop.Handler {
     private boolean answered;
     private boolean ended;
     private volatile boolean awaitsHandshake;
+    /** Whether the first byte is yet to show if this client uses the TLS that the port offers to holders of the key. */
+    private boolean awaitsFirstByte;
 
     /** Creates a connection that calls {@code onEnd} once, after its socket is closed. */
     public ClientConnection(ClientSocket socket, Origin origin, SocketLoop loop, SharedReads reads, Shared shared,
@@ -97,14 +101,15 @@ public final class ClientConnection implements Client, SocketLoop.Handler {
         this.conversation = new Conversation(shared.connections().incrementAndGet());
         this.permissions = new Permissions(origin);
         this.awaitsHandshake = shared.access().protection().tls().isPresent();
+        this.awaitsFirstByte = shared.access().keyedPort().offersTls();
         this.subscriber = new Subscriber(shared.node().channels(), permissions, this::deliverSoon, this::evict);
         this.account = shared.budget().open(socket);
         this.room = new ReplyRoom(account, () -> !loop.isCurrentThread());
         conversation.reads().buildIn(room);
         this.batch =
             new RequestBatch(socket, loop, shared, conversation, permissions, writer, subscriber, account, room);
-        this.blocking = new BlockingRequests(shared, permissions,
-            new LoginCommands(shared, permissions, conversation, socket), new NodeCommands(shared, this, room));
+        this.logins = new LoginCommands(shared, permissions, conversation, socket);
+        this.blocking = new BlockingRequests(shared, permissions, logins, new NodeCommands(shared, this, room));
         this.pipeline = new Pipeline(shared.router(), conversation.reads(), reads, shared.sessions(),
             shared.requestTimeoutNs(), shared.clock());
     }
@@ -218,12 +223,27 @@ public final class ClientConnection implements Client, SocketLoop.Handler {
         if (isOffLoop || pending) {
             socket.listen(false);
             socket.wake();
+        } else if (awaitsFirstByte) {
+            chooseProtocol();
         } else if (awaitsHandshake) {
             isOffLoop = true;
             Thread.ofVirtual().name("resp-" + conversation.id()).start(this::handshake);
         } else {
             batch.onReadable();
             proceed();
+        }
+    }
+
+    /** Goes on with TLS or plain RESP, as the client's first byte says. Ends the connection if the client has left. */
+    private void chooseProtocol() {
+        try {
+            if (socket.peek()) {
+                awaitsFirstByte = false;
+                awaitsHandshake = socket.beginsWithHandshake();
+                ready();
+            }
+        } catch (IOException e) {
+            end();
         }
     }
 
@@ -290,11 +310,17 @@ public final class ClientConnection implements Client, SocketLoop.Handler {
 
     /**
      * Collects and submits the next batch. Returns false if there is no work, or a virtual thread took over. Without
-     * work it starts the stall timer and awaits more input, or ends the connection if the client has closed it.
+     * work it starts the stall timer and awaits more input, or ends the connection if the client has closed it. It
+     * also ends a connection whose login has lapsed. That takes no error, which a forwarding node would hand to its
+     * client: the sender connects again, and repeats its requests in their sessions.
      */
     private boolean beginBatch() throws IOException {
         if (socket.isStopping() && (!batch.hasMoreInput() || System.nanoTime() - stoppingSinceNs > LAST_BATCH_NS)) {
             endForStop();
+            return false;
+        }
+        if (logins.hasLapsed()) {
+            end();
             return false;
         }
         pipeline.actFor(permissions.caller()); // first: the last request of a batch may change the caller
@@ -358,7 +384,7 @@ public final class ClientConnection implements Client, SocketLoop.Handler {
      * the connection's RESP version, and the timer for a stalled client starts.
      */
     private void endBatch() {
-        if (batch.becomesDirect()) {
+        if (batch.becomesDirect() || logins.provedInTheClear()) {
             pipeline.disableForwarding();
         }
         batch.clear();
@@ -411,8 +437,11 @@ public final class ClientConnection implements Client, SocketLoop.Handler {
         final Protection protection = shared.access().protection();
         try {
             try {
-                socket.secure(protection.tls().orElseThrow().serverEngine(protection.requiresCertificates()),
-                    shared.access().handshakes(), System.nanoTime() + protection.costs().loginTime().toNanos());
+                final SSLEngine engine = protection.tls()
+                    .map(own -> own.serverEngine(protection.requiresCertificates()))
+                    .orElseGet(shared.access().keyedPort()::serverEngine);
+                socket.secure(engine, shared.access().handshakes(),
+                    System.nanoTime() + protection.costs().loginTime().toNanos());
                 batch.onReadable(); // requests may have come with the end of the handshake
                 awaitsHandshake = false;
             } catch (SSLException e) {

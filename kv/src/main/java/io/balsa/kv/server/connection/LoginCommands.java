@@ -4,10 +4,13 @@ import static java.nio.charset.StandardCharsets.ISO_8859_1;
 
 import java.util.HexFormat;
 import java.util.Optional;
+import java.util.OptionalInt;
 import java.util.concurrent.TimeoutException;
 
+import io.balsa.aeron.ClusterKey;
 import io.balsa.kv.data.KvReply;
 import io.balsa.kv.resp.AccessRequest;
+import io.balsa.kv.resp.Connector;
 import io.balsa.kv.resp.KeyProof;
 import io.balsa.kv.server.access.AclCommands;
 import io.balsa.kv.server.access.Logins;
@@ -27,6 +30,8 @@ final class LoginCommands {
     private static final int CHALLENGE_DIGITS = 64;
     private static final KvReply WRONG_PASSWORD = new KvReply.Failure(KvReply.Code.WRONGPASS,
         "invalid username-password pair or user is disabled.");
+    private static final KvReply WRONG_KEY =
+        new KvReply.Failure(KvReply.Code.WRONGPASS, "the cluster key is not that of this node");
 
     private final Shared shared;
     private final Logins node;
@@ -36,6 +41,7 @@ final class LoginCommands {
     private final AclCommands acl;
     /** The challenge that was sent to the client and awaits its proof, or null. */
     private byte[] challenge;
+    private volatile boolean provedInTheClear;
 
     LoginCommands(Shared shared, Permissions permissions, Conversation conversation, ClientSocket socket) {
         this.shared = shared;
@@ -43,8 +49,21 @@ final class LoginCommands {
         this.permissions = permissions;
         this.conversation = conversation;
         this.socket = socket;
-        this.acl =
-            new AclCommands(shared.router().levels(), shared.machine(), node, shared.requestTimeoutNs(), permissions);
+        this.acl = new AclCommands(shared.router().levels(), shared.machine(), node, shared.requestTimeoutNs(),
+            permissions, this::hasLapsed);
+    }
+
+    /**
+     * Tells whether the client has proved the key without TLS. Its requests must not be forwarded: this node may have
+     * missed the rise of the level, and the leader would trust them. Does not block.
+     */
+    boolean provedInTheClear() {
+        return provedInTheClear;
+    }
+
+    /** Tells whether the client has proved the key without TLS, and the level has risen since. Does not block. */
+    boolean hasLapsed() {
+        return provedInTheClear && node.keyedPort().requiresTls();
     }
 
     /**
@@ -57,7 +76,7 @@ final class LoginCommands {
                 case AccessRequest.Auth auth -> Response.of(authenticate(auth));
                 case AccessRequest.Hello hello -> Response.of(hello(hello));
                 case AccessRequest.Challenge asked -> Response.of(challenge());
-                case AccessRequest.Proof proof -> Response.of(verify(proof.proof().getBytes(ISO_8859_1)));
+                case AccessRequest.Proof proof -> Response.of(verify(proof));
                 case AccessRequest.WhoAmI asked -> {
                     final User user = shared.machine().users().of(permissions.caller());
                     yield Response.of(user == null ? Users.NOAUTH : Response.text(user.name()));
@@ -125,19 +144,30 @@ final class LoginCommands {
     }
 
     /**
-     * Logs the connection in as {@code Caller.KEY_HOLDER} and returns OK, if {@code proof} is valid for the cluster
-     * key, the pending challenge and this connection's TLS server key. Otherwise it returns WRONGPASS. Either way the
+     * Logs the connection in as {@code Caller.KEY_HOLDER}, if the proof is valid for the cluster key, the pending
+     * challenge and this connection's TLS server key. It then returns the node's own proof if the client has sent a
+     * challenge, or else OK. A wrong proof gets WRONGPASS, and so does a plain one once TLS is required. Either way the
      * challenge is used up. The cluster key cannot be guessed, so a failure needs no pause.
      */
-    private KvReply verify(byte[] proof) {
+    private KvReply verify(AccessRequest.Proof request) {
         final byte[] asked = challenge;
         challenge = null;
-        if (asked == null
-            || !KeyProof.isValid(proof, node.protection().key().orElseThrow(), asked, socket.serverKey())) {
-            return new KvReply.Failure(KvReply.Code.WRONGPASS, "the cluster key is not that of this node");
+        if (asked == null) {
+            return WRONG_KEY;
         }
+        final ClusterKey key = node.protection().key().orElseThrow();
+        final byte[] serverKey = socket.serverKey();
+        final OptionalInt matched = KeyProof.match(request.proof().getBytes(ISO_8859_1), key, asked, serverKey);
+        if (matched.isEmpty()) {
+            return WRONG_KEY;
+        }
+        if (!socket.isEncrypted() && node.keyedPort().requiresTls()) {
+            return new KvReply.Failure(KvReply.Code.WRONGPASS, Connector.KEY_NEEDS_TLS);
+        }
+        provedInTheClear = !socket.isEncrypted();
         permissions.logIn(Caller.KEY_HOLDER);
-        return KvReply.Ok.OK;
+        return request.challenge().isEmpty() ? KvReply.Ok.OK : new KvReply.Bulk(
+            KeyProof.inReturn(key, matched.getAsInt(), request.challenge().get().getBytes(ISO_8859_1), serverKey));
     }
 
     /** Returns {@code count} random hexadecimal digits. */

@@ -358,10 +358,11 @@ final class RequestBatch {
                 slots.add(Slot.answered(KvReply.Ok.OK));
                 return true;
             }
-            case DIRECT -> {
+            case DIRECT, DIRECT_LEVEL -> {
                 becomesDirect = true;
                 permissions.noteDirectMode();
-                slots.add(Slot.answered(KvReply.Ok.OK));
+                slots.add(Slot.answered(control == Control.DIRECT ? KvReply.Ok.OK
+                    : shared.access().keyedPort().levelReply(shared.replica().leadership().level())));
             }
             case SHARED -> {
                 isShared = true;

@@ -12,6 +12,7 @@ import java.util.concurrent.ConcurrentHashMap;
 import io.balsa.admin.NodeStatus;
 import io.balsa.kv.resp.Connector;
 import io.balsa.kv.resp.HostPort;
+import io.balsa.kv.resp.KeyedLinks;
 import io.balsa.kv.resp.OtherClusterException;
 import io.balsa.kv.resp.RespConnection;
 import io.balsa.kv.resp.StatusReply;
@@ -26,6 +27,7 @@ public final class PeerPorts {
     private static final long SURVEY_TIMEOUT_NS = Duration.ofSeconds(2).toNanos();
 
     private final Replica replica;
+    private final KeyedLinks links;
     private final Connector connector;
     /** The refusal of each foreign address. {@link #survey} drops those that members have ceased to advertise. */
     private final Map<HostPort, String> foreign = new ConcurrentHashMap<>();
@@ -35,7 +37,19 @@ public final class PeerPorts {
 
     public PeerPorts(Replica replica, Connector connector) {
         this.replica = replica;
-        this.connector = connector;
+        this.links = KeyedLinks.ofNode(() -> replica.leadership().level(),
+            () -> replica.status().members().membership().level());
+        this.connector = connector.with(links);
+    }
+
+    /** Returns what this node knows of the level, from its log and from the members that it has connected to. */
+    public KeyedLinks links() {
+        return links;
+    }
+
+    /** Tells whether {@code connection} is in the clear although the level has risen. Does not wait. */
+    boolean isOutdated(RespConnection connection) {
+        return connector.isOutdated(connection);
     }
 
     /** Returns a line with the address and both cluster ids if {@code address} is foreign. Does not wait. */
@@ -113,6 +127,7 @@ public final class PeerPorts {
         try {
             final StatusReply status = StatusReply.ask(connection, Math.min(loginByNs, System.nanoTime() + timeoutNs));
             status.requireCluster(replica.clusterId(), address);
+            connector.learnFrom(connection);
             return new Checked(connection, status);
         } catch (IOException | RuntimeException | Error e) {
             connection.close();

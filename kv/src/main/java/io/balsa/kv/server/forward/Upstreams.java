@@ -144,10 +144,20 @@ public final class Upstreams implements AutoCloseable {
         giveBack(address, new Upstream(ports.open(address, deadlineNs, deadlineNs), clock));
     }
 
-    /** Removes and returns the connection to {@code address} that was given back last, or null. */
+    /**
+     * Removes and returns the connection to {@code address} that was given back last, or null. It closes those
+     * that are in the clear after the level has risen.
+     */
     private synchronized Upstream takeIdle(HostPort address) {
         final ArrayDeque<Upstream> free = idle.get(address);
-        return free == null ? null : free.poll();
+        while (free != null && !free.isEmpty()) {
+            final Upstream kept = free.pop();
+            if (!ports.isOutdated(kept.connection)) {
+                return kept;
+            }
+            kept.connection.close();
+        }
+        return null;
     }
 
     /**

@@ -1,5 +1,6 @@
 package io.balsa.kv.server.net;
 
+import java.io.EOFException;
 import java.io.IOException;
 import java.io.OutputStream;
 import java.net.SocketAddress;
@@ -41,6 +42,7 @@ public final class ClientSocket extends OutputStream implements TlsLayer.Wire, C
     private static final long REST_PERIOD_NS = TimeUnit.MILLISECONDS.toNanos(100);
     private static final long REST_NS = TimeUnit.MILLISECONDS.toNanos(2);
     private static final long BUSY = Long.MIN_VALUE;
+    private static final int NO_BYTE = -1;
     private static final ByteBuffer NOTHING = ByteBuffer.allocate(0);
 
     private final SocketChannel channel;
@@ -63,6 +65,8 @@ public final class ClientSocket extends OutputStream implements TlsLayer.Wire, C
     private Runnable onStall = () -> {};
     /** Null without TLS, and until the handshake is complete. */
     private TlsLayer tls;
+    /** The byte that {@link #peek} has taken from the socket and that is yet to be read, or {@code NO_BYTE}. */
+    private int peeked = NO_BYTE;
     /** The output that the kernel did not take from the loop's thread. */
     private ByteBuffer kept = NOTHING;
     /** The bytes written off the loop since the writer last waited. */
@@ -146,6 +150,30 @@ public final class ClientSocket extends OutputStream implements TlsLayer.Wire, C
         return remoteAddress().toString();
     }
 
+    /**
+     * Looks at the first byte of the connection without consuming it, and tells whether it has come. Does not block.
+     * Call it before any other read, and not again once it has returned true.
+     */
+    public boolean peek() throws IOException {
+        final ByteBuffer first = ByteBuffer.allocate(1);
+        final int length = channel.read(first);
+        if (length < 0) {
+            throw new EOFException();
+        }
+        peeked = length == 0 ? NO_BYTE : first.get(0) & 0xFF;
+        return length > 0;
+    }
+
+    /** Tells whether the byte that {@link #peek} has seen begins a TLS handshake, and is no RESP. */
+    public boolean beginsWithHandshake() {
+        return peeked == TlsLayer.HANDSHAKE_RECORD;
+    }
+
+    /** Tells whether the TLS handshake is complete. */
+    public boolean isEncrypted() {
+        return tls != null;
+    }
+
     /** Performs the TLS handshake. It blocks, so the loop's thread must not call it. */
     public void secure(SSLEngine engine, SlowWork computing, long deadlineNs) throws IOException, TimeoutException {
         final TlsLayer layer = new TlsLayer(engine, this);
@@ -198,6 +226,11 @@ public final class ClientSocket extends OutputStream implements TlsLayer.Wire, C
     @Override
     public int receive(ByteBuffer into) throws IOException {
         backedUp = false;
+        if (peeked != NO_BYTE) {
+            into.put((byte) peeked);
+            peeked = NO_BYTE;
+            return 1 + Math.max(0, channel.read(into)); // the next read reports an end
+        }
         return ahead.hasInput() ? ahead.take(into) : channel.read(into);
     }
 

@@ -34,7 +34,7 @@ final class TlsLayer {
         boolean isCongested();
     }
 
-    private static final byte HANDSHAKE_RECORD = 22;
+    static final byte HANDSHAKE_RECORD = 22;
 
     private final SSLEngine engine;
     private final Wire socket;
@@ -132,11 +132,14 @@ final class TlsLayer {
     /**
      * Decrypts available input without waiting for more. Returns the byte count, which may be 0, or -1 at the end of
      * input. If {@code into} is filled, the caller must read again, since the selector does not report input that is
-     * buffered here. It reads the socket at most once, answers key updates, and throws if the client renegotiates.
+     * buffered here. It answers key updates, and throws if the client renegotiates. It reads the socket again only if
+     * the last read has filled {@code received} and brought data: a batch is then not cut at the end of a record, and
+     * endless empty records do not keep the loop.
      */
     int read(byte[] into) throws IOException {
         int length = 0;
-        boolean asked = false;
+        int lengthAtRead = -1;
+        boolean isDrained = false;
         boolean ended = false;
         while (length < into.length && !ended) {
             if (decrypted.hasRemaining()) {
@@ -147,11 +150,12 @@ final class TlsLayer {
                 ended = true;
             } else if (decrypt()) {
                 answerControlMessage();
-            } else if (asked) {
+            } else if (isDrained || length == lengthAtRead) {
                 break;
             } else {
-                asked = true;
+                lengthAtRead = length;
                 ended = receive() < 0;
+                isDrained = received.remaining() < received.capacity();
             }
         }
         return length == 0 && ended ? -1 : length;
