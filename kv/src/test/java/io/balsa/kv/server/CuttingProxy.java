@@ -12,6 +12,7 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.locks.LockSupport;
+import java.util.function.Consumer;
 
 /**
  * Stands before a node and loses replies: what was asked is executed, and the connection cut instead of the answer. It
@@ -32,6 +33,8 @@ public final class CuttingProxy implements AutoCloseable {
     /** Has a permit for each connection that was accepted. */
     public final Semaphore accepted = new Semaphore(0);
     public final AtomicInteger receiptsAsked = new AtomicInteger();
+    /** Gets each piece that passes in either direction, with one character for each byte. */
+    public volatile Consumer<String> onBytes = text -> {};
     /** How long a byte takes, in either direction. */
     public volatile long nanosPerByte;
     /** How long each piece of a reply is held back, as by a node with too little processor time. */
@@ -101,6 +104,7 @@ public final class CuttingProxy implements AutoCloseable {
                 }
                 LockSupport.parkNanos(length * nanosPerByte + (request ? 0 : replyDelayNs));
                 final String text = new String(bytes, 0, length, StandardCharsets.ISO_8859_1);
+                onBytes.accept(text);
                 if (request && text.contains("BALSA.DIRECT\r\n")) {
                     receipts.release();
                     receiptsAsked.incrementAndGet();

@@ -21,7 +21,7 @@ import io.balsa.kv.store.KvStateMachine;
 
 /** Runs two protected servers around a {@link FakeCluster} of level 2, and closes the clients that it made. */
 public final class GuardedNodes implements AutoCloseable {
-    static final ClusterKey KEY = ClusterKey.generate();
+    public static final ClusterKey KEY = ClusterKey.generate();
     public static final Protection.Costs CHEAP = new Protection.Costs(10, Duration.ZERO, Poll.NEVER);
     public static final Duration TIMEOUT = Poll.PATIENCE;
     static final int PLACES = 32;
@@ -71,7 +71,7 @@ public final class GuardedNodes implements AutoCloseable {
         cluster.machines.set(FOLLOWER, copy);
     }
 
-    int port(int id) {
+    public int port(int id) {
         return servers.get(id).port();
     }
 
