@@ -23,6 +23,7 @@ import io.balsa.aeron.shared.BindRule;
 import io.balsa.aeron.shared.LibraryVersions;
 import io.balsa.mmap.MmapConfig;
 import io.balsa.mmap.MmapStorage;
+import io.balsa.mmap.shared.tools.StoredAddress;
 import io.balsa.raft.EntryId;
 import io.balsa.raft.RaftConfig;
 import io.balsa.raft.RaftNode;
@@ -423,7 +424,7 @@ public final class BalsaNode {
     /**
      * Returns why {@link #start} would refuse these settings, a line for each reason, and changes nothing. A service
      * can thus check new settings while its member runs. It compares them with the directory's owner, but opens neither
-     * the log nor a port, and leaves out the checks of a host.
+     * the storage nor a port, and leaves out the checks of a host. Without a key it may wait for a name server.
      */
     public List<String> check() {
         final Refusals refusals = new Refusals();
@@ -431,6 +432,7 @@ public final class BalsaNode {
         if (hosting.isEmpty() && members.containsKey(id)) {
             refusals.check(() -> BindRule.check(networkConfig(0, members)));
         }
+        refusals.check(() -> checkStoredAddress(Optional.empty()));
         refusals.check(this::requireOneWayToStart);
         refusals.check(() -> {
             final NodeDirectory directory = NodeDirectory.look(dir, id, chooseClusterId(Optional.empty()), durability);
@@ -511,6 +513,14 @@ public final class BalsaNode {
         return raftConfig(raftBuilder(ids), ids);
     }
 
+    /** Applies the {@link BindRule} to an address that only the directory knows, before a start or rebuild writes. */
+    private void checkStoredAddress(Optional<StateMark> mark) {
+        if (hosting.isEmpty() && !members.containsKey(id) && clusterKey.isEmpty() && !insecure) {
+            StoredAddress.of(id, dir, mark)
+                .ifPresent(own -> BindRule.check(networkConfig(0, Map.of(id, endpoint(id, own)))));
+        }
+    }
+
     private void requireOneWayToStart() {
         if (bootstrap && rebuild) {
             throw new IllegalArgumentException("bootstrap and rebuild: a new group is bootstrapped, a member of an old "
@@ -541,6 +551,7 @@ public final class BalsaNode {
             directory.requireNeedOfRecovery();
         }
         final Optional<StateMark> mark = state.flatMap(disk -> directory.markOf(disk, bootstrap));
+        checkStoredAddress(mark);
         final SoleVoter sole = new SoleVoter(dir, id, members.keySet(), areMembersNamed, state.isPresent(),
             mark.filter(found -> found.index() > 0));
         try {
@@ -653,7 +664,7 @@ public final class BalsaNode {
         return raft;
     }
 
-    private AeronConfig networkConfig(long cluster, SortedMap<Integer, Endpoint> places) {
+    private AeronConfig networkConfig(long cluster, Map<Integer, Endpoint> places) {
         final AeronConfig.Builder builder = AeronConfig.builder(cluster, id, places, dir).insecure(insecure);
         clusterKey.ifPresent(builder::clusterKey);
         networkChange.ifPresent(change -> change.accept(builder));
