@@ -29,7 +29,7 @@ import io.balsa.typed.TypedNode;
  */
 public final class LedgerNode {
     static final String CLIENT_KEY = "client.key";
-    static final String HOSTS_KEY = "hosts.key";
+    static final String CLUSTER_KEY = "service.key";
 
     private static final long HANG_POLL_MS = 50;
 
@@ -60,13 +60,14 @@ public final class LedgerNode {
         final Bug bug = Bug.valueOf(arguments.next());
         final int shards = Integer.parseInt(arguments.next());
 
+        final ClusterKey key = ClusterKey.read(keys.resolve(CLUSTER_KEY));
         final Function<String, BalsaNode> described;
         if (shards == 1) {
-            described = BalsaNode.of(id, members, data).network(network -> network.directoryBase(buffers))
+            described = BalsaNode.of(id, members, data).clusterKey(key).network(network -> network.directoryBase(buffers))
                 .log(new MmapConfig(Program.SEGMENT_BYTES, MmapConfig.defaults().tailBytes()))::cluster;
         } else {
             described = BalsaHost.of(id, members, data).network(network -> network.directoryBase(buffers))
-                .clusterKey(ClusterKey.read(keys.resolve(HOSTS_KEY))).open()::group;
+                .clusterKey(key).open()::group;
         }
         final ClientPort.Builder port = ClientPort.on(address).keys(
             ClientKeys.parse("drill " + ClientKey.read(keys.resolve(CLIENT_KEY)).text() + " query,submit,feed,admin"));

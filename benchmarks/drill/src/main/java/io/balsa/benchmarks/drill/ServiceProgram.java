@@ -38,7 +38,7 @@ final class ServiceProgram implements Program {
     ServiceProgram(List<Site.Place> places, Path work, List<String> jvmOptions, Bug bug, int count) {
         final ClientKey key = ClientKey.generate();
         key.write(work.resolve(LedgerNode.CLIENT_KEY));
-        ClusterKey.generate().write(work.resolve(LedgerNode.HOSTS_KEY));
+        ClusterKey.generate().write(work.resolve(LedgerNode.CLUSTER_KEY));
         this.addresses = places.stream().map(Site.Place::clientAddress).toList();
         this.clients = BalsaClient.of(addresses).key(key);
         this.client = clients.cluster(Shard.name(0, count)).open();

@@ -29,6 +29,7 @@ final class StoreProgram implements Program {
     private final List<String> addresses;
     private final List<String> jvmOptions;
     private final Path keyFile;
+    private final Credentials operator;
     private final KvGroup group;
     private final KvClient padding;
     private final Set<Node> outdated = ConcurrentHashMap.newKeySet();
@@ -36,13 +37,14 @@ final class StoreProgram implements Program {
     private volatile boolean hasMonotonicTime;
 
     StoreProgram(List<Site.Place> places, Path keyFile, List<String> jvmOptions) {
-        final ClusterKey key = ClusterKey.generate(); // administration from another host needs it
+        final ClusterKey key = ClusterKey.generate();
         key.write(keyFile);
         this.keyFile = keyFile;
         this.addresses = places.stream().map(Site.Place::clientAddress).toList();
         this.jvmOptions = jvmOptions;
-        this.group = KvGroup.of(addresses, TIMEOUT, Credentials.NONE.withClusterKey(key));
-        this.padding = KvClient.connect(addresses, TIMEOUT);
+        this.operator = Credentials.NONE.withClusterKey(key);
+        this.group = KvGroup.of(addresses, TIMEOUT, operator);
+        this.padding = KvClient.connect(addresses, TIMEOUT, operator);
     }
 
     /** Returns the nodes whose next start is of the former version, for the caller to change. */
@@ -81,7 +83,7 @@ final class StoreProgram implements Program {
     @Override
     public Status status(Node node) {
         final JsonObject status =
-            JsonParser.parseString(KvClient.status(node.place().clientAddress(), TIMEOUT)).getAsJsonObject();
+            JsonParser.parseString(KvClient.status(node.place().clientAddress(), TIMEOUT, operator)).getAsJsonObject();
         final int level = status.get("level").getAsInt();
         if (clusterId.isEmpty()) {
             clusterId = status.get("clusterId").getAsString();
@@ -104,6 +106,11 @@ final class StoreProgram implements Program {
     public boolean replace(Node leaving, Node newcomer) {
         final GroupMembers members = group.list();
         return members.find(leaving.id()).isEmpty() && members.find(newcomer.id()).isPresent();
+    }
+
+    /** Sets the password that clients on another host need. */
+    void setPassword() {
+        group.users().set("default", ">" + StoreConnection.PASSWORD);
     }
 
     void raiseLevel() {

@@ -66,7 +66,7 @@ public final class BalsaMember implements Member {
     public static BalsaHost host(int id, Setting setting, boolean sealed) {
         final BalsaHost.Builder host = BalsaHost.of(id, addresses(), setting.home(id))
             .network(network -> network.directoryBase(setting.memory()));
-        return (sealed ? host.clusterKey(ClusterKey.parse(KEY_OF_ZEROS)) : host).open();
+        return (sealed ? host.clusterKey(ClusterKey.parse(KEY_OF_ZEROS)) : host.insecure(true)).open();
     }
 
     private static Map<Integer, String> addresses() {
@@ -81,6 +81,7 @@ public final class BalsaMember implements Member {
     public static BalsaNode described(int id, Setting setting, boolean sealed, MmapConfig log,
                                       Consumer<RaftConfig.Builder> change) {
         return BalsaNode.of(id, addresses(), setting.home(id)).clusterId(CLUSTER).bootstrap(true).log(log)
+            .insecure(!sealed)
             .durability(setting.forced() ? Durability.FORCED : Durability.MEMORY_QUORUM)
             .raft(raft -> {
                 change.accept(raft);

@@ -94,7 +94,7 @@ public final class LeaseReads {
         NodeLogs.warningsOnly();
         final Map<Integer, String> members =
             Map.of(0, Hosts.address(0) + ":9000", 1, Hosts.address(1) + ":9000", 2, Hosts.address(2) + ":9000");
-        try (RaftNode<Void> node = BalsaNode.of(id, members, dir).cluster("lease").bootstrap(true)
+        try (RaftNode<Void> node = BalsaNode.of(id, members, dir).cluster("lease").bootstrap(true).insecure(true)
             .start((index, term, command, offset, length) -> null)) {
             if (id == 0) {
                 measure(node);
