@@ -18,7 +18,8 @@ data:
     ledger.bind=0.0.0.0
     # Leaves room for pods that wait for a processor.
     ledger.election-timeout=1s
-    # The ledger has no login, so every pod that reaches this port can book.
+    # Callers send this password in 'Authorization: Bearer'. Probes and metrics need none.
+    ledger.password-file=/etc/ledger/secret/password
     server.address=0.0.0.0
     server.port=8080
   java.security: |

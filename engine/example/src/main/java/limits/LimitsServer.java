@@ -12,6 +12,7 @@ import java.util.function.UnaryOperator;
 
 import com.sun.management.ThreadMXBean;
 import io.balsa.aeron.ClientKeys;
+import io.balsa.aeron.ClusterKey;
 import io.balsa.client.ClientPort;
 import io.balsa.client.Query;
 import io.balsa.node.BalsaNode;
@@ -26,7 +27,7 @@ final class LimitsServer {
     static final Query<Long, Long> LIMIT = new Query<>("limit", Codec.LONG, Codec.LONG);
     static final int MAX_ACCOUNTS = 10_000_000;
 
-    /** The host of each member. Give the members a cluster key before they leave loopback. */
+    /** The host of each member. Beyond loopback, {@code BALSA_CLUSTER_KEY_FILE} must name the cluster key. */
     private static final List<String> HOSTS = List.of("127.0.0.1", "127.0.0.1", "127.0.0.1");
 
     /** Arguments: id (0 to 2), directory, the first of nine ports, the key list, and {@code new} at the founding. */
@@ -53,6 +54,7 @@ final class LimitsServer {
         final BalsaNode member = BalsaNode.of(id, members, Path.of(args[1])).cluster("limits")
             .bootstrap(args.length > 4 && args[4].equals("new"))
             .raft(config -> settings.apply(config).advertise(address(id, clients + id)));
+        ClusterKey.fromEnvironment(System.getenv()).ifPresent(member::clusterKey);
         serve(member, ClientKeys.read(Path.of(args[3]))).ifPresent(failure -> {
             System.err.println(failure);
             System.exit(1);

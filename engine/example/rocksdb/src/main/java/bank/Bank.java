@@ -15,6 +15,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicLong;
 
 import bank.Accounts.Deposit;
+import io.balsa.aeron.ClusterKey;
 import io.balsa.node.BalsaNode;
 import io.balsa.raft.RaftEvent;
 import io.balsa.raft.SubmitOutcome;
@@ -42,7 +43,10 @@ public final class Bank {
         });
     }
 
-    /** Takes its id, its directory and the addresses of all members; {@code -Dbank.new=true} founds the group. */
+    /**
+     * Takes its id, its directory and the addresses of all members; {@code -Dbank.new=true} founds the group. Beyond
+     * loopback, {@code BALSA_CLUSTER_KEY_FILE} must name the cluster key.
+     */
     public static void main(String[] args) throws IOException {
         if (args.length < 3) {
             System.err.println("usage: Bank ID DIRECTORY HOST:PORT...");
@@ -57,6 +61,7 @@ public final class Bank {
             .bootstrap(Boolean.getBoolean("bank.new")).rebuild(Boolean.getBoolean("bank.rebuild"))
             .raft(raft -> raft.snapshotEveryBytes(Long.getLong("bank.checkpointBytes", 16 << 20))
                 .keepLogBytes(Long.getLong("bank.keepLogBytes", 64 << 20)));
+        ClusterKey.fromEnvironment(System.getenv()).ifPresent(member::clusterKey);
         try (Accounts accounts = new Accounts(dir.resolve("state"));
              TypedNode<Deposit, Long> node = TypedNode.start(member, accounts)) {
             final Bank bank = new Bank(accounts, node);

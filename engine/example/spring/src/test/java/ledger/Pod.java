@@ -25,6 +25,8 @@ import io.balsa.aeron.ClusterKey;
 final class Pod {
     static final Duration PATIENCE = Duration.ofMinutes(2);
 
+    private static final String PASSWORD = "sesame";
+
     private final Manifest manifest;
     private final HttpClient http;
     private final Path root;
@@ -44,6 +46,7 @@ final class Pod {
         this.port = port;
         dir = root.resolve("pod" + index);
         key.write(Files.createDirectories(dir.resolve("etc/secret")).resolve("cluster.key"));
+        Files.writeString(dir.resolve("etc/secret/password"), PASSWORD + "\n");
         Files.createDirectories(dir.resolve("etc/settings"));
         Files.copy(Path.of("target/ledger-1.0.jar"), dir.resolve("ledger-1.0.jar"));
         Files.write(dir.resolve("jvm.args"), ManagementFactory.getRuntimeMXBean().getInputArguments().stream()
@@ -113,12 +116,17 @@ final class Pod {
     }
 
     HttpResponse<String> book(long amount) throws IOException, InterruptedException {
+        return book(amount, PASSWORD);
+    }
+
+    HttpResponse<String> book(long amount, String password) throws IOException, InterruptedException {
         return send(request("/bookings").header("Content-Type", "application/json")
+            .header("Authorization", "Bearer " + password)
             .POST(HttpRequest.BodyPublishers.ofString("{\"account\":\"ada\",\"amount\":" + amount + "}")));
     }
 
     String balance() throws IOException, InterruptedException {
-        return send(request("/accounts/ada")).body();
+        return send(request("/accounts/ada").header("Authorization", "Bearer " + PASSWORD)).body();
     }
 
     private boolean passes(String probe) throws InterruptedException {

@@ -88,6 +88,7 @@ class PodsIT {
             start(pods.get(index));
             awaitReady();
         }
+        assertEquals(401, pods.getFirst().book(5, "guessed").statusCode());
         assertBalances();
     }
 

@@ -65,7 +65,7 @@ class ExampleIT {
     void aSpringBootServiceBuildsAndRuns() throws IOException, InterruptedException {
         final String said = build("engine/example/spring",
             Stream.concat(LIBRARIES.stream(), Stream.of("engine/monitor")).toList(), "verify");
-        assertTrue(said.contains("Tests run: 15, Failures: 0, Errors: 0, Skipped: 0"), said);
+        assertTrue(said.contains("Tests run: 16, Failures: 0, Errors: 0, Skipped: 0"), said);
         assertTrue(said.lines().anyMatch(line -> line.matches(".*Tests run: 3, .*Skipped: 0, .*PodsIT")), said);
         assertFalse(said.contains("Chronicle Software") || said.contains("chronicle.software"), said);
     }
