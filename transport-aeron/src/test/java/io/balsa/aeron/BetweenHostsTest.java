@@ -133,8 +133,8 @@ class BetweenHostsTest {
 
     @Test
     void nothingStaysUndeliveredOnThisHostAtANodeThatListensOnAllAddresses() {
-        group = Group.start(2, directory,
-            config -> config.withProfile(Profile.SMALL).withBind(new Endpoint("0.0.0.0", config.bind().port())));
+        group = Group.start(2, directory, config -> config.toBuilder().profile(Profile.SMALL).insecure(true)
+            .bind(new Endpoint("0.0.0.0", config.bind().port())).build());
         group.connect();
         for (int stream = 0; stream < Transport.STREAMS; stream++) {
             final int each = stream;

@@ -28,6 +28,7 @@ import io.balsa.aeron.internal.address.AddressLookup;
 import io.balsa.aeron.internal.buffer.BufferPlan;
 import io.balsa.aeron.internal.buffer.ProfileSizes;
 import io.balsa.aeron.internal.driver.EmbeddedAeron;
+import io.balsa.aeron.shared.BindRule;
 import io.balsa.aeron.shared.RequestHandler;
 import io.balsa.aeron.shared.RequestLink;
 import io.balsa.harness.Jvm;
@@ -92,8 +93,18 @@ class LifecycleTest {
     }
 
     @Test
+    void aNameIsJudgedByItsAddressAtTheBind() {
+        final AeronConfig config = config(Loopback.members(1)).withBind(new Endpoint("localhost", 9_000));
+        BindRule.check(config);
+        final String message = assertThrows(IllegalArgumentException.class, () -> AeronTransport.open(config,
+            host -> InetAddress.getByName("0.0.0.0"), EmbeddedAeron.Tuning.NONE)).getMessage();
+        assertTrue(message.startsWith("cannot listen on UDP localhost:9000 without a cluster key"), message);
+    }
+
+    @Test
     void anAddressOfAnotherHostIsAnErrorThatSaysSo() {
-        final AeronConfig config = config(Loopback.members(1)).withBind(new Endpoint("192.0.2.1", 9_000));
+        final AeronConfig config =
+            config(Loopback.members(1)).toBuilder().bind(new Endpoint("192.0.2.1", 9_000)).insecure(true).build();
         final String message = assertThrows(TransportException.class, () -> AeronTransport.open(config)).getMessage();
         assertTrue(message.startsWith("cannot listen on UDP 192.0.2.1:9000: ") && message.endsWith("of this host"),
             message);
