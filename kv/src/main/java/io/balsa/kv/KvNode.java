@@ -251,7 +251,7 @@ public final class KvNode implements AutoCloseable {
 
     /**
      * Returns why {@link #start} would refuse these options on this host, a line for each reason, and changes nothing.
-     * It reads neither log nor snapshots, and the node may be running.
+     * It verifies neither log nor snapshots, and the node may be running.
      *
      * @param warnings gets likely mistakes, and obstacles that may be gone by the start, such as a taken port
      */

@@ -40,6 +40,7 @@ final class NodeParts {
             .bootstrap(options.bootstrap())
             .joining(options.joining())
             .rebuild(options.rebuild())
+            .insecure(options.insecure())
             .log(new MmapConfig(options.disk().logSegment(), MmapConfig.defaults().tailBytes())
                 .withWriter(options.disk().logWriter()).withForcePause(options.disk().forcePause()))
             .raft(raft -> raft

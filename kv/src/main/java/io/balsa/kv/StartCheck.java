@@ -5,6 +5,7 @@ import java.nio.file.LinkOption;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
@@ -13,7 +14,9 @@ import java.util.function.Consumer;
 import io.balsa.admin.Addresses;
 import io.balsa.aeron.AeronConfig;
 import io.balsa.aeron.Endpoint;
+import io.balsa.aeron.shared.BindRule;
 import io.balsa.kv.resp.HostPort;
+import io.balsa.mmap.shared.tools.StoredAddress;
 import io.balsa.monitor.shared.Descriptors;
 import io.balsa.raft.RaftConfig;
 import io.balsa.raft.shared.Refusals;
@@ -37,6 +40,7 @@ final class StartCheck {
         checkFolder(options.dir());
         options.aeronDirectory().ifPresent(this::checkFolder);
         checkMember();
+        refusals.check(this::checkBind);
         checkPorts();
         refusals.check(this::checkAdvertised);
         ClientPlaces.of(options.maxConnections(), Descriptors.ofThisProcess()).notice().ifPresent(warnings);
@@ -49,12 +53,21 @@ final class StartCheck {
         final SortedMap<Integer, String> usable = new TreeMap<>(options.members());
         usable.values().removeIf(address -> !refusals.check(() -> Endpoint.parse(address)));
         usable.putIfAbsent(options.id(), UNNAMED);
-        refusals.check(
-            () -> NodeParts.member(options.toBuilder().members(usable).build()).check().forEach(refusals::add));
+        // checkBind judges the real address in place of the stand-in.
+        refusals.check(() -> NodeParts.member(options.toBuilder().members(usable).insecure(true).build()).check()
+            .forEach(refusals::add));
         // A configuration names only its first fault, and these two are independent.
         refusals.check(() -> alone().electionTimeout(options.electionTimeout())
             .heartbeatInterval(options.heartbeatInterval()).build());
         refusals.check(() -> alone().diskStallTimeout(options.disk().stallTimeout()).build());
+    }
+
+    private void checkBind() {
+        if (options.clusterKey().isEmpty() && !options.insecure()) {
+            Optional.ofNullable(options.members().get(options.id()))
+                .or(() -> StoredAddress.of(options.id(), options.dir(), Optional.empty()))
+                .ifPresent(own -> BindRule.requireLoopback(Addresses.bound(own, options.raftBind())));
+        }
     }
 
     private void checkAdvertised() {

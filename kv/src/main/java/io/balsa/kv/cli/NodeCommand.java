@@ -12,8 +12,10 @@ import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Consumer;
 import java.util.logging.Logger;
 
+import io.balsa.admin.Addresses;
 import io.balsa.admin.Newcomer;
 import io.balsa.admin.OptionNames;
+import io.balsa.aeron.shared.BindRule;
 import io.balsa.cli.Admission;
 import io.balsa.cli.ClusterKeyOptions;
 import io.balsa.cli.ClusterWait;
@@ -211,6 +213,7 @@ final class NodeCommand implements Callable<Integer> {
             RepeatedIds.checkMember(spec, given.dir(), Messages::warning);
             new EffectiveSettings(spec, given).beyondCommandLine()
                 .ifPresent(line -> Messages.info("settings from file and environment: " + line));
+            checkBind(given);
             final Credentials credentials = tls.credentials(given.clusterKey());
             final Options options = new Discovery(discover,
                 peer -> KvClient.status(peer, Discovery.TIMEOUT, credentials), Messages::info).await(joined(given));
@@ -226,6 +229,14 @@ final class NodeCommand implements Callable<Integer> {
             throw new UsageException(e.getMessage());
         } catch (final LogCorruptException e) {
             throw new RaftException(e.getMessage(), e); // it was to run, not to find damage
+        }
+    }
+
+    /** Refuses ahead of the start, since a wait for the cluster locks the directory and may never end. */
+    private static void checkBind(Options options) {
+        final String own = options.members().get(options.id());
+        if (own != null && options.clusterKey().isEmpty() && !options.insecure()) {
+            BindRule.requireLoopback(Addresses.bound(own, options.raftBind()));
         }
     }
 

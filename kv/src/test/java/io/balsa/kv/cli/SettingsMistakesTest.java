@@ -12,6 +12,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.stream.Stream;
 
+import io.balsa.harness.Poll;
 import io.balsa.kv.KvNode;
 import io.balsa.mmap.MmapStorage;
 import io.balsa.raft.spi.Storage;
@@ -54,10 +55,16 @@ final class SettingsMistakesTest {
         --discover 127.0.0.1                   | is not host:port
         --bind 127.0.0.1:65535                 | no next port
         --max-connections 0                    | at least 1
+        --bind 0.0.0.0 --bootstrap             | make a key with 'balsa keygen'
+        --bind 0.0.0.0 --rebuild               | with --insecure or BALSA_NODE_INSECURE=true
+        --bind [::] --discover OWN             | is beyond loopback
+        --raft 192.0.2.1:1 --join OWN          | is beyond loopback
+        --bind [::x]                           | the name is unknown here
         """)
     void theCheckAndTheStartRefuseAlike(String options, String reason) {
-        assertEnds(2, reason, node(0) + " " + options + CHECK);
-        assertEnds(2, reason, node(0) + " " + options);
+        final String line = node(0) + " " + options.replace("OWN", own);
+        assertEnds(2, reason, line + CHECK);
+        assertEnds(2, reason, line);
         assertFalse(Files.exists(data()));
     }
 
@@ -93,6 +100,23 @@ final class SettingsMistakesTest {
         assertEnds(2, "no term and vote", node(0) + CHECK);
         assertEnds(0, "rebuild = true", node(0) + " --rebuild" + CHECK);
         assertFalse(MmapStorage.isFormatted(data()));
+    }
+
+    @Test
+    void aStoredAddressBeyondLoopbackNeedsAKeyOrTheOptOut() throws IOException {
+        try (KvNode node = KvNode.start(KvNode.Options.builder(0, Map.of(0, "192.0.2.1:" + port), port + 2, data())
+            .bootstrap(true).raftBind("0.0.0.0").insecure(true).build())) {
+            Poll.await("the log names the members", () -> node.status().members().index() > 0
+                && node.status().durableIndex() >= node.status().members().index());
+        }
+        final String restart = "node --id 0 --resp-port " + (port + 2) + " --dir " + data();
+        final List<String> before = files();
+        for (final String rest : List.of("", CHECK, " --rebuild", " --rebuild" + CHECK)) {
+            assertEnds(2, "UDP 192.0.2.1:" + port + " without a cluster key", restart + rest);
+        }
+        assertEnds(0, "insecure = true", restart + " --insecure" + CHECK);
+        assertEnds(0, "bind = 127.0.0.1", restart + " --bind 127.0.0.1" + CHECK);
+        assertEquals(before, files());
     }
 
     @ParameterizedTest
