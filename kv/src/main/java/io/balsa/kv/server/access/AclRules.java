@@ -16,6 +16,7 @@ import io.balsa.kv.store.User;
 final class AclRules {
     private static final int MAX_PASSWORD_LENGTH = 1_024;
     private static final int MAX_SHOWN_LENGTH = 32;
+    private static final String CHANNELS = "A user that may read or write keys may do so on all channels; use &*";
 
     private final PasswordChecks checks;
     private final long deadlineNs;
@@ -23,6 +24,8 @@ final class AclRules {
     private boolean enabled;
     private boolean nopass;
     private boolean allKeys;
+    /** Whether the rules so far take the channels away, which no user can store. */
+    private boolean deniesChannels;
     private Passwords passwords;
 
     private AclRules(User user, PasswordChecks checks, long deadlineNs) {
@@ -49,7 +52,12 @@ final class AclRules {
                 next.applyWord(rule);
             }
         }
-        return new User(user.id(), user.name(), next.enabled, next.nopass, next.allKeys, next.rights, next.passwords);
+        final User changed =
+            new User(user.id(), user.name(), next.enabled, next.nopass, next.allKeys, next.rights, next.passwords);
+        if (next.deniesChannels && (changed.may(Right.READ) || changed.may(Right.WRITE))) {
+            throw wrong("resetchannels", CHANNELS);
+        }
+        return changed;
     }
 
     private void applyPassword(String rule) throws TimeoutException {
@@ -87,12 +95,15 @@ final class AclRules {
             case "+@read", "+@write", "+@admin" -> rights.add(right(word));
             case "-@read", "-@write", "-@admin" -> rights.remove(right(word));
             case "reset" -> List.of("off", "resetpass", "resetkeys", "-@all").forEach(this::applyWord);
-            case "&*", "allchannels", "resetchannels", "+@connection" -> {
-                // channels go with the rights to keys, and every user has the commands about its connection
+            case "&*", "allchannels" -> deniesChannels = false;
+            case "resetchannels" -> deniesChannels = true;
+            case "+@connection" -> {
+                // every user has the commands about its connection
             }
             default -> throw wrong(rule, switch (word.isEmpty() ? ' ' : word.charAt(0)) {
                 case '+', '-' -> "Unknown command or category name in ACL; known are @read, @write, @admin and @all";
                 case '~', '%' -> "Rights hold for all keys or for none; use ~*";
+                case '&' -> CHANNELS;
                 case '#', '!' -> "Unsalted hashes are not accepted; use >password or <password";
                 default -> "Syntax error";
             });
