@@ -1,6 +1,5 @@
 package io.balsa.kv;
 
-import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 
@@ -31,13 +30,18 @@ final class ExposedPort {
     }
 
     static Optional<String> with(Users users, KvNode.Options options) {
-        final List<String> open =
-            users.all().stream().filter(user -> user.enabled() && user.nopass()).map(User::name).toList();
-        if (isExposed(options) && !open.isEmpty()
+        final Optional<User> open = users.firstWithoutPassword();
+        if (isExposed(options) && open.isPresent()
             && options.tls().filter(NodeTls::requiresClientCertificates).isEmpty()) {
-            return Optional.of("clients are served on " + options.respHost() + " without authentication: every host "
-                + "that reaches the port has the rights of user '" + open.getFirst() + "'. Give that user a password "
-                + "or switch it off ('balsa user set'), or give --tls-auth-clients");
+            if (options.insecure()) {
+                return Optional.of("clients are served on " + options.respHost() + " without authentication: every "
+                    + "host that reaches the port has the rights of user '" + open.get().name() + "'. Give the clients "
+                    + "passwords ('balsa user set'), and then drop --insecure");
+            }
+            if (users.all().stream().allMatch(user -> user.nopass() || !user.enabled())) {
+                return Optional.of("the store is without passwords: clients on other hosts are refused, unless they "
+                    + "hold the cluster key. Set one with 'balsa user set'");
+            }
         }
         return users.isInitial() || options.clusterKey().isPresent() ? Optional.empty()
             : Optional.of("the store has users and this node has no cluster key: any host can act as a node, and "

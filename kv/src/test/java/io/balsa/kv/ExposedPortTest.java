@@ -19,8 +19,9 @@ class ExposedPortTest {
     void eachMissingProtectionIsNamedBeyondLoopback() {
         final OptionsBuilder options = KvNode.Options.builder(0, Map.of(), 7400, FILE);
         assertEquals(List.of(), missing(options));
-        assertEquals(List.of("TLS", "authentication"), missing(options.respHost("0.0.0.0")));
-        assertEquals(List.of("authentication"), missing(options.tls(new NodeTls(FILE, FILE, FILE, false))));
+        assertEquals(List.of("TLS", "passwords"), missing(options.respHost("0.0.0.0")));
+        assertEquals(List.of("passwords"), missing(options.tls(new NodeTls(FILE, FILE, FILE, false))));
+        assertEquals(List.of("authentication"), missing(options.insecure(true)));
         assertEquals(List.of(), missing(options.tls(new NodeTls(FILE, FILE, FILE, true))));
     }
 

@@ -278,7 +278,7 @@ final class ProcessCluster implements AutoCloseable {
         return "node-" + node;
     }
 
-    private static Path packagedJar() throws IOException {
+    static Path packagedJar() throws IOException {
         try (Stream<Path> files = Files.list(Path.of("target"))) {
             return files.filter(file -> file.getFileName().toString().matches("kv-.*-all\\.jar")).findFirst()
                 .orElseThrow(() -> new IllegalStateException("no target/kv-*-all.jar: run 'mvn -pl kv -am verify'"))

@@ -12,6 +12,7 @@ import io.balsa.kv.data.KvReply;
 import io.balsa.kv.resp.DeniedException;
 import io.balsa.kv.resp.HostPort;
 import io.balsa.kv.resp.OtherClusterException;
+import io.balsa.kv.store.Users;
 
 /** Decides when a call gives up because nodes do not let its client in. One bad certificate must not end it. */
 final class Denials {
@@ -68,6 +69,6 @@ final class Denials {
 
     /** Returns a node's refusal, with what to do where Redis' words leave that out. */
     static String explained(KvReply.Failure failure) {
-        return failure.message() + (failure.code() == KvReply.Code.NOAUTH ? " Give a user and its password" : "");
+        return failure.message() + (failure.equals(Users.NOAUTH) ? " Give a user and its password" : "");
     }
 }

@@ -39,6 +39,11 @@ public record Protection(Optional<TlsContext> tls, boolean requiresCertificates,
         return new Protection(tls, requiresCertificates, key, insecure, index, costs);
     }
 
+    /** Tells whether a client on another host needs a password, unless it proves the key. */
+    public boolean requiresPasswords() {
+        return !insecure && !requiresCertificates;
+    }
+
     /** Returns how this node connects to the others. */
     public Connector connector() {
         return new Connector(tls, key.isPresent() ? new Connector.Login.Key(key.get()) : new Connector.Login.None());

@@ -29,6 +29,7 @@ import io.balsa.kv.resp.TlsContext;
 import io.balsa.kv.server.access.HttpAccess;
 import io.balsa.kv.server.access.Logins;
 import io.balsa.kv.server.access.ReplicatedUsers;
+import io.balsa.kv.server.access.RolloutBrake;
 import io.balsa.kv.server.admin.ClientSnapshots;
 import io.balsa.kv.server.admin.SentinelCommands;
 import io.balsa.kv.server.connection.ClientConnection;
@@ -174,7 +175,9 @@ public final class RespServer implements AutoCloseable {
             statusLinks, new Census(replica, channels, statusLinks),
             new ClientPaths(protection.tls(), new LeaderPath(replica, peerPorts),
                 new FollowerHeaps(replica, router.gate(), peerPorts)),
-            sentinel);
+            sentinel, new RolloutBrake(
+                protection.requiresPasswords() && !serverSocket.getInetAddress().isLoopbackAddress(), replica, machine,
+                router));
         this.shared = new Shared(replica, machine, router,
             new SessionPool(settings.maxConnections), new ScanCursors(MAX_CURSORS, CURSOR_BYTES),
             budget(settings.readBudget, stallClockNs), budget(2 * settings.readBudget, stallClockNs),
@@ -338,6 +341,7 @@ public final class RespServer implements AutoCloseable {
             }
         }
         if (!closed) {
+            shared.node().brake().review();
             confirmedUsers.complete(shared.machine().users());
         }
     }
@@ -391,7 +395,8 @@ public final class RespServer implements AutoCloseable {
 
     /** Returns why clients should avoid this node although its replica is ready, or empty. Does not block. */
     public Optional<String> unreadiness() {
-        return accepts ? shared.node().paths().unreadiness(Instant.now()) : Optional.of("the node stops");
+        return accepts ? shared.node().paths().unreadiness(Instant.now()).or(shared.node().brake()::unreadiness)
+            : Optional.of("the node stops");
     }
 
     public int port() {

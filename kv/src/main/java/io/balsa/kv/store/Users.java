@@ -17,6 +17,8 @@ import org.agrona.collections.Long2ObjectHashMap;
 public final class Users {
     /** The users of a store in which they were never changed. They appear in no snapshot and in no digest. */
     public static final Users INITIAL = new Users(0, List.of(User.DEFAULT));
+    /** Knows no caller but a holder of the cluster key. No store has these users. */
+    public static final Users NOBODY = new Users(-1, List.of());
     public static final int MAX_USERS = 4_096;
     public static final KvReply.Failure NOAUTH = new KvReply.Failure(KvReply.Code.NOAUTH, "Authentication required.");
 
@@ -55,6 +57,11 @@ public final class Users {
 
     public Optional<User> named(String name) {
         return Optional.ofNullable(byName.get(name));
+    }
+
+    /** Returns the first user, by name, that is on and accepts any password. */
+    public Optional<User> firstWithoutPassword() {
+        return byName.values().stream().filter(user -> user.enabled() && user.nopass()).findFirst();
     }
 
     /** Returns a disabled user without rights or passwords, whose id is {@code version + 1}. It adds no user. */

@@ -33,6 +33,7 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Checks users and their rights through the port. */
@@ -295,7 +296,8 @@ class AclTest {
     void aWrongRuleChangesNothingAndShowsNoPassword() throws IOException {
         final RespSocket admin = nodes.lock();
         final Object before = ask(admin, "ACL LIST");
-        for (final String rule : List.of("~shop:*", "-del", "+@dangerous", "#hidden", "<hidden", ">", "what")) {
+        for (final String rule : List.of("~shop:*", "-del", "+@dangerous", "#hidden", "<hidden", ">", "what",
+            "&news", "resetchannels")) {
             final Object reply = ask(admin, "ACL SETUSER shop off " + rule);
             assertStarts("-ERR Error in ACL SETUSER modifier '" + rule.charAt(0), reply);
             assertFalse(reply.toString().contains("hidden"));
@@ -308,15 +310,27 @@ class AclTest {
             ask(admin, "ACL GETUSER default").toString());
     }
 
+    @ParameterizedTest
+    @CsvSource({"~* resetchannels +@read, false", "&* resetchannels ~* +@write, false",
+        "~* resetchannels &* +@all, true", "resetchannels allchannels ~* +@read, true", "reset ~* +@read, true",
+        "resetchannels ~* +@admin, true", "resetchannels +@read, true"})
+    void channelsAreTakenOnlyFromAUserThatHasNone(String rules, boolean isKept) throws IOException {
+        assertEquals(isKept ? "+OK" : "-ERR Error in ACL SETUSER modifier 'resetchannels': A user that may read or "
+            + "write keys may do so on all channels; use &*", ask(nodes.client(LEADER), "ACL SETUSER x " + rules));
+        assertEquals(isKept, nodes.cluster.machines.getFirst().users().named("x").isPresent());
+    }
+
     @Test
     void administrationWithoutAPasswordIsLocalAndNeverForwarded() {
-        final Permissions remote = new Permissions(new Origin("192.0.2.1", false));
-        final Permissions forwarded = new Permissions(new Origin("127.0.0.1", true));
+        final Protection insecure = new Protection(Optional.empty(), false, Optional.of(KEY), true, 0, CHEAP);
+        final Origin local = new Origin("127.0.0.1", true);
+        final Permissions remote = new Permissions(new Origin("192.0.2.1", false), insecure, () -> true);
+        final Permissions forwarded = new Permissions(local, insecure, () -> true);
         forwarded.logIn(Caller.KEY_HOLDER);
         forwarded.actAs(Caller.ANONYMOUS);
         for (final Request request : List.<Request>of(new AccessRequest.SetUser("x", List.of()),
             new Request.OfGroup.Alter(Change.remove(1)), new Request.OfGroup.MoveLeader(OptionalInt.empty()))) {
-            assertNull(new Permissions(new Origin("127.0.0.1", true)).refusal(Users.INITIAL, request));
+            assertNull(new Permissions(local, insecure, () -> true).refusal(Users.INITIAL, request));
             assertNotNull(remote.refusal(Users.INITIAL, request));
             assertNotNull(forwarded.refusal(Users.INITIAL, request));
         }

@@ -62,6 +62,15 @@ public final class GuardedNodes implements AutoCloseable {
             .ifPresent(RespServer::close);
     }
 
+    /** Starts a member's server anew, on a port to which each client seems to come from another host. */
+    void startExposed(int id, Protection protection) throws IOException {
+        start(id, new ExposedSocket(bind(id)), cluster.machines.get(id), protection, TIMEOUT);
+    }
+
+    RespServer server(int id) {
+        return servers.get(id);
+    }
+
     /** Keeps all later entries from the state that the follower's server reads. */
     public void holdFollowerBack() throws IOException {
         final ByteArrayOutputStream state = new ByteArrayOutputStream();

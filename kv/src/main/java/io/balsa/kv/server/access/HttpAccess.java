@@ -14,7 +14,10 @@ import io.balsa.kv.store.Caller;
 import io.balsa.kv.store.KvStateMachine;
 import io.balsa.monitor.Access;
 
-/** Admits to the HTTP port the clients that may send {@code INFO} to the RESP port, with the same pace of logins. */
+/**
+ * Admits the store's users to the HTTP port, with the pace of logins of the RESP port. That port shows no data, so
+ * other hosts may use it as a user without a password.
+ */
 public record HttpAccess(Logins access, KvStateMachine machine, Router router, long requestTimeoutNs)
     implements Access {
     @Override

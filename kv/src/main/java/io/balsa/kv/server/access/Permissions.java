@@ -3,6 +3,7 @@ package io.balsa.kv.server.access;
 import static java.nio.charset.StandardCharsets.US_ASCII;
 
 import java.util.List;
+import java.util.function.BooleanSupplier;
 
 import io.balsa.kv.data.KvReply;
 import io.balsa.kv.resp.AccessRequest;
@@ -10,24 +11,35 @@ import io.balsa.kv.resp.Call;
 import io.balsa.kv.resp.NodeRequest;
 import io.balsa.kv.resp.NodeRequest.Clients.Action;
 import io.balsa.kv.resp.Request;
+import io.balsa.kv.server.Protection;
 import io.balsa.kv.server.net.Origin;
 import io.balsa.kv.store.Caller;
 import io.balsa.kv.store.Right;
+import io.balsa.kv.store.User;
 import io.balsa.kv.store.Users;
 
 /**
  * Keeps the identity of one connection's client, and decides which of its requests are allowed.
  *
  * <p>For reads and writes this only refuses early. They are checked again where they are executed, against the users at
- * that point of the log, so a node that lags or has just started lets nothing forbidden through.
+ * that point of the log, so a node that lags or has just started lets nothing forbidden through. The rule
+ * that another host needs a credential is checked only here, since the leader sees the forwarding node.
  */
 public final class Permissions {
+    private static final String NEEDS_PASSWORD = "a client on another host needs a password, and this user has none; "
+        + "log in as a user that has one, or set one with 'balsa user set' and the cluster key";
+    /** Refuses a login. Clients take only WRONGPASS for a final answer to AUTH. */
+    public static final KvReply.Failure NO_LOGIN = new KvReply.Failure(KvReply.Code.WRONGPASS, NEEDS_PASSWORD);
+    private static final KvReply.Failure NO_PASSWORD = new KvReply.Failure(KvReply.Code.NOAUTH, NEEDS_PASSWORD);
     private static final KvReply.Failure NOT_LOCAL = new KvReply.Failure(KvReply.Code.NOPERM, "administration from "
         + "another host needs an admin's password or the cluster key; give one, or run it on the host of this node");
     private static final KvReply.Failure NODES_ONLY = new KvReply.Failure(KvReply.Code.NOPERM,
         "this request is for nodes of the cluster");
 
     private final Origin origin;
+    /** Whether the client may act only as a user with a password, unless it proves the key. */
+    private final boolean needsPassword;
+    private final BooleanSupplier usersAreConfirmed;
     private volatile Caller caller = Caller.ANONYMOUS;
     /** Whether the client has proved that it holds the cluster key. It stays true while it acts for other callers. */
     private volatile boolean provedKey;
@@ -35,8 +47,10 @@ public final class Permissions {
     /** The words of the request taken last, which name it in a refusal. */
     private List<byte[]> words = List.of();
 
-    public Permissions(Origin origin) {
+    public Permissions(Origin origin, Protection protection, BooleanSupplier usersAreConfirmed) {
         this.origin = origin;
+        this.needsPassword = !origin.isLocal() && protection.requiresPasswords();
+        this.usersAreConfirmed = usersAreConfirmed;
     }
 
     public Origin origin() {
@@ -78,11 +92,25 @@ public final class Permissions {
     }
 
     /**
-     * Tells whether the client still has to authenticate: {@code users} does not know the caller, and the connection
-     * has not proved the cluster key. For any thread.
+     * Tells whether the client still has to authenticate: it has not proved the cluster key, and {@code users} does not
+     * know the caller or the client {@link #lacksCredential}. For any thread.
      */
     public boolean isStranger(Users users) {
-        return !provedKey && !users.knows(caller);
+        return (!provedKey && !users.knows(caller)) || lacksCredential(users);
+    }
+
+    /** Tells whether the client is kept out because it is on another host and its user has no password. */
+    public boolean lacksCredential(Users users) {
+        return !provedKey && isClosedTo(users, caller);
+    }
+
+    /** Tells whether this client may not log in as {@code wanted}, because that user has no password. */
+    public boolean isClosedTo(Users users, Caller wanted) {
+        if (!needsPassword || wanted.holdsKey()) {
+            return false;
+        }
+        final User user = users.of(wanted);
+        return user != null && user.nopass();
     }
 
     /** Tells whether the client is on this host. A holder of the cluster key, such as a forwarding node, never is. */
@@ -107,12 +135,33 @@ public final class Permissions {
 
     /**
      * Returns why {@code request} is refused, or null. It must be the request last given to {@code admit}, whose words
-     * name it. Logins, RESET, QUIT, DIRECT, SHARED and error replies pass even without authentication. Access to keys
+     * name it. A client that {@link #lacksCredential} may do only what an unknown caller may.
+     */
+    public KvReply.Failure refusal(Users users, Request request) {
+        if (!lacksCredential(users)) {
+            return refusalBy(users, request);
+        }
+        final KvReply.Failure refusal = refusalBy(Users.NOBODY, request);
+        return Users.NOAUTH.equals(refusal) ? missingCredential() : refusal;
+    }
+
+    /**
+     * Returns the error for a client that {@link #lacksCredential}. Its advice waits for confirmed users, since a node
+     * that has just started sees the initial ones even in a store with passwords.
+     */
+    public KvReply.Failure missingCredential() {
+        return usersAreConfirmed.getAsBoolean() ? NO_PASSWORD : Users.NOAUTH;
+    }
+
+    /**
+     * Returns why {@code users} refuse the caller's request, or null.
+     *
+     * <p>Logins, RESET, QUIT, DIRECT, SHARED and error replies pass even without authentication. Access to keys
      * or channels needs the matching right, and {@code BALSA.AS} needs the cluster key. Managing the users, the group,
      * snapshots or other clients needs an admin, except that snapshots and CLIENT LIST are exempt until the users are
      * first changed. The rest, including the list of members and Sentinel's events, needs only authentication.
      */
-    public KvReply.Failure refusal(Users users, Request request) {
+    private KvReply.Failure refusalBy(Users users, Request request) {
         return switch (request) {
             case Request.Plain plain -> refusal(users, plain.call());
             case Request.InSession inSession -> provedKey ? null : users.refusal(caller, inSession.command());

@@ -99,7 +99,7 @@ public final class ClientConnection implements Client, SocketLoop.Handler {
         this.onAnswer = () -> loop.execute(proceed);
         this.writer = new RespWriter(socket);
         this.conversation = new Conversation(shared.connections().incrementAndGet());
-        this.permissions = new Permissions(origin);
+        this.permissions = new Permissions(origin, shared.access().protection(), shared.router()::usersAreConfirmed);
         this.awaitsHandshake = shared.access().protection().tls().isPresent();
         this.awaitsFirstByte = shared.access().keyedPort().offersTls();
         this.subscriber = new Subscriber(shared.node().channels(), permissions, this::deliverSoon, this::evict);
@@ -516,8 +516,8 @@ public final class ClientConnection implements Client, SocketLoop.Handler {
      * also ends if the client leaves. The memory of the batch's earlier requests is released first. If the connection
      * still holds memory, the stall timer runs during the wait, so a budget that runs out may close the connection.
      *
-     * @throws EOFException if the client leaves or the node stops between two attempts. The request has taken nothing
-     *                      and gets no reply, so that a library sends it to another node
+     * @throws EOFException if the client leaves or loses its credential, or the node stops, between two attempts. The
+     *                      request has taken nothing and gets no reply, so that a library sends it to another node
      */
     private KvReply awaitKeys(Call call) throws IOException {
         final Attempts attempts = new Attempts(shared.machine(), pipeline, conversation.reads());
@@ -525,7 +525,8 @@ public final class ClientConnection implements Client, SocketLoop.Handler {
         if (account.isHolding()) {
             socket.startStallTimer(System.nanoTime()); // a wait without end must not keep the memory from others
         }
-        final BooleanSupplier givesUp = () -> socket.isStopping() || socket.clientHasLeft();
+        final BooleanSupplier givesUp = () -> socket.isStopping() || socket.clientHasLeft()
+            || permissions.lacksCredential(shared.machine().users());
         final KvReply reply = call instanceof Call.Update pop ? new BlockingPop(shared, attempts, pop).await(givesUp)
             : new BlockingRead(shared, attempts, ((Call.Point) call).command()).await(givesUp);
         socket.stopStallTimer();

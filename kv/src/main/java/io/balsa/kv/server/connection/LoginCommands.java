@@ -95,8 +95,8 @@ final class LoginCommands {
     /**
      * Checks the password and, if it is right, logs the connection in and returns OK. It first tries to refresh the
      * users from the leader, and returns {@code UNCONFIRMED} if they are still unconfirmed or are known to be outdated.
-     * Without a user name it checks the default user, and returns an error if that user needs no password. A failure
-     * keeps the previous login, as in Redis.
+     * Without a user name it checks the default user, and returns an error if that user needs no password. Another
+     * host is refused as any user without one. A failure keeps the previous login, as in Redis.
      */
     private KvReply authenticate(AccessRequest.Auth auth) throws TimeoutException {
         if (!node.users().refresh()) {
@@ -104,11 +104,15 @@ final class LoginCommands {
         }
         final Users users = shared.machine().users();
         if (auth.user().isEmpty() && users.knows(Caller.ANONYMOUS)) {
-            return KvReply.Failure.error("AUTH <password> called without any password configured for the default "
-                + "user. Are you sure your configuration is correct?");
+            return permissions.isClosedTo(users, Caller.ANONYMOUS) ? Permissions.NO_LOGIN
+                : KvReply.Failure.error("AUTH <password> called without any password configured for the default "
+                    + "user. Are you sure your configuration is correct?");
         }
         final Optional<Caller> caller = node.passwords().check(users, auth.user().orElse(User.DEFAULT_NAME),
             auth.password(), permissions.origin(), System.nanoTime() + shared.requestTimeoutNs());
+        if (caller.isPresent() && permissions.isClosedTo(users, caller.get())) {
+            return Permissions.NO_LOGIN;
+        }
         caller.ifPresent(permissions::logIn);
         return caller.isPresent() ? KvReply.Ok.OK : WRONG_PASSWORD;
     }
@@ -122,7 +126,11 @@ final class LoginCommands {
         if (hello.auth().isPresent() && authenticate(hello.auth().get()) instanceof KvReply.Failure failure) {
             return failure;
         }
-        if (permissions.isStranger(shared.machine().users())) {
+        final Users users = shared.machine().users();
+        if (permissions.lacksCredential(users)) {
+            return permissions.missingCredential();
+        }
+        if (permissions.isStranger(users)) {
             return new KvReply.Failure(KvReply.Code.NOAUTH, "HELLO must be called with the client already "
                 + "authenticated, otherwise the HELLO <proto> AUTH <user> <pass> option can be used to authenticate "
                 + "the client and select the RESP protocol version at the same time");

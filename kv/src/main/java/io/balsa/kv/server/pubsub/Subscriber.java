@@ -155,7 +155,9 @@ public final class Subscriber implements Channels.Receiver {
     @Override
     public boolean checkRights(Users users) {
         final Caller caller = permissions.caller(); // first: RESET cancels the subscriptions before it logs out
-        if (readsLog() ? !users.allows(caller, Right.READ) : isSubscribed() && !users.knows(caller)) {
+        final boolean lacksRight =
+            readsLog() ? !users.allows(caller, Right.READ) : isSubscribed() && !users.knows(caller);
+        if (lacksRight || (permissions.lacksCredential(users) && isSubscribed())) {
             end();
         }
         return !ended;
