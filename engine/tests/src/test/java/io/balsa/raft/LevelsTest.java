@@ -22,8 +22,8 @@ class LevelsTest {
     private static final int MAX_COMMAND_BYTES = 256;
     /** Stands for a level above the floor: a group reaches it only on request. */
     private static final int BY_UPGRADE = Levels.FLOOR - 1;
-    private static final String UNKNOWN_LEVEL = "this group is at level " + Levels.newest()
-        + ", and this program knows levels up to 2: start the program that the other members run";
+    private static final String UNKNOWN_LEVEL = "this group is at level %d, and this program knows levels up to 2: "
+        + "start the program that the other members run";
 
     private final AgentGroup group = new AgentGroup(3, 1024, MAX_COMMAND_BYTES, 64 << 10, id -> new Ledger(0),
         AgentGroup.MANUAL_SNAPSHOTS);
@@ -100,7 +100,7 @@ class LevelsTest {
         group.elect(1);
         awaitLevel(Levels.newest());
         final String refusal = assertThrows(RaftException.class, () -> runs(2, 3)).getMessage();
-        assertTrue(refusal.startsWith(UNKNOWN_LEVEL), refusal);
+        assertTrue(refusal.startsWith(UNKNOWN_LEVEL.formatted(Levels.newest())), refusal);
     }
 
     @Test
@@ -114,7 +114,7 @@ class LevelsTest {
         runs(2, 3);
         group.nodesMayStop();
         group.runsUntil(() -> group.agent(3).status().failure().isPresent(), "node 3 stops");
-        assertTrue(group.failureOf(3).startsWith(UNKNOWN_LEVEL), group.failureOf(3));
+        assertTrue(group.failureOf(3).startsWith(UNKNOWN_LEVEL.formatted(Levels.FLOOR)), group.failureOf(3));
         commits(1);
     }
 
