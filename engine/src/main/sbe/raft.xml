@@ -230,6 +230,13 @@
     <field name="millis" id="2" type="int64" description="what the sender's clock shows, since 1970"/>
   </sbe:message>
 
+  <sbe:message name="TermClock" id="28" sinceVersion="4" description="In place of Clock from level 10 on, where the state machine counts gaps">
+    <field name="envelope" id="1" type="Envelope"/>
+    <field name="term" id="2" type="int64" description="the term of the leader that the sender had heard when it read its clocks"/>
+    <field name="millis" id="3" type="int64" description="what the sender's clock shows, since 1970"/>
+    <field name="countedMillis" id="4" type="int64" description="the date by the sender's monotonic clock; the least number if it is no witness, see Gaps"/>
+  </sbe:message>
+
   <sbe:message name="Forward" id="14" sinceVersion="3" description="To the leader, from level 2 on: a session entry to append">
     <field name="envelope" id="1" type="Envelope"/>
     <field name="ticket" id="2" type="int64" description="tells the entries of the sender's run apart"/>

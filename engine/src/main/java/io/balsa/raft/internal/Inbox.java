@@ -54,6 +54,7 @@ import io.balsa.raft.wire.ReadQuestionDecoder;
 import io.balsa.raft.wire.ReadmissionDecoder;
 import io.balsa.raft.wire.RequestVoteDecoder;
 import io.balsa.raft.wire.SnapshotResultDecoder;
+import io.balsa.raft.wire.TermClockDecoder;
 import io.balsa.raft.wire.TimeoutNowDecoder;
 import io.balsa.raft.wire.VoteDecoder;
 import org.agrona.DirectBuffer;
@@ -109,6 +110,7 @@ public final class Inbox implements Transport.FrameHandler {
     private final ReadQuestionDecoder readQuestion = new ReadQuestionDecoder();
     private final ReadAnswerDecoder readAnswer = new ReadAnswerDecoder();
     private final ClockDecoder clock = new ClockDecoder();
+    private final TermClockDecoder termClock = new TermClockDecoder();
     private final ForwardDecoder forward = new ForwardDecoder();
     private final ForwardRunDecoder forwardRun = new ForwardRunDecoder();
     private final ForwardRefusalDecoder forwardRefusal = new ForwardRefusalDecoder();
@@ -268,6 +270,12 @@ public final class Inbox implements Transport.FrameHandler {
         };
     }
 
+    private void onTermClock(TermClockDecoder reading) {
+        if (time.isPresent()) {
+            time.get().onClock(row, reading.term(), reading.millis(), reading.countedMillis());
+        }
+    }
+
     private void noteOtherCluster() {
         if (otherCluster == null && header.schemaId() == MessageHeaderDecoder.SCHEMA_ID
             && envelope.clusterId() != clusterId) {
@@ -299,6 +307,7 @@ public final class Inbox implements Transport.FrameHandler {
             case ReadQuestionDecoder.TEMPLATE_ID -> ReadQuestionDecoder.BLOCK_LENGTH;
             case ReadAnswerDecoder.TEMPLATE_ID -> ReadAnswerDecoder.BLOCK_LENGTH;
             case ClockDecoder.TEMPLATE_ID -> ClockDecoder.BLOCK_LENGTH;
+            case TermClockDecoder.TEMPLATE_ID -> TermClockDecoder.BLOCK_LENGTH;
             case ForwardDecoder.TEMPLATE_ID -> ForwardDecoder.BLOCK_LENGTH;
             case ForwardRunDecoder.TEMPLATE_ID -> ForwardRunDecoder.BLOCK_LENGTH;
             case ForwardRefusalDecoder.TEMPLATE_ID -> ForwardRefusalDecoder.BLOCK_LENGTH;
@@ -387,6 +396,7 @@ public final class Inbox implements Transport.FrameHandler {
                 clock.wrapAndApplyHeader(buffer, offset, header);
                 time.ifPresent(known -> known.onClock(row, clock.millis()));
             }
+            case TermClockDecoder.TEMPLATE_ID -> onTermClock(termClock.wrapAndApplyHeader(buffer, offset, header));
             case ForwardDecoder.TEMPLATE_ID -> {
                 forward.wrapAndApplyHeader(buffer, offset, header);
                 dropped += mayForward() && forwarded.onFrame(row, forward, end) ? 0 : 1;

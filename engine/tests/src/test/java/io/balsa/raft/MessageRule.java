@@ -26,6 +26,7 @@ public enum MessageRule {
     READ_QUESTION("ReadQuestion", Sender.ANY_PEER, Ranges.LEFT_TO_PART, Queued.CONTROL),
     READ_ANSWER("ReadAnswer", Sender.LEADER_OR_CANDIDATE, Ranges.LEFT_TO_PART, Queued.CONTROL),
     CLOCK("Clock", Sender.ANY_PEER, Ranges.LEFT_TO_PART, Queued.CONTROL),
+    TERM_CLOCK("TermClock", Sender.ANY_PEER, Ranges.LEFT_TO_PART, Queued.CONTROL),
     FORWARD("Forward", Sender.ANY_PEER, Ranges.LEFT_TO_PART, Queued.BULK),
     FORWARD_RUN("ForwardRun", Sender.ANY_PEER, Ranges.LEFT_TO_PART, Queued.BULK),
     FORWARD_REFUSAL("ForwardRefusal", Sender.ANY_PEER, Ranges.LEFT_TO_PART, Queued.CONTROL),

@@ -11,6 +11,7 @@ import java.util.function.ObjLongConsumer;
 import io.balsa.kv.command.Keyspace;
 import io.balsa.kv.data.KvReply;
 import io.balsa.kv.data.Value;
+import io.balsa.raft.shared.CountsGaps;
 import io.balsa.raft.spi.StateMachine;
 
 /**
@@ -47,7 +48,8 @@ import io.balsa.raft.spi.StateMachine;
  * </pre>
  * {@code written} is that of {@link KvView}, and {@code horizon} and the removals are those of {@link Removals}. Once
  * the store has a date it is format 4, {@code "BKV" 4 date time revision} and so on. The date is that of the wall
- * clock, and the time is the clock against which lifetimes run; see {@link Moment}.
+ * clock, and the time is the clock against which lifetimes run; see {@link Moment}. With the latest bound of
+ * that date, which it keeps from level 10 on, it is format 5: {@code "BKV" 5 latestDate 4 date time} and so on.
  *
  * <p>Digests and heap sizes are left out, and are computed anew on reading. The bounds of {@link Sessions} are left out
  * too, since they are the same on every node.
@@ -59,6 +61,7 @@ public record KvSnapshot(Sessions.Frozen sessions, KvView view, Users users, Rem
     private static final int FORMAT_WITH_USERS = 2;
     private static final int FORMAT_WITH_TIME = 3;
     private static final int FORMAT_WITH_DATE = 4;
+    private static final int FORMAT_WITH_LATEST_DATE = 5;
 
     /** Holds the state that {@code read} has loaded from a snapshot. */
     record Restored(Sessions sessions, KvView view, Users users, Removals removals) {
@@ -72,6 +75,10 @@ public record KvSnapshot(Sessions.Frozen sessions, KvView view, Users users, Rem
     public void writeTo(OutputStream stream) throws IOException {
         final SnapshotOutput out = new SnapshotOutput(stream);
         out.raw(MAGIC);
+        if (view.moment().hasLatestDate()) {
+            out.number(FORMAT_WITH_LATEST_DATE);
+            out.number(view.moment().latestDate());
+        }
         if (view.knowsTime()) {
             out.number(view.moment().hasDate() ? FORMAT_WITH_DATE : FORMAT_WITH_TIME);
             if (view.moment().hasDate()) {
@@ -166,7 +173,13 @@ public record KvSnapshot(Sessions.Frozen sessions, KvView view, Users users, Rem
     /** Reads all that precedes the sessions. Formats 1 and 2 give a view without a time, and no removals. */
     private static Head readHead(SnapshotInput in) throws IOException {
         in.requireRaw(MAGIC);
-        final long format = in.number();
+        final long first = in.number();
+        final boolean isBounded = first == FORMAT_WITH_LATEST_DATE;
+        final long latestDate = isBounded ? in.number() : CountsGaps.UNBOUNDED;
+        final long format = isBounded ? in.number() : first;
+        if (isBounded && (latestDate <= 0 || latestDate == CountsGaps.UNBOUNDED || format != FORMAT_WITH_DATE)) {
+            throw in.damaged("the bound of its date is " + latestDate + ", before format " + format);
+        }
         if (format != FORMAT_WITH_TIME && format != FORMAT_WITH_DATE) {
             return new Head(KvView.EMPTY, new Removals(), readUsers(in, format));
         }
@@ -174,7 +187,8 @@ public record KvSnapshot(Sessions.Frozen sessions, KvView view, Users users, Rem
         if (format == FORMAT_WITH_DATE && date <= 0) {
             throw in.damaged("its date is " + date);
         }
-        final KvView empty = KvView.EMPTY.at(new Moment(in.number(), date)).cleared(in.number()).writtenAt(in.number());
+        final KvView empty =
+            KvView.EMPTY.at(new Moment(in.number(), date, latestDate)).cleared(in.number()).writtenAt(in.number());
         if (empty.now() <= 0) {
             throw in.damaged("its time is " + empty.now());
         }
@@ -184,12 +198,12 @@ public record KvSnapshot(Sessions.Frozen sessions, KvView view, Users users, Rem
     /**
      * Reads the users for format 2, or returns the initial users for format 1, and throws for any other format.
      *
-     * @param format the number that was just read, which in formats 3 and 4 is the second format number
+     * @param format the number that was just read, which from format 3 on is the last format number
      */
     private static Users readUsers(SnapshotInput in, long format) throws IOException {
         if (format != FORMAT && format != FORMAT_WITH_USERS) {
             throw new MalformedStateException("the snapshot is in format " + format
-                + ", this version reads formats up to " + FORMAT_WITH_DATE
+                + ", this version reads formats up to " + FORMAT_WITH_LATEST_DATE
                 + "; upgrade this node");
         }
         return format == FORMAT ? Users.INITIAL : UsersFormat.read(in);

@@ -20,7 +20,9 @@ import io.balsa.kv.wire.ExecuteDecoder;
 import io.balsa.kv.wire.MessageHeaderDecoder;
 import io.balsa.kv.wire.OpCode;
 import io.balsa.kv.wire.OpenSessionDecoder;
+import io.balsa.raft.shared.CountsGaps;
 import io.balsa.raft.shared.StartsEmpty;
+import io.balsa.raft.spi.Levels;
 import io.balsa.raft.spi.StateMachine;
 import io.balsa.raft.spi.Timed;
 import org.agrona.DirectBuffer;
@@ -32,7 +34,7 @@ import org.agrona.concurrent.UnsafeBuffer;
  *
  * <p>One thread at a time may call {@link #apply}; any thread may call {@link #view}.
  */
-public final class KvStateMachine implements StateMachine<KvReply>, Timed, StartsEmpty {
+public final class KvStateMachine implements StateMachine<KvReply>, Timed, CountsGaps, StartsEmpty {
     /** The most expired keys that one time entry removes. The others count as absent until later entries do so. */
     static final int EXPIRIES_AT_ONCE = 500;
     /**
@@ -55,6 +57,10 @@ public final class KvStateMachine implements StateMachine<KvReply>, Timed, Start
     private int entryBytes;
     /** The date of the time entry that is being applied, or 0 below the level that has dates. */
     private long toldDate;
+    /** The latest bound of that date, or {@code UNBOUNDED} unless {@code keepsLatestDate}. */
+    private long toldLatestDate = UNBOUNDED;
+    private boolean keepsLatestDate;
+    private volatile boolean isGapCounted;
     /** Remembers the latest removed keys, so that WATCH notices a key that came and went. */
     private Removals removals = new Removals();
     private volatile KvView view = KvView.EMPTY;
@@ -105,6 +111,25 @@ public final class KvStateMachine implements StateMachine<KvReply>, Timed, Start
         return view;
     }
 
+    /**
+     * Returns the view for a read that no leader has confirmed. While the view {@link #mayLackGap}, that hides the keys
+     * which have expired by this node's wall clock. For any thread.
+     */
+    public KvView staleView() {
+        final boolean isCounted = isGapCounted; // first, since an older view may lack the gap
+        final KvView keys = view;
+        return isCounted || !expiresInGaps(keys) ? keys : keys.at(keys.moment().afterGapUntil(ownClock()));
+    }
+
+    /** Tells whether keys of the view may have expired while all nodes were down. For any thread. */
+    public boolean mayLackGap() {
+        return !isGapCounted && expiresInGaps(view);
+    }
+
+    private static boolean expiresInGaps(KvView keys) {
+        return keys.moment().hasLatestDate() && !keys.expiries().isEmpty();
+    }
+
     /** Returns the users, which are at least as new as any {@link #view} taken before. For any thread. */
     public Users users() {
         return users;
@@ -146,6 +171,26 @@ public final class KvStateMachine implements StateMachine<KvReply>, Timed, Start
         return view.moment().shownDate();
     }
 
+    @Override
+    public void onLevel(int level) {
+        keepsLatestDate = level >= Levels.GAPS;
+    }
+
+    @Override
+    public void onLatestDate(long millis) {
+        toldLatestDate = keepsLatestDate && millis > 0 && toldDate > 0 ? millis : UNBOUNDED;
+    }
+
+    @Override
+    public long latestDate() {
+        return view.moment().latestDate();
+    }
+
+    @Override
+    public void onGapCounted() {
+        isGapCounted = true;
+    }
+
     /** Always returns true, which asks for a cluster time that does not leap while a TTL runs. */
     @Override
     public boolean countsLifetimes() {
@@ -158,7 +203,7 @@ public final class KvStateMachine implements StateMachine<KvReply>, Timed, Start
      */
     @Override
     public void onTime(long index, long millis) {
-        final Draft draft = new Draft(view.at(new Moment(millis, toldDate)), index, index);
+        final Draft draft = new Draft(view.at(new Moment(millis, toldDate, toldLatestDate)), index, index);
         draft.removeExpired(EXPIRIES_AT_ONCE);
         publish(index, draft.view(), draft.events());
         accountForHeap();
@@ -264,7 +309,8 @@ public final class KvStateMachine implements StateMachine<KvReply>, Timed, Start
             : Digest.of(Digest.of(view.digest(), removals.digest()),
                 Digest.of(view.now(), Digest.of(view.revision(), view.written())));
         final long dated = view.moment().hasDate() ? Digest.of(pairs, view.moment().date()) : pairs;
-        final long data = Digest.of(dated, sessions);
+        final long bounded = view.moment().hasLatestDate() ? Digest.of(dated, view.moment().latestDate()) : dated;
+        final long data = Digest.of(bounded, sessions);
         final long digest = users.isInitial() ? data : Digest.of(data, users.digest());
         return digest == NO_HASH ? 1 : digest;
     }
@@ -296,6 +342,7 @@ public final class KvStateMachine implements StateMachine<KvReply>, Timed, Start
         removals = restored.removals();
         view = restored.view();
         toldDate = view.moment().date();
+        toldLatestDate = view.moment().latestDate();
         sessionCount = sessions.size();
         accountForHeap();
         listeners.forEach(StoreListener::restored);

@@ -1,6 +1,7 @@
 package io.balsa.kv.store;
 
 import io.balsa.kv.command.Keyspace;
+import io.balsa.raft.shared.CountsGaps;
 import io.balsa.raft.spi.Levels;
 import io.balsa.raft.spi.Timed;
 
@@ -11,10 +12,25 @@ import io.balsa.raft.spi.Timed;
  *
  * @param now see {@link Timed#now}; 0 until the store is told a time, which is at {@linkplain Levels level} 2
  * @param date see {@link Timed#onDate}; 0 below {@link Levels#MONOTONIC_TIME}, where {@code now} serves as both
+ * @param latestDate see {@link CountsGaps#latestDate}; {@code UNBOUNDED} below {@link Levels#GAPS}
  */
-public record Moment(long now, long date) {
+public record Moment(long now, long date, long latestDate) {
     static final Moment NONE = new Moment(0, 0);
     private static final long DATED = Long.MIN_VALUE;
+
+    /** Creates a moment without a bound of its date. */
+    public Moment(long now, long date) {
+        this(now, date, CountsGaps.UNBOUNDED);
+    }
+
+    boolean hasLatestDate() {
+        return latestDate != CountsGaps.UNBOUNDED;
+    }
+
+    /** Returns the moment after a gap that lasted until {@code wallMs}. It needs {@link #hasLatestDate}. */
+    Moment afterGapUntil(long wallMs) {
+        return new Moment(now + Math.max(0, wallMs - latestDate), Math.max(date, wallMs));
+    }
 
     boolean hasDate() {
         return date != 0;

@@ -136,7 +136,7 @@ class KvSnapshotTest {
     void whatIsNoSnapshotOrOfANewerVersionIsRefusedByName() {
         final byte[] state = written(someStore());
         assertRefused("no snapshot of the key/value store: it begins with 1f8b08", changed(state, 0, 0x1F, 0x8B, 8));
-        assertRefused("is in format 5, this version reads formats up to 4; upgrade", changed(state, 3, 5));
+        assertRefused("is in format 6, this version reads formats up to 5; upgrade", changed(state, 3, 6));
     }
 
     @Test

@@ -90,13 +90,19 @@ public final class Clocks implements Rows.Table {
     /**
      * Sends this follower's wall-clock time to its leader, about once in a heartbeat interval. The leader of a new
      * term gets it at once, since commands wait for it.
+     *
+     * @param countsGaps whether the reading also names its term, and {@code countMs}: see {@link Gaps#ownCountMs}
      */
-    void tellLeader() {
+    void tellLeader(boolean countsGaps, long countMs) {
         final int leader = leaderRow();
         if (leader >= 0 && (sentTerm != core.currentTerm() || isReadingDue(leader))) {
             sentNs = nowNs();
             sentTerm = core.currentTerm();
-            outbox.clock(leader, machine.ownClock());
+            if (countsGaps) {
+                outbox.termClock(leader, sentTerm, machine.ownClock(), countMs);
+            } else {
+                outbox.clock(leader, machine.ownClock());
+            }
         }
     }
 
@@ -180,7 +186,12 @@ public final class Clocks implements Rows.Table {
             hasEstimate[row] = maxEstimateMs != UNKNOWN;
             negatedMs[row] = -maxEstimateMs;
         }
-        final long negated = core.reached(negatedMs, hasEstimate, -ownMs());
+        return leastNotPassedMs(negatedMs, hasEstimate);
+    }
+
+    /** Returns the same as {@link #latestMs}, for the negated estimates of the peers that count. */
+    long leastNotPassedMs(long[] negatedEstimatesMs, boolean[] counts) {
+        final long negated = core.reached(negatedEstimatesMs, counts, -ownMs());
         return negated == UNKNOWN ? UNBOUNDED : ROUNDING_MS - negated;
     }
 

@@ -26,7 +26,8 @@ import org.agrona.concurrent.UnsafeBuffer;
  * <p>A new leader writes none before the entry that opens its term is applied: only then has it seen all times that its
  * predecessors wrote. Commands wait for that, since the last time in the log of an idle group may be days old. The
  * leader counts elapsed time from the moment at which it applied its predecessors' last entry, so no span of time is
- * counted twice.
+ * counted twice. Where the state machine asks for it, the leader counts the {@linkplain Gaps gap} since that entry
+ * instead, if that is longer. Commands and reads wait for it.
  */
 public final class ClusterTime {
     private static final long NS_PER_MS = 1_000_000;
@@ -44,6 +45,7 @@ public final class ClusterTime {
     private final TimedCall<?> call;
     private final Clocks clocks;
     private final ClockWatch watch;
+    private final Gaps gaps;
     /** Read anew for each command: the process may have been paused since its cycle began. */
     private final LongSupplier monotonicNs;
     private final long electionTimeoutNs;
@@ -74,6 +76,21 @@ public final class ClusterTime {
     /** The term in which commands began to wait for other members, and when; 0 while the time is known. */
     private long waitTerm;
     private long waitStartNs;
+    /** How far {@code writtenTerm} has got with the gap before it. */
+    private Gap gap = Gap.COUNTED;
+    /** The time entry of {@code writtenTerm} that reads wait for, or 0. */
+    private long gapIndex;
+    /** Whether a follower has reported, since the last {@link #review}, that it is no {@linkplain Gaps witness}. */
+    private boolean hasNewcomer;
+
+    private enum Gap {
+        /** The leader waits for the members' clocks. */
+        UNMEASURED,
+        /** {@code countedNs} includes the gap, and a timer that ended in it waits for the next entry. */
+        ENDS_A_TIMER,
+        /** The gap is in the log, or it ends no timer. */
+        COUNTED
+    }
 
     public ClusterTime(RaftCore core, Configurations configurations, Upgrades upgrades, RaftLog log,
                        Applier<?> applier, TimedCall<?> call, Clocks clocks, LongSupplier monotonicNs,
@@ -87,6 +104,7 @@ public final class ClusterTime {
         this.clocks = clocks;
         this.monotonicNs = monotonicNs;
         watch = new ClockWatch(clocks, call.countsLifetimes);
+        gaps = new Gaps(core, clocks, config);
         electionTimeoutNs = config.electionTimeout().toNanos();
         heartbeatNs = config.heartbeatInterval().toNanos();
         nextReviewNs = clocks.nowNs();
@@ -95,6 +113,24 @@ public final class ClusterTime {
     /** Records that the wall clock of the follower in {@code row} shows {@code millis}. */
     public void onClock(int row, long millis) {
         clocks.onClock(row, millis);
+    }
+
+    /** Records a follower's reading of {@code term} in a group that counts gaps: see {@link Gaps#onReading}. */
+    public void onClock(int row, long term, long millis, long countMs) {
+        clocks.onClock(row, millis);
+        gaps.onReading(row, term, millis, countMs);
+        hasNewcomer |= countMs == Clocks.UNKNOWN;
+    }
+
+    /**
+     * Returns the least read index that this leader may give, or {@code Long.MAX_VALUE} while it is unknown. A read at
+     * a lower index could show a timer that ended in the gap before this term.
+     */
+    public long leastReadIndex() {
+        if (!countsGaps()) {
+            return 0;
+        }
+        return writtenTerm == core.currentTerm() && gap == Gap.COUNTED ? gapIndex : Long.MAX_VALUE;
     }
 
     /** Makes time entries wait while {@code lacksFirstState}. It is called before the first cycle. */
@@ -114,10 +150,11 @@ public final class ClusterTime {
      */
     int poll() {
         pollChanges();
-        final boolean tellsTime = core.role() == Role.LEADER && !lacksLevel() && tryAdoptLastTime();
+        gaps.poll(call, applier.isAway(), seenNs);
+        final boolean tellsTime = core.role() == Role.LEADER && !lacksLevel() && tryAdoptLastTime() && tryCountGap();
         call.tellLag(!isMonotonic() && (!tellsTime || clocks.lags(writtenMs)));
         if (core.role() != Role.LEADER) {
-            clocks.tellLeader();
+            clocks.tellLeader(countsGaps(), gaps.ownCountMs());
             return 0;
         }
         if (clocks.nowNs() - nextReviewNs >= 0 || (isReviewOwed && !applier.isAway())) {
@@ -130,7 +167,11 @@ public final class ClusterTime {
         if (!countsElapsed()) {
             return (isOverdue || call.wakeAt <= agreedMs) && agreedMs > writtenMs && write(agreedMs) ? 1 : 0;
         }
-        return (isOverdue || call.wakeAt - call.now <= elapsedMs()) && elapsedMs() > 0 && write(agreedMs) ? 1 : 0;
+        return (isEntryOwed() || call.wakeAt - call.now <= elapsedMs()) && elapsedMs() > 0 && write(agreedMs) ? 1 : 0;
+    }
+
+    private boolean isEntryOwed() {
+        return isOverdue || gap == Gap.ENDS_A_TIMER;
     }
 
     /** {@code tellsTime} says whether this leader may write time entries yet. */
@@ -139,7 +180,8 @@ public final class ClusterTime {
         final long agreedMs = clocks.agreedMs();
         isOverdue = tellsTime
             && (monotonicNs.getAsLong() - countedNs >= TIMEOUTS_UNWRITTEN * electionTimeoutNs
-                || dateHasLeapt(agreedMs));
+                || dateHasLeapt(agreedMs) || (countsGaps() && (hasNewcomer || lacksStoredBound())));
+        hasNewcomer = false;
         isReviewOwed = applier.isAway();
         if (!tellsTime || agreedMs == Clocks.UNKNOWN) {
             watch.poll(Clocks.UNKNOWN);
@@ -148,10 +190,19 @@ public final class ClusterTime {
         } else if (isReviewOwed) {
             watch.pollClocks();
         } else {
-            final long latestMs = clocks.latestMs();
+            final long latestMs = latestMs();
             watch.poll(latestMs == Clocks.UNBOUNDED ? Clocks.UNKNOWN
                 : ElapsedTime.dateAfter(call.date, elapsedMs(), agreedMs, latestMs) - clocks.ownMs());
         }
+    }
+
+    /** Returns whether the state lacks a bound that an entry could give it, as after the raise of the level. */
+    private boolean lacksStoredBound() {
+        return !applier.isAway() && call.latestDate == Clocks.UNBOUNDED && latestMs() != Clocks.UNBOUNDED;
+    }
+
+    private long latestMs() {
+        return countsGaps() ? gaps.latestMs(monotonicNs.getAsLong()) : clocks.latestMs();
     }
 
     /**
@@ -170,6 +221,9 @@ public final class ClusterTime {
         }
         if (!tryAdoptLastTime()) {
             return core.lastTerm() != core.currentTerm(); // without no-ops, a command has to open the term
+        }
+        if (!tryCountGap()) {
+            return false;
         }
         final long agreedMs = clocks.agreedMs();
         if (!clocks.mayLag(agreedMs)) {
@@ -263,6 +317,10 @@ public final class ClusterTime {
         return writtenMs > 0 && isMonotonic();
     }
 
+    private boolean countsGaps() {
+        return call.countsGaps && ((Members) configurations.newest()).level() >= Levels.GAPS;
+    }
+
     private void pollChanges() {
         if (!applier.isAway() && seenChanges != call.changes) {
             seenChanges = call.changes;
@@ -285,24 +343,52 @@ public final class ClusterTime {
             writtenIndex = 0;
             writtenAheadMs = Clocks.UNKNOWN;
             countedNs = seenNs;
+            gap = countsGaps() && countsElapsed() && call.wakeAt != Timed.NEVER ? Gap.UNMEASURED : Gap.COUNTED;
+            gapIndex = 0;
         }
+        return true;
+    }
+
+    /** Adds the gap before this term to the time that the next entry counts. Returns false until it is measured. */
+    private boolean tryCountGap() {
+        if (gap != Gap.UNMEASURED) {
+            return true;
+        }
+        final long gapMs = applier.isAway() ? Clocks.UNKNOWN : gaps.measureMs(call.latestDate);
+        if (gapMs == Clocks.UNKNOWN) {
+            return false;
+        }
+        countedNs -= Math.max(0, gapMs - elapsedMs()) * NS_PER_MS; // what has elapsed is part of the gap
+        final long leapMs = Math.max(elapsedMs(), clocks.agreedMs() - call.date); // a timer may wait for a date
+        gap = call.wakeAt - call.now <= leapMs ? Gap.ENDS_A_TIMER : Gap.COUNTED;
         return true;
     }
 
     /** Returns false if the log has no room now, or the group is not ready for commands. */
     private boolean write(long agreedMs) {
-        if (isHeld.getAsBoolean() || log.roomFor(entry.capacity()) != RaftLog.Room.YES) {
+        if (isHeld.getAsBoolean()) {
+            return false;
+        }
+        final RaftLog.Room room = log.roomFor(entry.capacity());
+        if (room != RaftLog.Room.YES) {
+            if (room == RaftLog.Room.DISK_FULL && gaps.hasWitness()) {
+                gap = Gap.COUNTED; // a full disk stops the time, and an election must not stop the reads as well
+            }
             return false;
         }
         final long elapsedMs = countsElapsed() ? elapsedMs() : 0;
         countedNs = countsElapsed() ? countedNs + elapsedMs * NS_PER_MS : monotonicNs.getAsLong();
-        final int length = isMonotonic() ? TimeEntry.putElapsed(entry, elapsedMs, agreedMs, clocks.latestMs())
+        final int length = isMonotonic() ? TimeEntry.putElapsed(entry, elapsedMs, agreedMs, latestMs())
             : TimeEntry.putAbsolute(entry, agreedMs);
         writtenMs = Math.max(writtenMs, agreedMs);
         writtenAheadMs = isMonotonic() ? aheadMs(agreedMs) : Clocks.UNKNOWN;
         isOverdue = false;
         writtenIndex = core.propose();
         AppendCheck.requireAt(writtenIndex, log.append(core.currentTerm(), RaftLog.TIME, entry, 0, length));
+        if (gap == Gap.ENDS_A_TIMER) {
+            gap = Gap.COUNTED;
+            gapIndex = writtenIndex;
+        }
         return true;
     }
 
@@ -326,7 +412,10 @@ public final class ClusterTime {
         if (writtenTerm != core.currentTerm() || !countsElapsed()) {
             return Math.min(nextReviewNs, clocks.dueNs(isOverdue ? writtenMs + 1 : call.wakeAt));
         }
-        final long leftMs = isOverdue ? 1 : Math.clamp(call.wakeAt - call.now, 1, Integer.MAX_VALUE);
+        if (gap == Gap.UNMEASURED) {
+            return nextReviewNs;
+        }
+        final long leftMs = isEntryOwed() ? 1 : Math.clamp(call.wakeAt - call.now, 1, Integer.MAX_VALUE);
         return Math.min(nextReviewNs, countedNs + leftMs * NS_PER_MS);
     }
 }

@@ -1,5 +1,6 @@
 package io.balsa.raft.internal.apply;
 
+import io.balsa.raft.shared.CountsGaps;
 import io.balsa.raft.spi.RaftLog;
 import io.balsa.raft.spi.SnapshotStore;
 import io.balsa.raft.spi.StateMachine;
@@ -9,9 +10,14 @@ import io.balsa.raft.spi.Timed;
 public final class TimedCall<R> extends ApplyCall<R> {
     private final Timed timed;
     final boolean countsLifetimes;
+    final boolean countsGaps;
     /** The state machine's time after the last entry or restore; {@code date} and {@code wakeAt} are read with it. */
     long now;
     long date;
+    /** The state's {@link CountsGaps#latestDate}, which is read with {@code now}. */
+    long latestDate = CountsGaps.UNBOUNDED;
+    /** The term of the last time entry that this process applied, or -1. */
+    long timeTerm = -1;
     /** The deadline of the state machine's next timer, on the scale of {@code now}, or {@code Timed.NEVER}. */
     long wakeAt;
     /** Counts how often {@code now}, {@code date} and {@code wakeAt} were read. */
@@ -23,6 +29,7 @@ public final class TimedCall<R> extends ApplyCall<R> {
         super(stateMachine, snapshots);
         timed = (Timed) stateMachine;
         countsLifetimes = timed.countsLifetimes();
+        countsGaps = CountsGaps.is(timed);
         cacheTimes();
     }
 
@@ -31,6 +38,12 @@ public final class TimedCall<R> extends ApplyCall<R> {
         if (lags != lagsNow) {
             lags = lagsNow;
             timed.onLag(lagsNow);
+        }
+    }
+
+    void tellGapCounted() {
+        if (countsGaps) {
+            ((CountsGaps) timed).onGapCounted();
         }
     }
 
@@ -43,6 +56,7 @@ public final class TimedCall<R> extends ApplyCall<R> {
     void applyOther(CommittedEntries entries) {
         if (entries.kind() == RaftLog.TIME) {
             TimeEntry.apply(timed, index, entries.buffer(), entries.offset(), entries.length());
+            timeTerm = entries.term();
         }
     }
 
@@ -52,5 +66,8 @@ public final class TimedCall<R> extends ApplyCall<R> {
         now = timed.now();
         date = timed.date();
         wakeAt = timed.wakeAt();
+        if (countsGaps) {
+            latestDate = ((CountsGaps) timed).latestDate();
+        }
     }
 }

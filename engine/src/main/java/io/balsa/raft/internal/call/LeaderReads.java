@@ -1,5 +1,7 @@
 package io.balsa.raft.internal.call;
 
+import java.util.function.LongSupplier;
+
 import io.balsa.raft.Outcome;
 import io.balsa.raft.core.RaftCore;
 
@@ -11,6 +13,8 @@ import io.balsa.raft.core.RaftCore;
 final class LeaderReads {
     private final RaftCore core;
     private final Callers callers;
+    /** See {@link Reads#raiseIndexesTo}. */
+    private final LongSupplier leastIndex;
     private long[] ticket = new long[1];
     private long[] readIndex = new long[1];
     private int[] slot = new int[1];
@@ -19,9 +23,10 @@ final class LeaderReads {
     private long tail;
     private long confirmedRound;
 
-    LeaderReads(RaftCore core, Callers callers) {
+    LeaderReads(RaftCore core, Callers callers, LongSupplier leastIndex) {
         this.core = core;
         this.callers = callers;
+        this.leastIndex = leastIndex;
     }
 
     /** Grows the ring buffer to hold {@code capacity} reads, which must be a power of two. */
@@ -65,14 +70,15 @@ final class LeaderReads {
     /** Completes the confirmed reads whose read index is at most {@code appliedIndex}, and returns their number. */
     int serve(long appliedIndex) {
         int served = 0;
-        while (head != tail) {
+        final long least = head == tail ? 0 : leastIndex.getAsLong();
+        while (head != tail && least <= appliedIndex) {
             final int at = (int) head & mask;
             if (ticket[at] > confirmedRound || readIndex[at] > appliedIndex) {
                 break;
             }
             head++;
             served++;
-            callers.readable(slot[at], readIndex[at]);
+            callers.readable(slot[at], Math.max(readIndex[at], least));
         }
         return served;
     }

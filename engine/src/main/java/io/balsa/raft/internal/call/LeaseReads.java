@@ -31,10 +31,10 @@ final class LeaseReads {
     private long fellBack;
     private long drops;
 
-    LeaseReads(RaftCore core, Callers callers) {
+    LeaseReads(RaftCore core, Callers callers, LongSupplier leastIndex) {
         this.core = core;
         this.callers = callers;
-        confirmed = new LeaderReads(core, callers);
+        confirmed = new LeaderReads(core, callers, leastIndex);
     }
 
     /** Sets the wall clock by which to detect a monotonic clock that stood still. */

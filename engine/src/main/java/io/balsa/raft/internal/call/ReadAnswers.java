@@ -69,16 +69,19 @@ public final class ReadAnswers implements Rows.Table {
 
     /**
      * Sends the answers that are confirmed and committed, and forgets the question of a peer that has restarted since.
-     * It is called after {@link RaftCore#onTime}.
+     * It is called after {@link RaftCore#onTime}. {@link Reads#raiseIndexesTo} explains {@code leastIndex}.
      */
-    void tell() {
+    void tell(long leastIndex) {
+        if (leastIndex > core.commitIndex()) {
+            return;
+        }
         for (long rest = waiting; rest != 0; rest &= rest - 1) {
             final int row = Long.numberOfTrailingZeros(rest);
             if (incarnation[row] != links.boot(row)) { // the present incarnation gives its questions the same numbers
                 waiting &= ~(1L << row);
             } else if (ticket[row] <= confirmedRound && readIndex[row] <= core.commitIndex()) {
                 waiting &= ~(1L << row);
-                outbox.readAnswer(row, number[row], readIndex[row]);
+                outbox.readAnswer(row, number[row], Math.max(readIndex[row], leastIndex));
             }
         }
     }

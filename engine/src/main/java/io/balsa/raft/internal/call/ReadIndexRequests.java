@@ -130,10 +130,16 @@ public final class ReadIndexRequests {
         confirmedRound = round;
     }
 
-    /** Answers this leader's own question once it is confirmed. It is called after {@link RaftCore#onTime}. */
-    void tell() {
+    /**
+     * Answers this leader's own question once it is confirmed. It is called after {@link RaftCore#onTime}.
+     * {@link Reads#raiseIndexesTo} explains {@code leastIndex}.
+     */
+    void tell(long leastIndex) {
+        if (leastIndex > core.commitIndex()) {
+            return;
+        }
         if (ownTicket != 0 && ownTicket <= confirmedRound && core.commitIndex() >= ownIndex) {
-            answer(ownIndex);
+            answer(Math.max(ownIndex, leastIndex));
         }
     }
 

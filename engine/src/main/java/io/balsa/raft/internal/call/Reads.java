@@ -36,6 +36,7 @@ public final class Reads {
     /** The commit index at the start. Stale reads wait in {@code early} until it is applied. */
     private final long recoveredIndex;
     private final IntArrayQueue early = new IntArrayQueue();
+    private LongSupplier leastIndex = () -> 0;
     private long count;
     private long confirmedRound;
     private long nowNs;
@@ -47,8 +48,8 @@ public final class Reads {
         this.configurations = configurations;
         this.callers = callers;
         recoveredIndex = core.commitIndex();
-        atLeader = new LeaderReads(core, callers);
-        leased = new LeaseReads(core, callers);
+        atLeader = new LeaderReads(core, callers, this::leastIndex);
+        leased = new LeaseReads(core, callers, this::leastIndex);
         aged = new AgedReads(freshness, callers);
         requests = new ReadIndexRequests(core, links, outbox, callers, freshness, heartbeatNs, 2 * electionTimeoutNs);
         answers = new ReadAnswers(core, links, outbox);
@@ -70,6 +71,18 @@ public final class Reads {
     public void compareWith(LongSupplier wallClockMillis) {
         leased.compareWith(wallClockMillis);
         aged.compareWith(wallClockMillis);
+    }
+
+    /**
+     * Raises each read index that this member gives as a leader to {@code index}. Reads wait while that is
+     * {@code Long.MAX_VALUE}. It is called before the first cycle.
+     */
+    public void raiseIndexesTo(LongSupplier index) {
+        leastIndex = index;
+    }
+
+    private long leastIndex() {
+        return leastIndex.getAsLong();
     }
 
     /** Returns {@link RaftCore#leaseEndNs}. */
@@ -155,7 +168,9 @@ public final class Reads {
     public void confirm(long round) {
         count++;
         confirmedRound = round;
-        freshness.learn(core.readIndex(), round);
+        if (leastIndex() != Long.MAX_VALUE) {
+            freshness.learn(Math.max(core.readIndex(), leastIndex()), round);
+        }
         atLeader.confirm(round);
         requests.confirm(round);
         answers.confirm(round);
@@ -181,11 +196,11 @@ public final class Reads {
      * {@link RaftCore#onTime}, so that the answers leave with the core's messages.
      */
     public void tell() {
-        requests.tell();
+        requests.tell(leastIndex());
         if (core.statesDiffer()) {
             answers.leadershipLost();
         } else {
-            answers.tell();
+            answers.tell(leastIndex());
         }
     }
 

@@ -36,6 +36,7 @@ import io.balsa.raft.wire.ReadmissionEncoder;
 import io.balsa.raft.wire.RequestVoteEncoder;
 import io.balsa.raft.wire.SnapshotResultEncoder;
 import io.balsa.raft.wire.StandingHere;
+import io.balsa.raft.wire.TermClockEncoder;
 import io.balsa.raft.wire.TimeoutNowEncoder;
 import io.balsa.raft.wire.VoteEncoder;
 import org.agrona.DirectBuffer;
@@ -98,6 +99,7 @@ public final class Outbox implements Rows.Table {
     private final ReadQuestionEncoder readQuestion = new ReadQuestionEncoder();
     private final ReadAnswerEncoder readAnswer = new ReadAnswerEncoder();
     private final ClockEncoder clock = new ClockEncoder();
+    private final TermClockEncoder termClock = new TermClockEncoder();
     private final ForwardEncoder forward = new ForwardEncoder();
     private final ForwardRunEncoder forwardRun = new ForwardRunEncoder();
     private final ForwardRefusalEncoder forwardRefusal = new ForwardRefusalEncoder();
@@ -257,6 +259,13 @@ public final class Outbox implements Rows.Table {
         address(clock.wrapAndApplyHeader(frame, 0, header).envelope(), row);
         clock.millis(millis);
         send(row, Transport.CONTROL, clock.limit());
+    }
+
+    /** Sends the date by this node's wall clock and by its monotonic clock, as read in {@code term}. */
+    public void termClock(int row, long term, long millis, long countedMillis) {
+        address(termClock.wrapAndApplyHeader(frame, 0, header).envelope(), row);
+        termClock.term(term).millis(millis).countedMillis(countedMillis);
+        send(row, Transport.CONTROL, termClock.limit());
     }
 
     /** Answers a ReadIndex request; a negative index says that this node does not lead. */

@@ -1,5 +1,6 @@
 package io.balsa.raft.internal.time;
 
+import io.balsa.raft.shared.CountsGaps;
 import io.balsa.raft.spi.Timed;
 
 /** Computes a state machine's monotonic time and its date, from an elapsed span and two bounds on the true date. */
@@ -24,6 +25,9 @@ public final class ElapsedTime {
         // Decided here and not by the leader, whose state machine may not have seen the last command's timer yet.
         final boolean mayLeap = machine.now() == 0 || machine.wakeAt() == Timed.NEVER;
         machine.onDate(dateMs);
+        if (CountsGaps.is(machine)) {
+            ((CountsGaps) machine).onLatestDate(latestMs);
+        }
         // The time ignores dateMs: it must be the same whether or not a state machine keeps a date.
         machine.onTime(index, mayLeap ? Math.max(countedMs, earliestMs) : countedMs);
     }

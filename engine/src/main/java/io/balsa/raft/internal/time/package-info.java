@@ -1,7 +1,8 @@
 /**
  * Gives a logged span of time its meaning, for the members and for consumers of the feed alike.
  *
- * <p>Wall clocks never measure a lifetime; docs/design.md says why.
+ * <p>Wall clocks measure no lifetime, except across a {@linkplain io.balsa.raft.shared.CountsGaps gap}, which the
+ * leader logs as elapsed time; docs/design.md says why.
  * <ul>
  * <li>The <b>time</b> grows by what the leader's monotonic clock has counted since the last entry. A new leader counts
  * from the moment at which it applied that entry, so no span is counted twice. The clock is read after a command has

@@ -28,6 +28,8 @@ import io.balsa.raft.spi.Levels;
 public final class LocalRoute implements Route {
     public static final KvReply.Failure UNCONFIRMED = new KvReply.Failure(KvReply.Code.UNAVAILABLE,
         "this node could not learn from a leader who has access; not executed. Try later, or with the cluster key");
+    private static final KvReply.Failure NO_TIME = new KvReply.Failure(KvReply.Code.UNAVAILABLE,
+        "this node has not learnt the time from a leader since its start; not executed. Try later");
 
     private final Replica replica;
     private final KvStateMachine machine;
@@ -182,6 +184,10 @@ public final class LocalRoute implements Route {
                 && !route.usersAreConfirmed.getAsBoolean()) {
                 return new Result.Refused(UNCONFIRMED, true);
             }
+            // A transaction would pass its WATCH though a read had taken a live key for expired.
+            if (barrier.reading.equals(Reading.STALE) && look instanceof Call.Revision && route.machine.mayLackGap()) {
+                return new Result.Refused(NO_TIME, true);
+            }
             return route.reads.build(memory -> answer(readIndex, memory));
         }
 
@@ -193,7 +199,8 @@ public final class LocalRoute implements Route {
          */
         private Result answer(long readIndex, LongPredicate memory) {
             route.reads.serving(barrier.reading, route.replica);
-            final KvView view = route.machine.view();
+            final KvView view =
+                barrier.reading.equals(Reading.STALE) ? route.machine.staleView() : route.machine.view();
             final Users users = route.machine.users();
             if (!look.isAllowed(users, route.caller)) {
                 return new Result.Answered(

@@ -21,6 +21,7 @@ import io.balsa.raft.wire.ReadQuestionDecoder;
 import io.balsa.raft.wire.ReadmissionDecoder;
 import io.balsa.raft.wire.RequestVoteDecoder;
 import io.balsa.raft.wire.SnapshotResultDecoder;
+import io.balsa.raft.wire.TermClockDecoder;
 import io.balsa.raft.wire.TimeoutNowDecoder;
 import io.balsa.raft.wire.VoteDecoder;
 import org.agrona.DirectBuffer;
@@ -48,6 +49,7 @@ public final class FrameView {
     private final ReadQuestionDecoder readQuestion = new ReadQuestionDecoder();
     private final ReadAnswerDecoder readAnswer = new ReadAnswerDecoder();
     private final ClockDecoder clock = new ClockDecoder();
+    private final TermClockDecoder termClock = new TermClockDecoder();
     private final ForwardDecoder forward = new ForwardDecoder();
     private final DigestQuestionDecoder digestQuestion = new DigestQuestionDecoder();
     private final DigestAnswerDecoder digestAnswer = new DigestAnswerDecoder();
@@ -137,6 +139,11 @@ public final class FrameView {
             case ReadAnswerDecoder.TEMPLATE_ID -> {
                 kind = Kind.READ_ANSWER;
                 address(readAnswer.wrapAndApplyHeader(buffer, offset, header).envelope());
+                term = 0;
+            }
+            case TermClockDecoder.TEMPLATE_ID -> {
+                kind = Kind.CLOCK;
+                address(termClock.wrapAndApplyHeader(buffer, offset, header).envelope());
                 term = 0;
             }
             case ClockDecoder.TEMPLATE_ID -> {
@@ -254,7 +261,8 @@ public final class FrameView {
             case READMISSION -> "Readmission term=" + term + " from " + readmission.confirmedIndex() + " on";
             case READ_QUESTION -> "ReadQuestion " + readQuestion.number();
             case READ_ANSWER -> "ReadAnswer " + readAnswer.number() + " up to " + readAnswer.readIndex();
-            case CLOCK -> "Clock " + clock.millis();
+            case CLOCK -> "Clock "
+                + (header.templateId() == ClockDecoder.TEMPLATE_ID ? clock.millis() : termClock.millis());
             case FORWARD -> switch (header.templateId()) {
                 case ChangeRequestDecoder.TEMPLATE_ID -> "ChangeRequest";
                 case ChangeAnswerDecoder.TEMPLATE_ID -> "ChangeAnswer";

@@ -27,6 +27,7 @@ public final class SimNode<R> {
     private long aheadNs;
     private long wrongByMs;
     private long mostAheadMs;
+    private boolean wasWrong;
     private RaftConfig config;
 
     SimNode(SimWorld<R> world, int id, SimDisk disk, RandomGenerator random) {
@@ -72,6 +73,7 @@ public final class SimNode<R> {
     public void turnClock(long ms) {
         world.note(id, "its clock is wrong by ms ", ms);
         wrongByMs = ms;
+        wasWrong |= ms != 0;
         mostAheadMs = Math.max(mostAheadMs, ms);
         process().ifPresent(SimProcess::rouse); // the node has planned its sleep by the old clock
     }
@@ -79,6 +81,11 @@ public final class SimNode<R> {
     /** Returns the furthest that {@link #turnClock} has ever set the wall clock ahead. */
     long mostAheadMs() {
         return mostAheadMs;
+    }
+
+    /** Tells whether {@link #turnClock} has ever set the wall clock wrong. */
+    boolean wasWrong() {
+        return wasWrong;
     }
 
     RaftConfig config() {

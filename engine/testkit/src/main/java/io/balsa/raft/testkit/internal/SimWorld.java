@@ -16,6 +16,7 @@ import java.util.stream.IntStream;
 import io.balsa.raft.RaftConfig;
 import io.balsa.raft.RaftStatus;
 import io.balsa.raft.core.Role;
+import io.balsa.raft.shared.CountsGaps;
 import io.balsa.raft.shared.StateContents;
 import io.balsa.raft.spi.Durability;
 import io.balsa.raft.spi.SnapshotStore;
@@ -347,7 +348,7 @@ public final class SimWorld<R> {
                 + (TrueTime.isMonotonic(entry) ? trueTime.mostGainedMs() : 0);
             stateMachineSafety.afterApply(node.id(), index, entry.term(), entry.content(), stateHash, null);
             if (!awaitsVersion) {
-                timeSafety.onTime(node.id(), index, millis, latestMs);
+                timeSafety.onTime(node.id(), index, millis, trueTime.mayCountWrongGap() ? Long.MAX_VALUE : latestMs);
             }
         });
     }
@@ -355,7 +356,14 @@ public final class SimWorld<R> {
     /** Checks lifetimes after a {@link Timed} machine has applied a command or a time entry. */
     void afterTimed(SimNode<R> node, long index, Timed machine) {
         if (machine.countsLifetimes()) {
-            guarded(() -> trueTime.onApplied(log(node).get(index), machine.now(), machine.wakeAt() != Timed.NEVER));
+            guarded(() -> {
+                final LogEntry entry = log(node).get(index);
+                if (CountsGaps.is(machine)) {
+                    trueTime.allowGap(entry,
+                        committed.deciders().decide(entry.configuration(), id -> !nodes.get(id).wasWrong()));
+                }
+                trueTime.onApplied(entry, machine.now(), machine.wakeAt() != Timed.NEVER);
+            });
         }
     }
 

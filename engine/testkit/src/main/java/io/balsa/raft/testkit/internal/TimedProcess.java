@@ -4,6 +4,7 @@ import java.io.IOException;
 import java.io.InputStream;
 import java.util.Optional;
 
+import io.balsa.raft.shared.CountsGaps;
 import io.balsa.raft.shared.StartsEmpty;
 import io.balsa.raft.shared.StateContents;
 import io.balsa.raft.spi.OnDisk;
@@ -13,7 +14,7 @@ import io.balsa.raft.spi.Versioned;
 import org.agrona.DirectBuffer;
 
 /** Presents a {@link SimProcess} to its node as a {@link Timed} machine that reads the simulated wall clock. */
-final class TimedProcess<R> implements StateMachine<R>, Timed, StateContents.Source, StartsEmpty {
+final class TimedProcess<R> implements StateMachine<R>, Timed, CountsGaps, StateContents.Source, StartsEmpty {
     private final SimProcess<R> process;
     private final Timed machine;
     private final SimNode<R> node;
@@ -107,6 +108,26 @@ final class TimedProcess<R> implements StateMachine<R>, Timed, StateContents.Sou
     @Override
     public boolean countsLifetimes() {
         return machine.countsLifetimes();
+    }
+
+    @Override
+    public boolean countsGaps() {
+        return CountsGaps.is(machine);
+    }
+
+    @Override
+    public void onLatestDate(long millis) {
+        ((CountsGaps) machine).onLatestDate(millis);
+    }
+
+    @Override
+    public long latestDate() {
+        return ((CountsGaps) machine).latestDate();
+    }
+
+    @Override
+    public void onGapCounted() {
+        ((CountsGaps) machine).onGapCounted();
     }
 
     @Override

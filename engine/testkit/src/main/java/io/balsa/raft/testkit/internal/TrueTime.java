@@ -30,6 +30,9 @@ final class TrueTime {
     private long checkedIndex;
     /** The start of the running lifetime that is closest to expiring early; null while no timer runs. */
     private Start tightest;
+    /** The term of the last time entry that {@link #allowGap} has seen. */
+    private long gapTerm;
+    private boolean mayCountWrongGap;
 
     /** When an entry was first appended, by {@link #passedMs}, and for how long that cycle had paused before. */
     private record Appended(double trueMs, double pauseMs) {
@@ -79,6 +82,27 @@ final class TrueTime {
 
     void onAppend(LogEntry entry) {
         appended.putIfAbsent(entry.chain(), new Appended(passedMs(), cyclePauseNs / NS_PER_MS));
+    }
+
+    /**
+     * Lets the first time entry of a term count a gap by the wall clocks. Lifetimes may then end early by the skew of
+     * right clocks, or by any amount if most were wrong. Call it before {@link #onApplied}.
+     */
+    void allowGap(LogEntry entry, boolean areClocksRight) {
+        if (entry.index() <= checkedIndex || entry.kind() != RaftLog.TIME) {
+            return;
+        }
+        mayCountWrongGap |= !areClocksRight;
+        if (entry.term() != gapTerm && tightest != null) {
+            tightest = mayCountWrongGap ? null
+                : new Start(tightest.index, tightest.toldMs + SimNode.MAX_APART_MS, tightest.trueMs);
+        }
+        gapTerm = entry.term();
+    }
+
+    /** Tells whether most wall clocks have been wrong in a group that counts gaps. Its time has no bound then. */
+    boolean mayCountWrongGap() {
+        return mayCountWrongGap;
     }
 
     /**
