@@ -1,0 +1,61 @@
+package io.balsa.kv;
+
+import static io.balsa.harness.Poll.PATIENCE;
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import java.io.IOException;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Map;
+
+import io.balsa.harness.Poll;
+import io.balsa.kv.resp.HostPort;
+import io.balsa.kv.server.RespSocket;
+import io.balsa.raft.testkit.FreePorts;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/** Stops a real node while a key lives, and looks for that key once its lifetime has passed. */
+@Tag("system")
+class ExpiredWhileDownTest {
+    private static final long LIFETIME_MS = 1_500;
+    /** Covers the margin of the stored bound of the date. */
+    private static final long MARGIN_MS = 100;
+    private static final long HOUR_MS = 3_600_000;
+
+    @TempDir
+    private Path dir;
+    private final int port = FreePorts.neighbours(2);
+
+    @Test
+    void anExpiredKeyStaysExpiredAfterARestartAndARestore() throws IOException {
+        final Path backup = dir.resolve("backup");
+        final long setMs;
+        try (KvNode node = KvNode.start(options("first").bootstrap(true).build()); RespSocket client = at(node)) {
+            assertEquals("+OK", client.ask("SET", "kept", "1", "PX", Long.toString(HOUR_MS)));
+            assertEquals("+OK", client.ask("SET", "token", "valid", "PX", Long.toString(LIFETIME_MS)));
+            setMs = System.currentTimeMillis();
+            Backup.save(backup, List.of(node.respAddress()), node.respAddress(), PATIENCE);
+        }
+        Backup.restore(backup, Map.of(0, dir.resolve("restored")), options("restored").build().members(), "second");
+        Poll.await("the lifetime has passed", () -> System.currentTimeMillis() > setMs + LIFETIME_MS + MARGIN_MS);
+        for (final String name : List.of("first", "restored")) {
+            try (KvNode node = KvNode.start(options(name).build()); RespSocket client = at(node)) {
+                assertEquals("[kept]", client.ask("KEYS", "*").toString(), name);
+                final long leftMs = Long.parseLong(client.ask("PTTL", "kept").toString());
+                assertTrue(leftMs > HOUR_MS / 2 && leftMs <= HOUR_MS - LIFETIME_MS, name + ": " + leftMs);
+            }
+        }
+    }
+
+    private OptionsBuilder options(String name) {
+        return KvNode.Options.builder(0, Map.of(0, "127.0.0.1:" + port), 0, dir.resolve(name))
+            .requestDeadline(PATIENCE).disk(LevelTwoGroup.SMALL_DISK);
+    }
+
+    private static RespSocket at(KvNode node) throws IOException {
+        return new RespSocket(HostPort.parse(node.respAddress()).port());
+    }
+}
