@@ -15,6 +15,7 @@ import io.balsa.harness.Jvm;
 import io.balsa.harness.Poll;
 import io.balsa.mapreduce.cli.Main;
 import io.balsa.mapreduce.coordinator.Coordinator;
+import io.balsa.mapreduce.wire.AccountKey;
 import io.balsa.node.shared.ExitStatus;
 import io.balsa.raft.testkit.FreePorts;
 import org.junit.jupiter.api.Tag;
@@ -39,7 +40,8 @@ public final class FullHeapJobTest {
     void aCoordinatorEndsWithoutTheOptionsOfItsLauncher() throws Exception {
         final int port = FreePorts.neighbours(3);
         final String said = Jvm.withFlags(CrowdedCoordinator.class, SMALL_HEAP).with("coordinator", "--bootstrap",
-            "--dir", dir, "--members", "0=127.0.0.1:" + port, "--listen", "127.0.0.1:" + (port + 2)).run()
+            "--dir", dir.resolve("c0"), "--members", "0=127.0.0.1:" + port, "--listen", "127.0.0.1:" + (port + 2))
+            .variable(AccountKey.VARIABLE, dir.resolve("keys")).run()
             .expect(ExitStatus.UNAVAILABLE).output();
         assertTrue(said.contains("mr: the heap is full"), said);
     }

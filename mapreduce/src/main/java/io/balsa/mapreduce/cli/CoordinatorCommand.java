@@ -18,6 +18,7 @@ import io.balsa.admin.Newcomer;
 import io.balsa.admin.OptionNames;
 import io.balsa.aeron.ClusterKey;
 import io.balsa.aeron.Endpoint;
+import io.balsa.aeron.shared.BindRule;
 import io.balsa.aeron.shared.RequestLink;
 import io.balsa.cli.Admission;
 import io.balsa.cli.ClusterKeyOptions;
@@ -32,6 +33,7 @@ import io.balsa.cli.RepeatedIds;
 import io.balsa.cli.UsageException;
 import io.balsa.mapreduce.coordinator.Coordinator;
 import io.balsa.mapreduce.coordinator.CoordinatorNode;
+import io.balsa.mapreduce.wire.AccountKey;
 import io.balsa.mapreduce.wire.CoordinatorUnavailable;
 import io.balsa.mapreduce.wire.RemoteCoordination;
 import io.balsa.mmap.MmapStorage;
@@ -102,6 +104,10 @@ final class CoordinatorCommand implements Callable<Integer> {
     @Mixin
     private ClusterKeyOptions key;
 
+    @Option(names = "--insecure", description = "run without a key, also beyond loopback; every host and account "
+        + "that reaches a port can then run code on the workers")
+    private boolean insecure;
+
     @Mixin
     private HttpOptions http;
 
@@ -122,6 +128,9 @@ final class CoordinatorCommand implements Callable<Integer> {
         final Path data = SystemPaths.absolute(dir);
         RepeatedIds.checkMember(spec, data, warning -> Main.say("warning: " + warning));
         final Optional<ClusterKey> clusterKey = key.load();
+        if (clusterKey.isEmpty() && !insecure) {
+            BindRule.requireLoopback(Endpoint.parse(listen)); // a newcomer would first wait for its service
+        }
         final Optional<Newcomer> newcomer = member.newcomer(id, members, data);
         final boolean hadData = !MmapStorage.isEmpty(data);
         final CoordinatorNode.Options options = options(data, hadData, newcomer, clusterKey);
@@ -136,7 +145,7 @@ final class CoordinatorCommand implements Callable<Integer> {
         server.ifPresent(open -> {
             open.serve(node.monitor().directory(data).start(), Access.OPEN);
             Main.say("coordinator " + id + " serves its page and metrics at " + open.url(id, node.raftAddress())
-                + (open.isExposed() ? "; every host that reaches the port sees the names and errors of jobs" : ""));
+                + (open.isExposed() ? "; every host that reaches the port sees the names and progress of jobs" : ""));
         });
         if (options.start().joining()) {
             final Change admittance = member.admittance(id, node.raftAddress());
@@ -202,7 +211,8 @@ final class CoordinatorCommand implements Callable<Integer> {
         return new CoordinatorNode.Options(id, places, listen, data, bootstrap, lab, lease, clusterKey,
             new CoordinatorNode.Start(member.raft(), joins, member.rebuild(), clusterId, member.bind(),
                 member.mtu(), member.udpOffload(), logWriter.given(), failover.handOverWhenStalled(),
-                failover.crashHints()));
+                failover.crashHints()))
+            .insecure(insecure).account(AccountKey.ofThisProcess());
     }
 
     private static GroupMembers ask(List<String> asked, Optional<ClusterKey> clusterKey,

@@ -79,7 +79,7 @@ final class StatusCommand implements Callable<Integer> {
                 return printKeys(coordination);
             }
             if (ofGroup) {
-                final int status = report.print(() -> coordination.statuses(timeout), Main::say);
+                final int status = report.print(() -> statuses(coordination), Main::say);
                 if (report.isCheck() && status == ExitStatus.OK) {
                     warnWithoutWorkers(coordination);
                 }
@@ -117,6 +117,14 @@ final class StatusCommand implements Callable<Integer> {
                 + " answers; 'mr status --members --json' shows the ids");
         }
         return service.connect(List.copyOf(ours), timeout);
+    }
+
+    private List<StatusAnswer> statuses(RemoteCoordination coordination) throws InterruptedException {
+        final List<StatusAnswer> answers = coordination.statuses(timeout);
+        if (StatusAnswer.statuses(answers).isEmpty()) {
+            coordination.keyAdvice().ifPresent(Main::say);
+        }
+        return answers;
     }
 
     private List<StatusAnswer> statusesSoon(RemoteCoordination coordination) throws InterruptedException {
@@ -171,8 +179,9 @@ final class StatusCommand implements Callable<Integer> {
         if (reports.values().stream().filter(Optional::isPresent).count() > 1) {
             warnOfTwoServices(coordination);
         }
+        final String advice = coordination.keyAdvice().map(" "::concat).orElse("");
         reports.forEach((address, report) -> System.out.println(
-            address + ": " + report.orElse("no answer; is it running, and with the same cluster key?")));
+            address + ": " + report.orElse("no answer; is it running, and with the same cluster key?" + advice)));
         return reports.values().stream().anyMatch(Optional::isPresent) ? ExitStatus.OK : ExitStatus.UNAVAILABLE;
     }
 }

@@ -21,6 +21,8 @@ import java.util.function.Function;
 
 import io.balsa.aeron.AeronConfig;
 import io.balsa.aeron.ClusterKey;
+import io.balsa.aeron.Endpoint;
+import io.balsa.aeron.shared.BindRule;
 import io.balsa.aeron.shared.RequestHandler;
 import io.balsa.aeron.shared.RequestLink;
 import io.balsa.mapreduce.data.JobFolder;
@@ -177,17 +179,19 @@ public final class Coordinator implements Coordination, AutoCloseable {
     }
 
     /**
-     * Lets other processes ask it.
+     * Lets all processes of this host ask it.
      *
      * @param port of UDP, or {@link RequestLink#ANY_PORT}
      * @return the caller's to close, before this
+     * @throws IllegalArgumentException when {@code host} is beyond loopback, which needs a key
      * @throws TransportException when the port is in use, or this computer cannot
      */
     public RequestLink serve(String host, int port) {
+        BindRule.requireLoopback(new Endpoint(host, Math.max(port, 1)));
         return RequestLink.open(host, port, AeronConfig.defaultDirectoryBase(), handler());
     }
 
-    /** Serves as {@link #serve(String, int)} does, but only processes that have this key. */
+    /** Serves as {@link #serve(String, int)} does, but on any address, and only processes that have this key. */
     public RequestLink serve(String host, int port, ClusterKey key) {
         return RequestLink.open(host, port, AeronConfig.defaultDirectoryBase(), Optional.of(key), handler());
     }

@@ -13,6 +13,7 @@ import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Supplier;
 import java.util.function.UnaryOperator;
+import java.util.stream.Stream;
 
 import io.balsa.admin.Addresses;
 import io.balsa.admin.DirectoryNotices;
@@ -23,8 +24,11 @@ import io.balsa.aeron.AeronTransport;
 import io.balsa.aeron.ClusterKey;
 import io.balsa.aeron.Endpoint;
 import io.balsa.aeron.SealStatus;
+import io.balsa.aeron.shared.BindRule;
 import io.balsa.aeron.shared.RequestHandler;
 import io.balsa.aeron.shared.RequestLink;
+import io.balsa.aeron.shared.TransportAccess;
+import io.balsa.mapreduce.wire.AccountKey;
 import io.balsa.mapreduce.wire.Answer;
 import io.balsa.mapreduce.wire.ClusterEnvelope;
 import io.balsa.mapreduce.wire.KeyReport;
@@ -33,6 +37,7 @@ import io.balsa.monitor.Monitor;
 import io.balsa.node.OpenNode;
 import io.balsa.raft.RaftMetrics;
 import io.balsa.raft.RaftNode;
+import io.balsa.raft.RaftStatus;
 import io.balsa.raft.core.Role;
 import io.balsa.raft.shared.Cleanup;
 import io.balsa.raft.spi.Levels;
@@ -61,12 +66,15 @@ public final class CoordinatorNode implements AutoCloseable {
      *                     first time
      * @param endsWithJobs once there was a job and all have ended, workers are told to end
      * @param lease        how long a worker is believed to be alive without a word
-     * @param clusterKey   seals all messages of coordinators, workers and clients; if empty, every host that reaches a
-     *                     port can run code on the workers
+     * @param clusterKey   seals all messages of coordinators, workers and clients; if empty, both ports must be on
+     *                     loopback
      * @param start        how it comes into its group, and what its computer needs
+     * @param insecure     lets it listen anywhere without a key; all who reach a port can then run code on the workers
+     * @param account      shuts out other accounts on loopback, unless there is a key or {@code insecure}
      */
     public record Options(int id, SortedMap<Integer, String> members, String link, Path dir, boolean bootstrap,
-                          boolean endsWithJobs, Duration lease, Optional<ClusterKey> clusterKey, Start start) {
+                          boolean endsWithJobs, Duration lease, Optional<ClusterKey> clusterKey, Start start,
+                          boolean insecure, Optional<AccountKey> account) {
         /** @throws IllegalArgumentException one line that says what is wrong */
         public Options {
             members = Collections.unmodifiableSortedMap(new TreeMap<>(members));
@@ -75,6 +83,12 @@ public final class CoordinatorNode implements AutoCloseable {
             if (lease.toMillis() < 100) {
                 throw new IllegalArgumentException("lease: at least 100 ms, not " + lease);
             }
+        }
+
+        /** Describes a coordinator that, without a key, stays on loopback and admits all accounts there. */
+        public Options(int id, SortedMap<Integer, String> members, String link, Path dir, boolean bootstrap,
+                       boolean endsWithJobs, Duration lease, Optional<ClusterKey> clusterKey, Start start) {
+            this(id, members, link, dir, bootstrap, endsWithJobs, lease, clusterKey, start, false, Optional.empty());
         }
 
         /** Describes a founder, or a coordinator whose directory is sound. */
@@ -87,6 +101,18 @@ public final class CoordinatorNode implements AutoCloseable {
         public Options(int id, SortedMap<Integer, String> members, String link, Path dir, boolean bootstrap,
                        boolean endsWithJobs, Duration lease) {
             this(id, members, link, dir, bootstrap, endsWithJobs, lease, Optional.empty());
+        }
+
+        /** Returns these options with another value of {@code insecure}. */
+        public Options insecure(boolean value) {
+            return new Options(id, members, link, dir, bootstrap, endsWithJobs, lease, clusterKey, start, value,
+                account);
+        }
+
+        /** Returns these options with the key of an account, as {@code mr coordinator} uses it. */
+        public Options account(AccountKey key) {
+            return new Options(id, members, link, dir, bootstrap, endsWithJobs, lease, clusterKey, start, insecure,
+                Optional.of(key));
         }
     }
 
@@ -115,6 +141,7 @@ public final class CoordinatorNode implements AutoCloseable {
     private final Coordinator coordinator;
     private final RequestLink link;
     private final Opened opened;
+    private final List<String> notices;
 
     /** Holds what the start found out, before the directory and the ports became the Raft node's. */
     private record Opened(Storage storage, AeronTransport peers, String raftAddress, String advertised,
@@ -140,16 +167,19 @@ public final class CoordinatorNode implements AutoCloseable {
         }
     }
 
-    private CoordinatorNode(RaftNode<?> raft, Coordinator coordinator, RequestLink link, Opened opened) {
+    private CoordinatorNode(RaftNode<?> raft, Coordinator coordinator, RequestLink link, Opened opened,
+                            List<String> ofLock) {
         this.raft = raft;
         this.coordinator = coordinator;
         this.link = link;
         this.opened = opened;
+        notices = Stream.concat(opened.notices.stream(), ofLock.stream()).toList();
     }
 
     /**
      * Starts a coordinator; it serves as soon as its group has a leader.
      *
+     * @throws IllegalArgumentException when a port is beyond loopback, with neither a key nor {@code insecure}
      * @throws RaftException when it cannot start: one line that says what to do
      */
     public static CoordinatorNode start(Options options) {
@@ -178,11 +208,18 @@ public final class CoordinatorNode implements AutoCloseable {
 
     private static CoordinatorNode start(Options options, Optional<Endpoint> advertised,
                                          UnaryOperator<StateMachine<Answer>> around, Duration electionTimeout) {
+        final Endpoint endpoint = Endpoint.parse(options.link());
+        final boolean staysOnLoopback = options.clusterKey().isEmpty() && !options.insecure();
+        if (staysOnLoopback) {
+            BindRule.requireLoopback(endpoint); // before the directory is touched
+        }
+        final CoordinatorLock lock = new CoordinatorLock(options);
         final JobStateMachine machine = new JobStateMachine();
         final RaftNode<Answer> raft;
         final Opened opened;
-        try (OpenNode node = CoordinatorParts.openRaft(options, electionTimeout)) {
+        try (OpenNode node = CoordinatorParts.openRaft(options, lock, electionTimeout)) {
             opened = Opened.of(options, advertised, node);
+            lock.begin(node.storage(), key -> TransportAccess.switchKey(node.transport(), key));
             node.advertise(opened.advertised); // so that its peers can send clients here
             raft = node.start(around.apply(machine));
         }
@@ -191,19 +228,25 @@ public final class CoordinatorNode implements AutoCloseable {
             final RaftReplica replica = new RaftReplica(raft, machine);
             @SuppressWarnings("FutureReturnValueIgnored") // the status shows the outcome
             final SnapshotRetry retry = new SnapshotRetry(raft::takeSnapshot);
-            final Coordinator coordinator = new Coordinator(replica, options.endsWithJobs(), options.lease(),
-                () -> retry.poll(replica.look().snapshots(), System.nanoTime()), System::nanoTime);
+            final Coordinator coordinator = new Coordinator(replica, options.endsWithJobs(), options.lease(), () -> {
+                final RaftStatus status = replica.look();
+                lock.follow(status, raft.leadership().level());
+                retry.poll(status.snapshots(), System.nanoTime());
+            }, System::nanoTime);
             replica.look(); // before the first request
             final Supplier<SealStatus> seal = () -> link.join().sealStatus().plus(opened.peers.sealStatus());
             final RequestHandler requests = new GroupRequests(raft, replica, opened.advertised,
                 () -> status(raft.metrics(), opened.storage.identity().standing(), seal.get()),
-                coordinator.handler());
-            final Endpoint endpoint = Endpoint.parse(options.link());
+                () -> lock.obstacleToRaise(link.join(), raft.status().peers()), coordinator.handler());
             link.complete(RequestLink.open(endpoint.host(), endpoint.port(), AeronConfig.defaultDirectoryBase(),
-                options.clusterKey(),
+                lock.ring(),
                 ClusterEnvelope.opening(opened.storage.identity().clusterId(), KeyReport.answering(seal, requests))));
+            if (staysOnLoopback) {
+                BindRule.requireLoopback(link.join().address()); // a name may have changed meanwhile
+            }
+            final List<String> ofLock = lock.onListening(link.join(), opened.advertised);
             coordinator.start();
-            return new CoordinatorNode(raft, coordinator, link.join(), opened);
+            return new CoordinatorNode(raft, coordinator, link.join(), opened, ofLock);
         } catch (RuntimeException | Error e) {
             if (link.isDone()) {
                 link.join().close();
@@ -213,9 +256,9 @@ public final class CoordinatorNode implements AutoCloseable {
         }
     }
 
-    /** Says what the start did to the directory, and whether this one votes: a line each, for the operator. */
+    /** Says what the start did to the directory, whether this one votes, and whom it admits: a line each. */
     public List<String> notices() {
-        return opened.notices;
+        return notices;
     }
 
     /** Where its peers reach this one. */

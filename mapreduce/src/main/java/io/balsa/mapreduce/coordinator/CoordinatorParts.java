@@ -32,7 +32,7 @@ final class CoordinatorParts {
     private CoordinatorParts() {
     }
 
-    static OpenNode openRaft(CoordinatorNode.Options options, Duration electionTimeout) {
+    static OpenNode openRaft(CoordinatorNode.Options options, CoordinatorLock lock, Duration electionTimeout) {
         final CoordinatorNode.Start start = options.start();
         final Optional<Storage.Identity> found = MmapStorage.identityOf(options.dir());
         final SortedMap<Integer, String> founders = founders(options, found);
@@ -50,6 +50,7 @@ final class CoordinatorParts {
             .bootstrap(options.bootstrap())
             .joining(start.joining())
             .rebuild(start.rebuild())
+            .insecure(options.insecure())
             .log(log)
             .raft(raft -> raft.electionTimeout(electionTimeout).heartbeatInterval(HEARTBEAT)
                 .handOverWhenStalled(start.handOverWhenStalled()).crashHints(start.crashHints())
@@ -57,8 +58,8 @@ final class CoordinatorParts {
             .network(network -> {
                 start.bind().ifPresent(bind -> Addresses.bind(bind, network));
                 network.mtu(start.mtu()).udpOffload(start.udpOffload());
+                lock.keyFor(network.build(), found).ifPresent(network::clusterKey);
             });
-        options.clusterKey().ifPresent(member::clusterKey);
         return member.open();
     }
 

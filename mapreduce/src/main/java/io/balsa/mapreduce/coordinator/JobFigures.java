@@ -23,8 +23,16 @@ record JobFigures(Supplier<List<JobStatus>> jobs, Supplier<Optional<List<WorkerS
 
     List<JobProgress> progress() {
         return jobs.get().stream().map(job -> new JobProgress(JobId.format(job.job()), job.name(), name(job.ended()),
-            job.message(), job.ageMs(), job.etaMs(), List.of(phase("Map", job.map()), phase("Reduce", job.reduce()))))
+            message(job), job.ageMs(), job.etaMs(), List.of(phase("Map", job.map()), phase("Reduce", job.reduce()))))
             .toList();
+    }
+
+    /** A failure's text may quote input lines and commands, and the page needs no key. */
+    private static String message(JobStatus job) {
+        return job.message().isEmpty() || (job.ended() == Ended.RUNNING && Waits.quotesNoJob(job.message()))
+            ? job.message()
+            : (job.ended() == Ended.RUNNING ? "waits to retry a task; " : "") + "'mr status " + JobId.format(job.job())
+                + "' says why";
     }
 
     private static JobProgress.Phase phase(String name, JobStatus.Phase phase) {

@@ -51,6 +51,11 @@ final class Waits {
         return workers.areAllBusy() ? Optional.of(BUSY) : Optional.empty();
     }
 
+    /** Returns whether a reason is a fixed text. */
+    static boolean quotesNoJob(String reason) {
+        return reason.equals(NONE) || reason.equals(BUSY);
+    }
+
     private static boolean isIdle(JobState job) {
         return job.isRunning() && !job.isPublishing() && job.maps().running().isEmpty()
             && job.reduces().running().isEmpty();

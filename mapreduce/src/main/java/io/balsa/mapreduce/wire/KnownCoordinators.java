@@ -8,6 +8,7 @@ import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
 import io.balsa.aeron.Endpoint;
@@ -21,6 +22,8 @@ final class KnownCoordinators {
     private static final Duration REFRESH = Duration.ofSeconds(1);
     private static final Duration TIMEOUT = Duration.ofSeconds(10);
     private static final byte[] LINKS = GroupMessages.encode(List.of(GroupMessages.GROUP, GroupMessages.LINKS));
+    /** The numeric hosts at which a datagram reaches loopback, which the wildcards do too. */
+    private static final Pattern LOOPBACK = Pattern.compile("127\\.[\\d.]+|[0:]+:1|[0.:]+");
 
     private final List<Endpoint> given;
     private final HostAddresses hosts;
@@ -59,6 +62,12 @@ final class KnownCoordinators {
 
     List<Endpoint> all() {
         return all;
+    }
+
+    /** Returns whether all given addresses are known to lead to this host's loopback. */
+    boolean areOnLoopback() {
+        return given.stream()
+            .allMatch(name -> hosts.of(name).stream().anyMatch(each -> LOOPBACK.matcher(each.host()).matches()));
     }
 
     /** Notes the leader that a follower names, since following a hint reaches only the first address of its name. */

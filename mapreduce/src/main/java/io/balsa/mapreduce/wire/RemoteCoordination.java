@@ -46,9 +46,13 @@ public final class RemoteCoordination implements Coordination, AutoCloseable {
     private final RequestLink link;
     private final ClusterLink clusterLink;
     private final AttemptTimer timer;
+    /** It is empty if a key was given. */
+    private final Optional<ClientLock> lock;
     private volatile Endpoint leader;
 
-    RemoteCoordination(KnownCoordinators known, Duration timeout, RequestLink link, AttemptTimer timer) {
+    RemoteCoordination(KnownCoordinators known, Duration timeout, RequestLink link, AttemptTimer timer,
+                       Optional<ClientLock> lock) {
+        this.lock = lock;
         this.known = known;
         this.timeout = timeout;
         this.link = link;
@@ -58,7 +62,7 @@ public final class RemoteCoordination implements Coordination, AutoCloseable {
     }
 
     /**
-     * Opens a link to ask over; says nothing to anybody yet.
+     * Opens a link to ask over; says nothing to anybody yet. It uses the {@link AccountKey} if the service does.
      *
      * @param addresses {@code host:port} of all coordinators, or of some: the leader names the others. A name stands
      *                 for all its addresses
@@ -72,6 +76,12 @@ public final class RemoteCoordination implements Coordination, AutoCloseable {
 
     /** Opens a link as {@link #open(List, Duration)} does, with the service's cluster key if it has one. */
     public static RemoteCoordination open(List<String> addresses, Duration timeout, Optional<ClusterKey> key) {
+        return open(addresses, timeout, key, AccountKey.ofThisProcess());
+    }
+
+    /** Opens a link as {@link #open(List, Duration, Optional)} does; {@code account} serves if there is no key. */
+    public static RemoteCoordination open(List<String> addresses, Duration timeout, Optional<ClusterKey> key,
+                                          AccountKey account) {
         final List<Endpoint> endpoints = addresses.stream().map(Endpoint::parse).toList();
         if (endpoints.isEmpty()) {
             throw new IllegalArgumentException("name at least one coordinator, host:port");
@@ -80,7 +90,13 @@ public final class RemoteCoordination implements Coordination, AutoCloseable {
             AeronConfig.defaultDirectoryBase(), key, RequestHandler.NONE);
         final HostAddresses hosts = new HostAddresses(InetAddress::getAllByName,
             lookUp -> Thread.ofPlatform().daemon().name("mr-lookup").start(lookUp), System::nanoTime);
-        return new RemoteCoordination(new KnownCoordinators(endpoints, hosts), timeout, link, AttemptTimer.SYSTEM);
+        final KnownCoordinators known = new KnownCoordinators(endpoints, hosts);
+        final Optional<ClientLock> lock =
+            key.isPresent() ? Optional.empty() : Optional.of(new ClientLock(account, known, link::switchKey));
+        if (lock.isPresent() && endpoints.stream().anyMatch(address -> account.locksPort(address.port()))) {
+            known.awaitAddresses(endpoints, LOOK_UP); // the first datagram to a name of loopback must be sealed too
+        }
+        return new RemoteCoordination(known, timeout, link, AttemptTimer.SYSTEM, lock);
     }
 
     @Override
@@ -109,6 +125,7 @@ public final class RemoteCoordination implements Coordination, AutoCloseable {
     /** Asks the known coordinators, and all that they name, for their status. */
     public List<StatusAnswer> statuses(Duration limit) throws InterruptedException {
         final KnownCoordinators.Resolved addresses = known.awaitAddresses(known.all(), LOOK_UP);
+        lock.ifPresent(ClientLock::follow);
         return new StatusPoll(link, limit, known, clusterLink.cluster()).of(addresses);
     }
 
@@ -126,6 +143,7 @@ public final class RemoteCoordination implements Coordination, AutoCloseable {
     public Map<Endpoint, Optional<String>> keyReports() {
         final Map<Endpoint, CompletableFuture<String>> asked = new LinkedHashMap<>();
         final KnownCoordinators.Resolved addresses = known.awaitAddresses(known.given(), LOOK_UP);
+        lock.ifPresent(ClientLock::follow);
         addresses.both().forEach(address -> asked.put(address, KeyReport.ask(link, address, timeout)));
         final Map<Endpoint, Optional<String>> reports = new LinkedHashMap<>();
         asked.forEach((address, report) -> {
@@ -137,6 +155,11 @@ public final class RemoteCoordination implements Coordination, AutoCloseable {
             }
         });
         return reports;
+    }
+
+    /** Returns a sentence on the account's key, if that may explain why no coordinator answers. */
+    public Optional<String> keyAdvice() {
+        return lock.flatMap(ClientLock::advice);
     }
 
     @Override
@@ -236,6 +259,7 @@ public final class RemoteCoordination implements Coordination, AutoCloseable {
                 leader = attempt.member();
             }
             asked = attempt.member();
+            lock.ifPresent(ClientLock::follow);
             final CompletableFuture<byte[]> question = clusterLink.ask(attempt.member(), request, LATEST);
             question.whenComplete((bytes, failure) -> hear(attempt, bytes, failure));
             answer.whenComplete((given, failure) -> question.cancel(false));
@@ -306,7 +330,8 @@ public final class RemoteCoordination implements Coordination, AutoCloseable {
                 ? "none of the coordinators " + addresses + " leads, for " + length
                     + "; is a majority of them running, and can they reach each other? A new service needs them all"
                 : "no coordinator of " + addresses + " has answered for " + length
-                    + "; is a majority of them running there, with the same cluster key?";
+                    + "; is a majority of them running there, with the same cluster key?"
+                    + keyAdvice().map(" "::concat).orElse("");
         }
     }
 }

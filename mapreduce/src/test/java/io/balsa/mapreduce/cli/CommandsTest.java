@@ -104,6 +104,16 @@ final class CommandsTest {
     }
 
     @Test
+    void aCoordinatorWithoutAKeyRefusesEachPortBeyondLoopback() {
+        final String[] options = {"--listen=0.0.0.0:7600", "--bind=0.0.0.0", "--members=0=0.0.0.0:7610"};
+        for (final String option : options) {
+            saysInOneLine(2, "'keygen' and give it to all processes with --cluster-key-file", "coordinator", option,
+                "--bootstrap", "--dir", dir + "/c");
+            assertFalse(Files.exists(dir.resolve("c")));
+        }
+    }
+
+    @Test
     void outputsOfAnotherJobThatWouldPassForThisOnesAreToldOf() throws Exception {
         Files.createDirectories(dir.resolve("out"));
         Files.writeString(dir.resolve("out/mr-out-7"), "old 1\n");

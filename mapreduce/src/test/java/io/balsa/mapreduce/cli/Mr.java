@@ -20,6 +20,7 @@ import io.balsa.harness.Child;
 import io.balsa.harness.Jvm;
 import io.balsa.harness.Launch;
 import io.balsa.harness.Poll;
+import io.balsa.mapreduce.wire.AccountKey;
 
 /** {@code mapreduce/bin/mr} as a user runs it: a process of its own, from the jar that was built. */
 final class Mr implements AutoCloseable {
@@ -34,7 +35,8 @@ final class Mr implements AutoCloseable {
     private Mr(Path launcher, Path dir, Map<String, String> variables, String... arguments) throws IOException {
         out = Files.createTempFile(dir, "mr", ".out");
         err = Files.createTempFile(dir, "mr", ".err");
-        process = Launch.of(launcher).with(List.of(arguments)).variable("MR_JAVA", Jvm.JAVA).variables(variables)
+        process = Launch.of(launcher).with(List.of(arguments)).variable("MR_JAVA", Jvm.JAVA)
+            .variable(AccountKey.VARIABLE, TestKeys.folder()).variables(variables)
             .outputTo(out).errorsTo(err).start();
     }
 

@@ -26,6 +26,7 @@ record Said(int status, String out, String err) {
     }
 
     static Said by(String... arguments) {
+        TestKeys.folder();
         final PrintStream out = System.out;
         final PrintStream err = System.err;
         final ByteArrayOutputStream outBytes = new ByteArrayOutputStream();

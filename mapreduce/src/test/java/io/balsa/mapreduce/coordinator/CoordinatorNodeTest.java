@@ -12,6 +12,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import java.io.IOException;
 import java.io.InputStream;
 import java.net.URI;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
@@ -28,6 +29,7 @@ import io.balsa.aeron.ClusterKey;
 import io.balsa.aeron.Endpoint;
 import io.balsa.harness.Poll;
 import io.balsa.mapreduce.wire.Answer;
+import io.balsa.mapreduce.wire.JobClient;
 import io.balsa.mapreduce.wire.RemoteCoordination;
 import io.balsa.mapreduce.wire.Request;
 import io.balsa.mmap.MmapStorage;
@@ -85,6 +87,36 @@ final class CoordinatorNodeTest {
                 remote.ask(new Request.Renew(1, List.of(), "7@host")).join();
                 return assertDoesNotThrow(() -> get(http.url() + "state")).contains("[{\"name\":\"7@host\",");
             });
+        }
+    }
+
+    @Test
+    void thePageSaysThatAJobHasFailedAndLeavesTheReasonToHoldersOfTheKey() throws Exception {
+        try (CoordinatorNode node = start(true, machine -> machine); RemoteCoordination remote = connect(node);
+             Monitor monitor = node.monitor().start();
+             MonitorServer http = MonitorServer.open(HttpSettings.onPort(0)).serve(monitor, Access.OPEN)) {
+            remote.ask(Play.submit(JOB, 1, 1, Play.RENEWED)).join();
+            for (int claim = 1; claim <= 3; claim++) {
+                final Answer task = remote.ask(new Request.Claim(Play.worker(1), claim)).join();
+                remote.ask(new Request.TaskFailed(Play.attemptOf(task), 1, "bad line: card-4111")).join();
+            }
+            assertTrue(new JobClient(remote).look(JOB).message().contains("card-4111"));
+            assertTrue(get(http.url() + "state").contains("\"state\":\"failed\""));
+            for (final String path : List.of("", "state", "metrics")) {
+                assertFalse(get(http.url() + path).contains("card-4111"), path);
+            }
+        }
+    }
+
+    @Test
+    void aLinkBeyondLoopbackIsRefusedBeforeTheDirectoryIsMade() {
+        final CoordinatorNode.Options exposed = new CoordinatorNode.Options(0,
+            new TreeMap<>(Map.of(0, "127.0.0.1:" + port)), "0.0.0.0:" + (port + 2), dir.resolve("c0"), true, false,
+            Coordinator.LEASE);
+        assertThrows(IllegalArgumentException.class, () -> CoordinatorNode.start(exposed));
+        assertFalse(Files.exists(dir.resolve("c0")));
+        try (CoordinatorNode node = CoordinatorNode.start(exposed.insecure(true))) {
+            assertEquals(exposed.link(), node.address());
         }
     }
 

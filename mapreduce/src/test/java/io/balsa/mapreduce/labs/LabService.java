@@ -9,6 +9,7 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 import java.util.SplittableRandom;
 import java.util.function.BooleanSupplier;
 import java.util.stream.Collectors;
@@ -22,6 +23,7 @@ import io.balsa.harness.Poll;
 import io.balsa.mapreduce.Job;
 import io.balsa.mapreduce.MapReduce;
 import io.balsa.mapreduce.cli.Main;
+import io.balsa.mapreduce.wire.AccountKey;
 import io.balsa.mapreduce.wire.CoordinatorUnavailable;
 import io.balsa.mapreduce.wire.Ended;
 import io.balsa.mapreduce.wire.JobClient;
@@ -224,7 +226,8 @@ final class LabService implements AutoCloseable {
 
     private JobClient client() {
         if (coordination == null) {
-            coordination = RemoteCoordination.open(List.of(links().split(",")), Poll.PATIENCE);
+            coordination = RemoteCoordination.open(List.of(links().split(",")), Poll.PATIENCE, Optional.empty(),
+                new AccountKey(keys()));
         }
         return new JobClient(coordination);
     }
@@ -232,7 +235,12 @@ final class LabService implements AutoCloseable {
     /** Starts a process. Its name gets the port, since a later service may use the same folder. */
     private Child start(String name, Class<?> main, List<String> arguments) throws IOException {
         return processes.start(name + "-" + firstPort,
-            Jvm.withFlags(main, "-Xmx128m", "-ea", "-XX:+UseSerialGC", "-XX:-UsePerfData").with(arguments));
+            Jvm.withFlags(main, "-Xmx128m", "-ea", "-XX:+UseSerialGC", "-XX:-UsePerfData").with(arguments)
+                .variable(AccountKey.VARIABLE, keys()));
+    }
+
+    private Path keys() {
+        return dir.resolve(".keys");
     }
 
     /** Not that of another service that uses the same folders. */

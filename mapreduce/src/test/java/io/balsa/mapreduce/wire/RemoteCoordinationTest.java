@@ -9,6 +9,7 @@ import java.net.InetAddress;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.CopyOnWriteArrayList;
@@ -347,7 +348,8 @@ final class RemoteCoordinationTest {
     private RemoteCoordination connect(Duration timeout, RequestLink... coordinators) {
         final List<Endpoint> given = Stream.of(coordinators).map(RequestLink::address).toList();
         final HostAddresses hosts = new HostAddresses(InetAddress::getAllByName, Runnable::run, () -> 0);
-        return new RemoteCoordination(new KnownCoordinators(given, hosts), timeout, link(RequestHandler.NONE), timer);
+        return new RemoteCoordination(new KnownCoordinators(given, hosts), timeout, link(RequestHandler.NONE), timer,
+            Optional.empty());
     }
 
     private RequestLink link(RequestHandler handler) {

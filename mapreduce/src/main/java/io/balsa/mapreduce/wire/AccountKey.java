@@ -1,0 +1,191 @@
+package io.balsa.mapreduce.wire;
+
+import java.io.IOException;
+import java.nio.file.FileAlreadyExistsException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.attribute.PosixFilePermission;
+import java.nio.file.attribute.PosixFilePermissions;
+import java.util.Arrays;
+import java.util.HashMap;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.UUID;
+
+import io.balsa.aeron.ClusterKey;
+import io.balsa.raft.shared.Causes;
+import io.balsa.raft.shared.Trees;
+import io.balsa.raft.spi.RaftException;
+import org.jspecify.annotations.NullMarked;
+
+/**
+ * Keeps the key with which an account's services on loopback shut out other accounts. A service that demands it is
+ * <em>locked</em>. Empty files beside the key, the <em>marks</em>, say which services are, since only this account can
+ * write there. A mark outlives its coordinator, whose port any account may then take.
+ *
+ * <pre>
+ *  key             the key
+ *  port-N-on-HOST  workers and clients must use it at this port of loopback; hosts may share a home
+ *  store-ID        the coordinator whose directory has this id must use it, even if its log lags
+ *  cluster-ID      so must a coordinator that comes to this cluster with an empty directory
+ * </pre>
+ */
+@NullMarked
+public final class AccountKey {
+    /** The environment variable, or system property, that names the folder, in place of the one in the home. */
+    public static final String VARIABLE = "MR_KEY_DIR";
+
+    private static final String FOLDER = ".balsa-mr";
+    private static final String KEY = "key";
+    static final String USUAL_FILE = "~/" + FOLDER + "/" + KEY;
+    private static final Set<PosixFilePermission> PRIVATE = PosixFilePermissions.fromString("rwx------");
+    private static final String PURPOSE = "account key";
+    private static final String HOST = hostName();
+
+    private final Path folder;
+
+    /** Names the folder, and touches nothing. */
+    public AccountKey(Path folder) {
+        this.folder = folder;
+    }
+
+    /** Returns the key in the folder of {@value #VARIABLE}, or else in the home. */
+    public static AccountKey ofThisProcess() {
+        final String property = System.getProperty(VARIABLE);
+        return of(property == null ? System.getenv() : Map.of(VARIABLE, property), System.getProperty("user.home"));
+    }
+
+    static AccountKey of(Map<String, String> environment, String userHome) {
+        final String given = environment.getOrDefault(VARIABLE, "");
+        final String home = environment.getOrDefault("HOME", "");
+        return new AccountKey(given.isEmpty() ? Path.of(home.isEmpty() ? userHome : home, FOLDER)
+            : Path.of(given).toAbsolutePath());
+    }
+
+    /** Asks the kernel, since the JDK waits for a name server. Other systems change the name with the network. */
+    private static String hostName() {
+        try {
+            return Files.readString(Path.of("/proc/sys/kernel/hostname")).strip().replaceAll("[^\\w.-]", "_");
+        } catch (IOException notLinux) {
+            return "host";
+        }
+    }
+
+    public Path file() {
+        return folder.resolve(KEY);
+    }
+
+    /** @throws IllegalArgumentException when the file is missing, is open to other users, or holds no key */
+    ClusterKey read() {
+        return ClusterKey.read(file());
+    }
+
+    /** Returns whether the key exists, and a process with {@code ring} accepts it. */
+    public boolean isIn(ClusterKey ring) {
+        try {
+            final byte[] secret = read().secret(PURPOSE);
+            return ring.acceptedSecrets(PURPOSE).stream().anyMatch(each -> Arrays.equals(each, secret));
+        } catch (IllegalArgumentException unreadable) {
+            return false;
+        }
+    }
+
+    /**
+     * Reads the key, and first makes it if it is missing. Processes that do so together get the same one.
+     *
+     * @throws RaftException when the folder is unfit: one line that says what to do
+     */
+    public ClusterKey readOrMake() {
+        try {
+            requirePrivateFolder();
+            if (!Files.exists(file())) {
+                make();
+            }
+            return read();
+        } catch (IOException | IllegalArgumentException e) {
+            throw unfit(e);
+        }
+    }
+
+    private void requirePrivateFolder() throws IOException {
+        if (!folder.isAbsolute()) {
+            throw new IllegalArgumentException("this account has no home");
+        }
+        if (!Files.isDirectory(folder)) {
+            Files.createDirectories(folder, PosixFilePermissions.asFileAttribute(PRIVATE));
+        }
+        if (!Trees.isOwn(folder) || !Trees.isOwn(folder.toRealPath())) {
+            throw new IllegalArgumentException("the folder belongs to another account");
+        }
+        if (!PRIVATE.containsAll(Files.getPosixFilePermissions(folder))) {
+            throw new IllegalArgumentException("the folder is open to other accounts, and must have mode 700");
+        }
+    }
+
+    /** Links a complete file into place. A rename would replace the key of a process that came first. */
+    private void make() throws IOException {
+        final Path draft = folder.resolve(KEY + "-" + UUID.randomUUID());
+        try {
+            ClusterKey.generate().write(draft);
+            Files.createLink(file(), draft);
+        } catch (FileAlreadyExistsException first) {
+            // that key serves as well
+        } finally {
+            Files.deleteIfExists(draft);
+        }
+    }
+
+    /** Returns the ring that accepts {@code key} and unsealed datagrams, and sends unsealed ones. */
+    public static ClusterKey optional(ClusterKey key) {
+        final Map<String, String> exported = new HashMap<>();
+        key.exportTo(exported);
+        return ClusterKey.parse(KeyReport.NO_KEY + "," + exported.get(ClusterKey.VARIABLE));
+    }
+
+    private RaftException unfit(Exception cause) {
+        return new RaftException("the key that shuts out other accounts cannot be kept in " + folder + " ("
+            + (cause instanceof IOException ? Causes.of(cause) : cause.getMessage()) + "); name another folder in "
+            + VARIABLE + ", or make a key with 'mr keygen' and give it to all processes as --cluster-key-file", cause);
+    }
+
+    public Path markOfPort(int port) {
+        return folder.resolve("port-" + port + "-on-" + HOST);
+    }
+
+    public Path markOfStore(long storeId) {
+        return folder.resolve("store-" + Long.toHexString(storeId));
+    }
+
+    public Path markOfCluster(long clusterId) {
+        return folder.resolve("cluster-" + Long.toHexString(clusterId));
+    }
+
+    boolean locksPort(int port) {
+        return Files.exists(markOfPort(port));
+    }
+
+    /** @throws RaftException when the mark is missing and cannot be made */
+    public void set(Path mark) {
+        try {
+            if (!Files.exists(mark)) {
+                Files.write(mark, new byte[0]);
+            }
+        } catch (IOException e) {
+            throw unfit(e);
+        }
+    }
+
+    /** Deletes a mark, and returns why it remains if that fails. */
+    public static Optional<String> clear(Path mark) {
+        try {
+            if (Files.exists(mark)) {
+                Files.deleteIfExists(mark);
+            }
+            return Optional.empty();
+        } catch (IOException e) {
+            return Optional.of(mark + " cannot be deleted (" + Causes.of(e) + "), so processes of this account may "
+                + "take this service for a locked one; delete it");
+        }
+    }
+}
