@@ -63,7 +63,8 @@ public final class LedgerNode {
         final ClusterKey key = ClusterKey.read(keys.resolve(CLUSTER_KEY));
         final Function<String, BalsaNode> described;
         if (shards == 1) {
-            described = BalsaNode.of(id, members, data).clusterKey(key).network(network -> network.directoryBase(buffers))
+            described = BalsaNode.of(id, members, data).clusterKey(key)
+                .network(network -> network.directoryBase(buffers))
                 .log(new MmapConfig(Program.SEGMENT_BYTES, MmapConfig.defaults().tailBytes()))::cluster;
         } else {
             described = BalsaHost.of(id, members, data).network(network -> network.directoryBase(buffers))
