@@ -45,6 +45,11 @@ final class Decoding {
     /** Checks whole lines of UTF-8 in place. The array begins at {@code position} of the file. */
     void check(byte[] bytes, int from, int to, long position) throws IOException, TaskFailed {
         if (checksUtf8 && warning.isEmpty()) {
+            // ASCII in UTF-16 is valid UTF-8, and would be read letter by letter.
+            if (spec.isStrict() && position + from == 0 && to > 1 && (bytes[0] == 0 || bytes[1] == 0)) {
+                throw TaskFailed.ofBadInput(split.file() + " has a zero byte at its start, which UTF-8 text has not; "
+                    + "give its --encoding, such as UTF-16LE, or none for raw bytes");
+            }
             final int malformed = Utf8.firstMalformed(bytes, from, to);
             if (malformed >= 0) {
                 onMalformed(ByteBuffer.wrap(bytes, malformed, to - malformed), position);

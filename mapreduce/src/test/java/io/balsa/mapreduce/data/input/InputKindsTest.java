@@ -218,6 +218,15 @@ final class InputKindsTest {
         }
     }
 
+    @ParameterizedTest
+    @CsvSource({"UTF-16LE", "UTF-16BE", "UTF-32LE", "UTF-32BE"})
+    void wideTextWithoutAMarkIsNotReadLetterByLetter(String encoding) throws Exception {
+        for (final InputFormat format : InputFormat.values()) {
+            final String message = failure(spec("one\ntwo\n".getBytes(Charset.forName(encoding)), "", 100, format));
+            assertTrue(message.contains("has a zero byte at its start") && message.contains("--encoding"), message);
+        }
+    }
+
     @Test
     void aReplacementCharacterOfTheFileIsText() throws Exception {
         assertEquals(List.of("2:a\ufffd"), lines("a\ufffd".getBytes(Charset.forName("UTF-16"))));
