@@ -62,7 +62,7 @@ class OtherHostsTest {
         for (final String line : List.of("GET k", "FLUSHALL", "KEYS *", "SCAN 0", "PING", "INFO", "HELLO 3", "MULTI",
             "EXEC", "WATCH k", "BLPOP k 0", "XREAD BLOCK 0 STREAMS s 0", "SUBSCRIBE c", "SUBSCRIBE +switch-master",
             "PUBSUB CHANNELS", "EVAL return(1) 0", "SENTINEL MASTERS", "CLIENT LIST", "READONLY", "SAVE", "ACL LIST",
-            "ACL WHOAMI", "BALSA.SNAPSHOT", "BALSA.FETCH 1 0", "BALSA.STATUS", "BALSA.NODES", "BALSA.MEMBER LIST",
+            "ACL WHOAMI", "BALSA.SNAPSHOT", "BALSA.FETCH 1 0", "BALSA.NODES", "BALSA.MEMBER LIST",
             "BALSA.OPEN", "BALSA.CLOSE 1", "BALSA.DO 1 1 0 GET k", "BALSA.RANGE k 1", "BALSA.READINDEX")) {
             assertEquals(REFUSED, ask(remote, line), line);
         }
@@ -144,9 +144,10 @@ class OtherHostsTest {
     void aClientCertificateIsACredentialAndTheAdviceWaitsForTheUsers() {
         final Origin remote = new Origin("192.0.2.2", false);
         final Protection certified = new Protection(Optional.empty(), true, Optional.of(KEY), false, 0, CHEAP);
-        assertNull(new Permissions(remote, certified, () -> true).refusal(Users.INITIAL, Request.Control.STATUS));
+        assertNull(
+            new Permissions(remote, certified, () -> true, () -> false).refusal(Users.INITIAL, Request.Control.STATUS));
         assertEquals(Users.NOAUTH,
-            new Permissions(remote, SECURE, () -> false).refusal(Users.INITIAL, Request.Control.STATUS));
+            new Permissions(remote, SECURE, () -> false, () -> true).refusal(Users.INITIAL, Request.Control.STATUS));
     }
 
     @Test
@@ -158,7 +159,9 @@ class OtherHostsTest {
         nodes.startExposed(FOLLOWER, SECURE);
         final RespSocket shop = nodes.login(FOLLOWER, "shop");
         assertStarts("refuses other hosts as a user that has no password", nodes.server(FOLLOWER).unreadiness().get());
-        assertTrue(ask(shop, "BALSA.STATUS").toString().contains("refuses other hosts as user 'default'"));
+        final RespSocket stranger = nodes.client(FOLLOWER);
+        assertTrue(ask(stranger, "BALSA.STATUS").toString().contains("refuses other hosts as user 'default'"));
+        assertEquals(REFUSED, ask(stranger, "GET k"));
 
         assertEquals("+OK", ask(shop, "ACL SETUSER default off"));
         assertEquals(Optional.empty(), nodes.server(FOLLOWER).unreadiness());
@@ -172,6 +175,7 @@ class OtherHostsTest {
         nodes.startExposed(LEADER, SECURE);
         assertTrue(nodes.server(LEADER).unreadiness().isPresent());
         nodes.cluster.level = Levels.KEYED_LINKS;
+        assertEquals(REFUSED, ask(nodes.client(LEADER), "BALSA.STATUS"));
         assertEquals(Optional.empty(), nodes.server(LEADER).unreadiness());
     }
 }

@@ -99,7 +99,8 @@ public final class ClientConnection implements Client, SocketLoop.Handler {
         this.onAnswer = () -> loop.execute(proceed);
         this.writer = new RespWriter(socket);
         this.conversation = new Conversation(shared.connections().incrementAndGet());
-        this.permissions = new Permissions(origin, shared.access().protection(), shared.router()::usersAreConfirmed);
+        this.permissions = new Permissions(origin, shared.access().protection(), shared.router()::usersAreConfirmed,
+            () -> shared.node().brake().hindrance().isPresent());
         this.awaitsHandshake = shared.access().protection().tls().isPresent();
         this.awaitsFirstByte = shared.access().keyedPort().offersTls();
         this.subscriber = new Subscriber(shared.node().channels(), permissions, this::deliverSoon, this::evict);
