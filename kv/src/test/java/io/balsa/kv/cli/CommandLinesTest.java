@@ -43,6 +43,8 @@ final class CommandLinesTest {
         "node --id 0 --resp-port 7400 --dir DIR",
         "node --id 0 --resp-port 7400 --dir DIR --log-writer calls",
         "cluster --dir DIR --log-writer mapped",
+        "cluster --dir DIR --insecure",
+        "node --id 0 --resp-port 7400 --dir DIR --insecure",
         "node --id 3 --join 127.0.0.1:7400 --raft 127.0.0.1:9030 --resp-port 7403 --dir DIR --replace 2",
         "node --id 3 --join 127.0.0.1:7400,127.0.0.1:7401 --raft 127.0.0.1:9030 --resp-port 7403 --dir DIR --learner",
         "member list --json --cluster 127.0.0.1:7400 --timeout 5s",
