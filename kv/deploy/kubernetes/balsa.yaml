@@ -12,6 +12,7 @@ data:
     cluster-key-file = /etc/balsa/secret/cluster.key
     # A pod may start before its own name resolves.
     bind = 0.0.0.0
+    # Other pods are refused until 'balsa user set' gives them a password.
     resp-bind = 0.0.0.0
     resp-port = 7400
     http-bind = 0.0.0.0

@@ -1,12 +1,14 @@
 package io.balsa.deploy;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.Locale;
 
 import com.google.gson.JsonObject;
 import com.google.gson.JsonParser;
@@ -19,6 +21,7 @@ import io.kubernetes.client.openapi.models.V1TopologySpreadConstraint;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Checks the Kubernetes example against the schema. */
 final class ManifestTest {
@@ -60,6 +63,13 @@ final class ManifestTest {
         assertEquals(List.of("bin", "lib", "LICENSE", "licenses"),
             Files.readAllLines(Path.of("kubernetes/Dockerfile")).stream()
                 .filter(line -> line.matches("(COPY|ADD) .*")).map(line -> line.split(" ", -1)[1]).toList());
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"kubernetes/balsa.yaml", "kubernetes/Dockerfile", "systemd/balsa.service",
+        "systemd/node.conf"})
+    void noShippedFileOptsOutOfCredentials(String file) throws Exception {
+        assertFalse(Files.readString(Path.of(file)).toLowerCase(Locale.ROOT).contains("insecure"));
     }
 
     @ParameterizedTest

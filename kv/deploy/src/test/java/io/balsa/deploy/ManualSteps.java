@@ -24,7 +24,7 @@ record ManualSteps(List<String> blocks, Installation installed, List<Pod> pods) 
 
     static ManualSteps under(String heading, Installation installed, List<Pod> pods) throws IOException {
         final String section = Files.readString(installed.home().resolve("docs/deployment.md"))
-            .split("\n### " + heading + "\n", 2)[1].split("\n#", 2)[0];
+            .split("\n#+ " + heading + "\n", 2)[1].split("\n#", 2)[0];
         return new ManualSteps(Stream.of(section.split("\n\n")).filter(part -> part.startsWith("    ")).toList(),
             installed, pods);
     }

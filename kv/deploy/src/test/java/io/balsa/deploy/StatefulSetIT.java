@@ -2,6 +2,7 @@ package io.balsa.deploy;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import java.io.IOException;
@@ -16,6 +17,7 @@ import io.balsa.aeron.ClusterKey;
 import io.balsa.harness.Poll;
 import io.balsa.kv.Credentials;
 import io.balsa.kv.KvClient;
+import io.balsa.kv.KvException;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -47,6 +49,7 @@ final class StatefulSetIT {
         found();
         assertEquals("HTTP/1.1 200 OK", pods.getLast().metricsStatus());
         pods.getFirst().exec("put city Guayaquil --timeout 2m");
+        setPassword();
         final Pod former = stopLeader();
         returnWithEmptyVolume(former);
         loseTheOtherVolumes(former);
@@ -180,6 +183,17 @@ final class StatefulSetIT {
         Poll.await("all are ready", () -> pods.stream().allMatch(Pod::isReady));
         assertTrue(pods.getLast().exec("init /var/lib/balsa").endsWith("is left as it is"));
         Poll.await("the members are in the log", () -> status(pods.getLast()).get("level").getAsInt() > 1);
+    }
+
+    private void setPassword() throws Exception {
+        final ManualSteps steps = ManualSteps.under("Kubernetes", installed, pods);
+        steps.script(steps.block("user set").replace("openssl rand -hex 16", "echo secret"));
+        final String address = pods.getLast().clientAddress();
+        assertThrows(KvException.Refused.class, () -> KvClient.status(address, Poll.PATIENCE, Credentials.NONE));
+        try (KvClient app =
+            KvClient.connect(List.of(address), Poll.PATIENCE, Credentials.NONE.withPassword("app", "secret"))) {
+            assertEquals(1, app.increment(new byte[] {'n'}, 1));
+        }
     }
 
     private Pod stopLeader() throws Exception {
