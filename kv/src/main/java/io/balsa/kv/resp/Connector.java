@@ -84,9 +84,9 @@ public record Connector(Optional<TlsContext> tls, Login login) {
         }
     }
 
-    /** Tells whether {@code connection} is in the clear, and a new one would have TLS. Does not block. */
-    public boolean isOutdated(RespConnection connection) {
-        return !connection.isEncrypted() && login instanceof Login.Key holder && holder.links().areCommitted()
+    /** Tells whether new connections use {@link KeyTls} because the level is committed. Does not block. */
+    public boolean usesKeyTls() {
+        return tls.isEmpty() && login instanceof Login.Key holder && holder.links().areCommitted()
             && holder.key().sendsSealed();
     }
 

@@ -60,9 +60,14 @@ final class ConnectPace {
         }
     }
 
+    /** Tells whether the last attempt to connect to {@code address} has failed. */
+    synchronized boolean hasFailed(HostPort address) {
+        return outage != null && outage.latest.address.equals(address);
+    }
+
     /** Tells whether {@code address} has refused or broken the last connection, as a process does that crashes. */
     synchronized boolean seemsCrashed(HostPort address) {
-        return outage != null && outage.latest.address.equals(address)
+        return hasFailed(address)
             && (outage.failure.getCause() instanceof SocketException
                 || outage.failure.getCause() instanceof EOFException);
     }

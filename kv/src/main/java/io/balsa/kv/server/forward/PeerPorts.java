@@ -47,9 +47,9 @@ public final class PeerPorts {
         return links;
     }
 
-    /** Tells whether {@code connection} is in the clear although the level has risen. Does not wait. */
-    boolean isOutdated(RespConnection connection) {
-        return connector.isOutdated(connection);
+    /** Tells whether connections must have TLS under the cluster key. Does not wait. */
+    boolean usesKeyTls() {
+        return connector.usesKeyTls();
     }
 
     /** Returns a line with the address and both cluster ids if {@code address} is foreign. Does not wait. */

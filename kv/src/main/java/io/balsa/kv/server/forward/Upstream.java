@@ -25,6 +25,8 @@ public final class Upstream {
     private static final ThreadFactory SENDERS = Thread.ofVirtual().factory();
 
     public final RespConnection connection;
+    /** The {@link System#nanoTime} at which the pool took this connection last. The pool's monitor guards it. */
+    long idleSinceNs;
     private final CallClock clock;
     private long begunNs;
     /** The bytes received before this round, or 0 if the handshake stands for its receipt. */

@@ -5,10 +5,12 @@ import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.HashMap;
 import java.util.Map;
+import java.util.OptionalLong;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
+import java.util.concurrent.locks.LockSupport;
 import java.util.function.BooleanSupplier;
 
 import io.balsa.kv.resp.CallClock;
@@ -26,6 +28,9 @@ public final class Upstreams implements AutoCloseable {
     static final long POLL_NS = TimeUnit.MILLISECONDS.toNanos(25);
 
     private static final int MAX_IDLE = 64;
+    /** How often a wait for a turn looks for a new term or a failure. It is rare, since hundreds may wait. */
+    private static final long TURN_POLL_NS = TimeUnit.MILLISECONDS.toNanos(100);
+    private static final OptionalLong ANY_TIME = OptionalLong.empty();
     /**
      * How long {@code awaitOpen} may wait past its deadline. An attempt to connect normally ends at the deadline by
      * itself, and says more about the cause.
@@ -40,6 +45,7 @@ public final class Upstreams implements AutoCloseable {
         new UnreachablePeers("requests that this node passes on to it fail", Duration.ofSeconds(3));
     private final RareWarning silences = new RareWarning();
     private final ConnectPace pace = new ConnectPace();
+    private final HandshakePace handshakes = new HandshakePace();
     private boolean closed;
 
     public Upstreams(PeerPorts ports) {
@@ -55,10 +61,21 @@ public final class Upstreams implements AutoCloseable {
      * Returns an idle connection, or else a new one. The exception names peer, port and likely cause. On a new
      * connection the peer must first answer by {@code answerByNs}, and finish the login by {@code loginByNs}. An idle
      * one is not checked, and may be dead. While {@link ConnectPace} holds attempts back, it throws the last failure.
+     * The wait for a turn of {@link HandshakePace} ends at {@code answerByNs}, and does not shorten the peer's time.
      */
     public Upstream borrow(int peer, HostPort address, long answerByNs, long loginByNs) throws IOException {
-        final Upstream kept = takeIdle(address);
-        return kept != null ? kept : open(peer, admit(address), answerByNs, loginByNs);
+        final Upstream kept = takeIdle(address, ANY_TIME);
+        if (kept != null) {
+            return kept;
+        }
+        final long sinceNs = System.nanoTime();
+        try {
+            final Upstream freed = awaitTurn(peer, address, answerByNs);
+            return freed != null ? freed : open(peer, admit(address),
+                Math.min(loginByNs, answerByNs + System.nanoTime() - sinceNs), loginByNs);
+        } finally {
+            handshakes.leave(Thread.currentThread());
+        }
     }
 
     /**
@@ -67,7 +84,7 @@ public final class Upstreams implements AutoCloseable {
      */
     public Upstream borrowInTime(int peer, HostPort address, BooleanSupplier isWanted, long answerByNs, long loginByNs)
         throws IOException {
-        final Upstream kept = takeIdle(address);
+        final Upstream kept = takeIdle(address, ANY_TIME);
         return kept != null ? kept : awaitOpen(peer, address, isWanted, answerByNs, loginByNs);
     }
 
@@ -83,13 +100,19 @@ public final class Upstreams implements AutoCloseable {
     Upstream borrowWhileLeading(int peer, HostPort address, BooleanSupplier stillLeads, boolean mayBeIdle,
                                 long deadlineNs)
         throws IOException {
-        final Upstream kept = mayBeIdle ? takeIdle(address) : null;
+        final Upstream kept = mayBeIdle ? takeIdle(address, ANY_TIME) : null;
         if (kept != null) {
             return kept;
         }
-        final Upstream upstream = awaitOpen(peer, address, stillLeads, deadlineNs, deadlineNs);
-        upstream.takeHandshakeAsReceipt();
-        return upstream;
+        try {
+            final Upstream freed = awaitTurn(peer, address, deadlineNs);
+            final Upstream upstream =
+                freed != null ? freed : awaitOpen(peer, address, stillLeads, deadlineNs, deadlineNs);
+            upstream.takeHandshakeAsReceipt(); // a freed one has just brought another round's answers
+            return upstream;
+        } finally {
+            handshakes.leave(Thread.currentThread());
+        }
     }
 
     /** Connects on another thread, which no timeout could stop in the lookup of a name, and waits for it. */
@@ -131,6 +154,36 @@ public final class Upstreams implements AutoCloseable {
         return new IOException("node " + peer + " did not answer at TCP " + address);
     }
 
+    /**
+     * Waits until a new connection may be opened, and returns null; or returns one that is given back meanwhile. It
+     * does not wait without TLS, or after a failure, when {@link ConnectPace} decides. The caller must then leave
+     * {@code handshakes}.
+     *
+     * @throws IOException at the deadline, in a new term, or after an interrupt
+     */
+    private Upstream awaitTurn(int peer, HostPort address, long deadlineNs) throws IOException {
+        final Thread thread = Thread.currentThread();
+        final OptionalLong sinceNs = OptionalLong.of(System.nanoTime());
+        final long term = ports.term();
+        while (ports.usesKeyTls() && !pace.hasFailed(address)) {
+            handshakes.join(thread);
+            final Upstream freed = takeIdle(address, sinceNs);
+            if (freed != null || handshakes.tryBegin(thread, address, clock.nowNs())) {
+                return freed;
+            }
+            final long leftNs = deadlineNs - System.nanoTime();
+            if (leftNs <= 0 || ports.term() != term || thread.isInterrupted()) {
+                handshakes.leave(thread);
+                handshakes.wakeOne();
+                throw new IOException("node " + peer + " had no free connection at TCP " + address + " in time");
+            }
+            LockSupport.parkNanos(this, Math.min(leftNs, TURN_POLL_NS));
+        }
+        handshakes.leave(thread);
+        handshakes.wakeOne(); // the reason to stop waiting holds for the next in line too
+        return null;
+    }
+
     private ConnectPace.Attempt admit(HostPort address) throws IOException {
         return pace.begin(address, ports.term(), clock.nowNs());
     }
@@ -145,14 +198,15 @@ public final class Upstreams implements AutoCloseable {
     }
 
     /**
-     * Removes and returns the connection to {@code address} that was given back last, or null. It closes those
-     * that are in the clear after the level has risen.
+     * Removes and returns the connection to {@code address} that was given back last, or null. It must have come
+     * after {@code sinceNs}, if that is present. Those that are in the clear after the level has risen are closed.
      */
-    private synchronized Upstream takeIdle(HostPort address) {
+    private synchronized Upstream takeIdle(HostPort address, OptionalLong sinceNs) {
         final ArrayDeque<Upstream> free = idle.get(address);
-        while (free != null && !free.isEmpty()) {
+        while (free != null && !free.isEmpty()
+            && (sinceNs.isEmpty() || free.peek().idleSinceNs - sinceNs.getAsLong() >= 0)) {
             final Upstream kept = free.pop();
-            if (!ports.isOutdated(kept.connection)) {
+            if (kept.connection.isEncrypted() || !ports.usesKeyTls()) {
                 return kept;
             }
             kept.connection.close();
@@ -193,7 +247,9 @@ public final class Upstreams implements AutoCloseable {
         synchronized (this) {
             final ArrayDeque<Upstream> free = idle.computeIfAbsent(address, a -> new ArrayDeque<>());
             if (!closed && free.size() < MAX_IDLE) {
+                upstream.idleSinceNs = System.nanoTime();
                 free.push(upstream);
+                handshakes.wakeOne();
                 return;
             }
         }

@@ -7,6 +7,7 @@
  * SharedRoute     one short round, which ForwardBatcher sends together with those of other clients
  * Successors      connects to the other members while they elect a new leader
  * PeerPorts       opens every connection to a member, and refuses a node of another cluster
+ * HandshakePace   makes a crowd of rounds wait for free connections, instead of a TLS handshake each
  * LeaderPath      a follower's probe of the leader's port
  * FollowerHeaps   the leader's poll of its followers' memory limits
  * ClientPaths     what these two have found, for readiness and the status
@@ -28,7 +29,8 @@
  * <h2>A change of leader</h2>
  * When the leader's port refuses a follower, that follower connects to the other members during the election, and keeps
  * the connection to the winner. Retries try the closed port again after 100 ms. A client also takes a connection of its
- * own to open its session, and hundreds of such handshakes can take seconds on a young JVM.
+ * own to open its session. Hundreds of TLS handshakes would take seconds on a young JVM, so under the cluster key a
+ * follower makes four at a time, and the other rounds take the connections that come free.
  *
  * <h2>A forgotten connection</h2>
  * When a firewall forgets a follower's TCP connection to the leader, the follower notices within about three seconds
