@@ -169,10 +169,6 @@ public final class Run {
         service.heal();
         store.awaitLevel(faults.contains(Fault.UPGRADE) ? FormerVersion.LAST_RELEASE.level() : Levels.newest());
         service.awaitLevel(Levels.newest());
-        store.await("its password", () -> {
-            storeProgram.setPassword();
-            return true;
-        });
     }
 
     /** Each group and the link have a schedule of their own, so their faults overlap. Returns after the upgrade. */

@@ -17,8 +17,6 @@ import org.agrona.CloseHelper;
 
 /** Sends commands to one node of the store as a Redis client does, without sessions or retries. */
 final class StoreConnection implements AutoCloseable {
-    static final String PASSWORD = "drill";
-
     /** Longer than the 5 s for which a node tries. */
     private static final int TIMEOUT_MS = 7_000;
     private static final String END = "\r\n";
@@ -76,7 +74,6 @@ final class StoreConnection implements AutoCloseable {
                 socket.setSoTimeout(TIMEOUT_MS);
                 socket.connect(resolve(address.get()), TIMEOUT_MS);
                 in = new DataInputStream(new BufferedInputStream(socket.getInputStream()));
-                logIn(socket, in);
                 final List<String> mode = List.of(readsHere ? "READONLY" : "READWRITE");
                 final List<String> answer = exchange(List.of(mode));
                 if (!answer.equals(List.of("OK"))) {
@@ -102,19 +99,6 @@ final class StoreConnection implements AutoCloseable {
         } catch (IOException e) {
             close();
             return isSent ? new Unknown() : new Refused();
-        }
-    }
-
-    /**
-     * Sends the password, and waits for the answer.
-     *
-     * @throws IOException also if the node refuses, as it does until it has confirmed its users
-     */
-    static void logIn(Socket socket, DataInputStream in) throws IOException {
-        socket.getOutputStream().write(encode(List.of(List.of("AUTH", PASSWORD))));
-        final String answer = line(in);
-        if (!answer.equals("+OK")) {
-            throw new IOException("AUTH was answered " + answer);
         }
     }
 

@@ -93,7 +93,6 @@ final class StoreFlood {
 
     private void converse(Socket socket, byte[] request, Pipeline pipeline) throws IOException {
         final DataInputStream in = new DataInputStream(new BufferedInputStream(socket.getInputStream()));
-        StoreConnection.logIn(socket, in);
         do {
             socket.getOutputStream().write(request);
             for (int left = pipeline.leaves() ? 1 : pipeline.depth(); left > 0; left--) {

@@ -61,7 +61,9 @@ final class StoreProgram implements Program {
     public List<String> command(Node node, Start start, List<Node> members) {
         final Path root = outdated.contains(node) ? FormerVersion.LAST_RELEASE.root() : Drill.ROOT;
         final Site.Place place = node.place();
-        final List<String> command = new ArrayList<>(List.of("env", "BALSA_JAVA=" + Jvm.JAVA,
+        // The load has no password: without the optimising compiler, its hash would stall each start for seconds.
+        final List<String> command = new ArrayList<>(List.of("env", "BALSA_NODE_INSECURE=true",
+            "BALSA_JAVA=" + Jvm.JAVA,
             "BALSA_OPTS=-XX:+PerfDisableSharedMem " + String.join(" ", jvmOptions),
             root.resolve("kv/bin/balsa").toString(), "node", "--stop-with-parent", "--id", "" + node.id(), "--dir",
             place.data().toString(), "--aeron-dir", place.buffers().toString(), "--resp-bind", place.host(),
@@ -106,11 +108,6 @@ final class StoreProgram implements Program {
     public boolean replace(Node leaving, Node newcomer) {
         final GroupMembers members = group.list();
         return members.find(leaving.id()).isEmpty() && members.find(newcomer.id()).isPresent();
-    }
-
-    /** Sets the password that clients on another host need. */
-    void setPassword() {
-        group.users().set("default", ">" + StoreConnection.PASSWORD);
     }
 
     void raiseLevel() {
