@@ -22,9 +22,16 @@ final class Pipelines {
     /** Matches a command that deals with the status of the command before it. */
     private static final Pattern HANDLES_STATUS =
         Pattern.compile("(?s)true|:|exit\\s+0|[^|]*\\$\\{?(\\?|PIPESTATUS).*");
+    /** Matches a command that ends by passing a failure on. */
+    private static final Pattern GIVES_UP =
+        Pattern.compile("(?s)([{(](.*[;\n])?\\s*)?exit(\\s+([1-9]\\d*|\\$\\?))?[\\s;)}]*");
 
-    /** Holds the place of a stage in its command. A stage may contain others. */
-    record Stage(int from, int to) {
+    /**
+     * Holds the place of a stage in its command. A stage may contain others.
+     *
+     * @param last whether its status is that of its pipeline
+     */
+    record Stage(int from, int to, boolean last) {
     }
 
     private final String command;
@@ -67,8 +74,9 @@ final class Pipelines {
             final int from = tokens.get(next).from();
             andOr();
             final int found = stages.size() - first;
-            if (HANDLES_STATUS.matcher(command.substring(from, end())).matches()) {
-                stages.subList(ofPrevious, first).clear();
+            final String text = command.substring(from, end());
+            if (HANDLES_STATUS.matcher(text).matches()) {
+                excuse(stages.subList(ofPrevious, first), text);
             }
             ofPrevious = stages.size() - found;
             if (skip("&")) {
@@ -85,18 +93,34 @@ final class Pipelines {
         int ofLast = first;
         pipeline();
         while (sees("&&") || sees("||")) {
-            if (take().equals("||")) {
-                dropFrom(first);
-            } else if (condition) {
-                conditions++;
-            }
+            final boolean or = take().equals("||");
+            conditions += !or && condition ? 1 : 0;
             ofLast = stages.size();
             skipNewlines();
+            final int from = tokens.get(next).from();
             pipeline();
+            if (or) {
+                excuse(stages.subList(first, ofLast), command.substring(from, end()));
+                ofLast = first;
+            }
         }
         if (!isAtEnd()) { // at the end, a failure before && is that of the whole command
             stages.subList(first, ofLast).clear();
         }
+    }
+
+    /**
+     * Drops the stages whose failure {@code handler} is meant to take. One that gives up takes none before the last,
+     * and the {@code || true} behind a grep is there for that grep.
+     */
+    private void excuse(List<Stage> tested, String handler) {
+        final boolean keepsOthers = GIVES_UP.matcher(handler).matches() || (HANDLES_STATUS.matcher(handler).matches()
+            && !handler.contains("PIPESTATUS") && tested.stream().anyMatch(this::isGrep));
+        tested.removeIf(stage -> !keepsOthers || stage.last() || isGrep(stage));
+    }
+
+    private boolean isGrep(Stage stage) {
+        return command.substring(stage.from(), stage.to()).contains("grep");
     }
 
     private void pipeline() throws UnknownSyntax {
@@ -110,7 +134,7 @@ final class Pipelines {
             command();
             piped |= sees("|");
             if (piped && conditions == conditionsBefore) { // a false condition may be the status of a sound stage
-                stages.add(new Stage(from, end()));
+                stages.add(new Stage(from, end(), !sees("|")));
             }
         } while (skip("|"));
         if (negated) {

@@ -80,7 +80,9 @@ final class ScriptTest {
         "while false | cat; do echo once; break; done", "until false | cat; do :; done", "false | cat && echo yes",
         "{ false | cat; } || echo no", "false | cat && echo yes || echo no", "false | cat; echo $?",
         "false | cat; true", "echo $(false | wc -l) `false | wc -l`", "f() { false | cat; }; f && echo yes",
-        "false | cat & wait"})
+        "false | cat & wait", "echo a | grep b | grep c || true", "echo a | grep b | sort; :", "false | cat || exit 0",
+        "false | grep x || echo no", "echo a | grep a | false || true",
+        "(echo a | false || { echo tidy; exit 1; }); echo on"})
     void aPipelineWhoseStatusIsTestedKeepsItsMeaning(String command) throws Exception {
         assertUnchanged(command + "\necho end | cat");
     }
@@ -108,6 +110,12 @@ final class ScriptTest {
         if true; then false | cat; fi               @ false                    @ 1
         for i in 1; do false | cat; done; echo end  @ false                    @ 1
         f() { return 5; }; f | cat                  @ f                        @ 5
+        false | grep x || true                      @ false                    @ 1
+        false | grep x || [ $? = 1 ]; echo end      @ false                    @ 1
+        false | grep x | sort; true                 @ false                    @ 1
+        false | sort; exit $?                       @ false                    @ 1
+        false | sort || exit 1; echo end            @ false                    @ 1
+        false | sort || { echo no >&2; exit 2; }    @ false                    @ 1
         """)
     void aStageThatFailsEndsTheCommand(String command, String stage, int status) throws Exception {
         final Script script = script(command);
