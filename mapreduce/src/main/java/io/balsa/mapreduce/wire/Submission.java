@@ -5,6 +5,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.function.Function;
+import java.util.stream.Stream;
 
 import io.balsa.mapreduce.InvalidJobException;
 import io.balsa.mapreduce.code.HeldJars;
@@ -132,11 +133,19 @@ final class Submission {
         final Answer answer = ask(request.apply(job));
         if (answer instanceof Answer.Refused refused && refused.isForLowLevel()) {
             requireAccepted(ask(request.apply(job.withoutStrictRules())));
-            Warnings.log(List.of("job " + spec.name() + " runs without the checks of pipelines and encodings, since "
-                + "the service is below level " + Levels.STRICT_JOBS + "; 'mr member upgrade' brings them"));
+            Warnings.log(warningsOfOlderRules(job));
         } else {
             requireAccepted(answer);
         }
+    }
+
+    /** Only a pipeline can go wrong in silence: bytes that are not of the encoding get a warning of their own. */
+    static List<String> warningsOfOlderRules(JobSpec job) {
+        return Stream.of(job.mapperCommand(), job.combinerCommand(), job.reducerCommand()).flatMap(Optional::stream)
+            .filter(command -> command.contains("|")).limit(1)
+            .map(command -> "in job " + job.name() + " only the last stage of a pipeline can fail a task, since the "
+                + "service is below level " + Levels.STRICT_JOBS + "; run 'mr member upgrade'")
+            .toList();
     }
 
     /** A copy may have been refused and a later one accepted: then the job is found. */
