@@ -72,7 +72,7 @@ final class CommandOptions {
         }
     }
 
-    /** Refuses a word behind a command, which would become an input. With two dashes that stays valid, and warns. */
+    /** Refuses a word behind a command, which would become an input while the command runs without it. */
     void checkQuotes() {
         final List<String> words = jobCommand.commandLine().getParseResult().expandedArgs();
         for (int at = 0; at < words.size(); at++) {
@@ -80,11 +80,8 @@ final class CommandOptions {
             final int next = at + (words.get(at).contains("=") ? 1 : 2);
             if (option.matches("--?(mapper|combiner|reducer)") && next < words.size()
                 && !words.get(next).startsWith("-")) {
-                final String what = words.get(next) + " follows the command of " + option;
-                if (!option.startsWith("--")) {
-                    throw new IllegalArgumentException(what + "; remove it, or quote the whole command");
-                }
-                Main.say("warning: " + what + ", and is read as input; quote the whole command if it belongs there");
+                throw new IllegalArgumentException(words.get(next) + " follows the command of " + option
+                    + "; quote the whole command, or put --input before an input");
             }
         }
     }

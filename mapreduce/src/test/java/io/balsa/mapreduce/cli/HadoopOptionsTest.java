@@ -133,10 +133,12 @@ final class HadoopOptionsTest {
         -libjars a.jar | -libjars:
         -lazyOutput | -lazyOutput:
         -files a,,b | has an empty name
-        -mapper cat ~/in | /in follows the command of -mapper; remove it, or quote the whole command
+        -mapper cat ~/in | /in follows the command of -mapper; quote the whole command, or put --input
         -reducer=cat ~/in | /in follows the command of -reducer
         -cmdenv FOO | Value for option '-cmdenv'
         -combiner uniq | '-combiner' (CMD) should be specified only once
+        --reducer cat ~/in | /in follows the command of --reducer; quote the whole command
+        --mapper=sh ~/in | /in follows the command of --mapper; quote the whole command
         -D mapreduce.task.timeout=10s | at least 0 milliseconds
         -D mapred.min.split.size=1m | at least 0 bytes
         -D mapred.job.name=x -jobconf mapred.job.name=y | -D mapred.job.name=x contradicts -jobconf mapred.job.name=y;
@@ -148,7 +150,6 @@ final class HadoopOptionsTest {
 
     @ParameterizedTest
     @CsvSource(delimiter = '|', textBlock = """
-        --reducer cat ~/in | /in follows the command of --reducer, and is read as input
         -reducer true;exit;./pom.xml | which lacks pom.xml; add it with --file
         -D mapred.text.key.partitioner.options=-k1,1 | partitioner.options has no effect; add -partitioner
         -D num.key.fields.for.partition=1 | for.partition has no effect; add -partitioner
