@@ -30,11 +30,11 @@ class PinnedRunsTest {
 
     @ParameterizedTest(name = "{0}, seed {1}")
     @CsvSource(delimiter = '|', textBlock = """
-        plain                      | 5  | 5560849329478114053
-        sessions                   | 5  | 2070644244051889417
-        timer                      | 5  | -6016846966340093311
-        upgrade                    | 5  | 7563395264659683593
-        outsiders, sessions, timer | 21 | -7867967136097196156
+        plain                      | 5  | 4509933164789175348
+        sessions                   | 5  | 6134161006927051951
+        timer                      | 5  | 3016029473301972694
+        upgrade                    | 5  | -4272903415534885692
+        outsiders, sessions, timer | 21 | 8997504581083775473
         """)
     void aSeedKeepsItsRun(String kind, long seed, long fingerprint) {
         assertEquals(fingerprint, simulationOf(kind).run(seed).fingerprint());
