@@ -75,7 +75,8 @@ final class ImportCommand implements Callable<Integer> {
             if (database != null && url.database().orElse(database) != database) {
                 throw new UsageException("--from-db and the URL of --from name different databases; give one");
             }
-            return new RedisImport(url.address().toString(), database == null ? url.database() : OptionalInt.of(database),
+            return new RedisImport(url.address().toString(),
+                database == null ? url.database() : OptionalInt.of(database),
                 isShard, access(url));
         } catch (IllegalArgumentException e) {
             throw new UsageException("--from: " + e.getMessage());

@@ -44,7 +44,8 @@ public final class SourceCheck {
             if (number("loading_loaded_bytes") != loaded) {
                 deadlineNs = System.nanoTime() + patience.toNanos();
             } else if (System.nanoTime() - deadlineNs > 0 || Thread.currentThread().isInterrupted()) {
-                throw new SourceException("makes no progress in loading its data; import again when it has loaded them");
+                throw new SourceException(
+                    "makes no progress in loading its data; import again when it has loaded them");
             }
         }
         requireLink();

@@ -30,7 +30,8 @@ public final class SourceException extends IOException {
                 if (error.contains("DB index") || error.contains("SELECT")) {
                     yield "check the number of the database";
                 }
-                yield error.contains("password") || error.contains("AUTH") ? "check --from-user and --from-password-file"
+                yield error.contains("password") || error.contains("AUTH")
+                    ? "check --from-user and --from-password-file"
                     : "check that it is a Redis or Valkey server that has SCAN and DUMP, and no Sentinel or proxy";
             }
         };

@@ -105,7 +105,7 @@ public final class RespConnection implements AutoCloseable {
         caller = Caller.KEY_HOLDER;
     }
 
-    /** Records the login as {@link #provedKey()} does, and that the node, which has told {@code level}, holds it too. */
+    /** Records the login as {@link #provedKey()} does, and that the node, which told {@code level}, holds it too. */
     void provedKeyMutually(long level) {
         provedKey();
         provedLevel = level;

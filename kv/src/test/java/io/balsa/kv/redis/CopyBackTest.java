@@ -72,7 +72,8 @@ class CopyBackTest {
     void aStreamWithoutADumpArrivesEntryByEntryWithItsDeadline() throws IOException, InterruptedException {
         try (Server redis = Server.redis(dir); Server balsa = Server.balsa(dir)) {
             balsa.ask("XADD", "events", "1-1", "a", DISPUTED, "a", "twice");
-            balsa.pipeline(IntStream.range(2, 250).mapToObj(i -> List.of("XADD", "events", i + "-1", "b", "c")).toList());
+            balsa.pipeline(
+                IntStream.range(2, 250).mapToObj(i -> List.of("XADD", "events", i + "-1", "b", "c")).toList());
             balsa.ask("PEXPIREAT", "events", "99000000000123");
             assertEquals(List.of(), copy(balsa, redis).expect(0).lines());
             redis.assertHasTheSame(balsa, "events");

@@ -80,8 +80,8 @@ public final class Gates {
 
     /**
      * Replaces the cluster key of all {@link #switchable} gates, from their next datagram on. The peers must be on
-     * loopback, since other publications keep the size of datagrams that {@link #overhead} gave them. The key that is in
-     * use changes nothing. One thread at a time may call this.
+     * loopback, since other publications keep the size of datagrams that {@link #overhead} gave them. The key that is
+     * in use changes nothing. One thread at a time may call this.
      */
     public void switchTo(Optional<ClusterKey> key) {
         if (key.equals(clusterKey)) {
