@@ -363,7 +363,7 @@ final class Command {
         final boolean signal = status > SIGNALLED && status <= SIGNALLED + LAST_SIGNAL;
         return "ended with status " + status + (signal ? " (signal " + (status - SIGNALLED) + ")" : "")
             + rules.explain(status).orElseGet(errors::lastLine)
-            + (status == 1 && text.contains("grep")
+            + (status == 1 && Pipelines.namesGrep(text)
                 ? "; to allow a grep without a match, write { grep ... || [ $? = 1 ]; }" : "");
     }
 

@@ -25,6 +25,7 @@ final class Pipelines {
     /** Matches a command that ends by passing a failure on. */
     private static final Pattern GIVES_UP =
         Pattern.compile("(?s)([{(](.*[;\n])?\\s*)?exit(\\s+([1-9]\\d*|\\$\\?))?[\\s;)}]*");
+    private static final Pattern GREP = Pattern.compile("grep(?![\\w./-])");
 
     /**
      * Holds the place of a stage in its command. A stage may contain others.
@@ -120,7 +121,12 @@ final class Pipelines {
     }
 
     private boolean isGrep(Stage stage) {
-        return command.substring(stage.from(), stage.to()).contains("grep");
+        return namesGrep(command.substring(stage.from(), stage.to()));
+    }
+
+    /** Tells whether a word ends with grep, as zgrep does. The status 1 of a script such as grep.py is a crash. */
+    static boolean namesGrep(String text) {
+        return GREP.matcher(text).find();
     }
 
     private void pipeline() throws UnknownSyntax {

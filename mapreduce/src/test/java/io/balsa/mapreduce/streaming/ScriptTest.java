@@ -113,6 +113,8 @@ final class ScriptTest {
         false | grep x || true                      @ false                    @ 1
         false | grep x || [ $? = 1 ]; echo end      @ false                    @ 1
         false | grep x | sort; true                 @ false                    @ 1
+        false grep.py | sort || exit 1              @ false grep.py            @ 1
+        false grep_logs | grep x || true            @ false grep_logs          @ 1
         false | sort; exit $?                       @ false                    @ 1
         false | sort || exit 1; echo end            @ false                    @ 1
         false | sort || { echo no >&2; exit 2; }    @ false                    @ 1

@@ -169,6 +169,8 @@ final class StreamingTest {
         final String message = failure(job("grep x | wc -l", "cat", "a")).getMessage();
         assertTrue(message.endsWith("has a stage 'grep x' that ended with status 1; to allow a grep without a match, "
             + "write { grep ... || [ $? = 1 ]; }"), message);
+        final String ofScript = failure(job("false grep.py | cat", "cat", "a")).getMessage();
+        assertTrue(ofScript.endsWith("has a stage 'false grep.py' that ended with status 1"), ofScript);
         assertEquals("0\t\n", output(job("{ grep x || [ $? = 1 ]; } | wc -l", "cat", "a")).stripLeading());
     }
 
