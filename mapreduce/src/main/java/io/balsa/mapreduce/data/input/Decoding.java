@@ -46,9 +46,9 @@ final class Decoding {
     void check(byte[] bytes, int from, int to, long position) throws IOException, TaskFailed {
         if (checksUtf8 && warning.isEmpty()) {
             // ASCII in UTF-16 is valid UTF-8, and would be read letter by letter.
-            if (spec.isStrict() && position + from == 0 && to > 1 && (bytes[0] == 0 || bytes[1] == 0)) {
-                throw TaskFailed.ofBadInput(split.file() + " has a zero byte at its start, which UTF-8 text has not; "
-                    + "give its --encoding, such as UTF-16LE, or none for raw bytes");
+            if (position + from == 0 && to > 1 && (bytes[0] == 0 || bytes[1] == 0)) {
+                onZeroAtStart();
+                return;
             }
             final int malformed = Utf8.firstMalformed(bytes, from, to);
             if (malformed >= 0) {
@@ -74,6 +74,15 @@ final class Decoding {
             }
         }
         return text.getBytes(StandardCharsets.UTF_8);
+    }
+
+    private void onZeroAtStart() throws TaskFailed {
+        final String what = split.file() + " has a zero byte at its start, which UTF-8 text has not; give its "
+            + "--encoding, such as UTF-16LE, or none for raw bytes";
+        if (spec.isStrict()) {
+            throw TaskFailed.ofBadInput(what);
+        }
+        warning = Optional.of(what);
     }
 
     /** @param rest the bytes from the first malformed one on, in an array that begins at {@code position} */

@@ -222,8 +222,10 @@ final class InputKindsTest {
     @CsvSource({"UTF-16LE", "UTF-16BE", "UTF-32LE", "UTF-32BE"})
     void wideTextWithoutAMarkIsNotReadLetterByLetter(String encoding) throws Exception {
         for (final InputFormat format : InputFormat.values()) {
-            final String message = failure(spec("one\ntwo\n".getBytes(Charset.forName(encoding)), "", 100, format));
+            final JobSpec spec = spec("one\ntwo\n".getBytes(Charset.forName(encoding)), "", 100, format);
+            final String message = failure(spec);
             assertTrue(message.contains("has a zero byte at its start") && message.contains("--encoding"), message);
+            assertEquals(List.of(message.replace("bad input: ", "")), Records.of(spec.withoutStrictRules()).warnings());
         }
     }
 
