@@ -42,7 +42,7 @@ public final class EarlierResults {
             }
         }
         if (spec.reduces() > 0) {
-            refuseBeyond(folder, names, spec.reduces(), "a job with more reduces");
+            refuseBeyond(folder, names, spec, spec.reduces(), "a job with more reduces");
         }
         result(folder, names, spec).ifPresent(name -> {
             throw new InvalidJobException(folder.locate("") + " holds " + name + " of another job; give --overwrite "
@@ -67,7 +67,7 @@ public final class EarlierResults {
         final List<String> names = names(folder);
         refuse(folder, names, plan.spec());
         if (plan.spec().reduces() == 0) {
-            refuseBeyond(folder, names, plan.maps().size(),
+            refuseBeyond(folder, names, plan.spec(), plan.maps().size(),
                 "an earlier job, and this job's maps write only up to mr-out-" + (plan.maps().size() - 1));
         }
         if (names.contains(JobFiles.SUCCESS) && Publication.beyond(names, 0).isEmpty()) {
@@ -83,10 +83,12 @@ public final class EarlierResults {
         return !name.startsWith(".") && !name.startsWith("_") && !OWN.matcher(name).matches();
     }
 
-    private static void refuseBeyond(OutputFolder folder, List<String> names, int outputs, String writer) {
+    private static void refuseBeyond(OutputFolder folder, List<String> names, JobSpec spec, int outputs,
+                                     String writer) {
         Publication.beyond(names, outputs).ifPresent(name -> {
             throw new InvalidJobException(folder.locate("") + " holds " + name + " of " + writer
-                + "; remove all mr-out-* there, or choose another folder");
+                + "; remove all mr-out-* there" + (spec.replacesResults() ? "" : " and give --overwrite")
+                + ", or choose another folder");
         });
     }
 

@@ -205,7 +205,7 @@ final class HadoopOptionsTest {
     void aFolderWithMoreOutputsIsToLoseThemAll() throws IOException {
         Files.createFile(Files.createDirectory(dir.resolve("out")).resolve("mr-out-3"));
         final Said said = Said.by(words("run", "-mapper cat -numReduceTasks 1"));
-        assertTrue(said.err().contains("more reduces; remove all mr-out-* there"), said.err());
+        assertTrue(said.err().contains("more reduces; remove all mr-out-* there and give --overwrite"), said.err());
     }
 
     @Test
