@@ -101,8 +101,7 @@ public final class Commands implements AutoCloseable {
     /** @param more variables for this command alone */
     Command start(String name, String command, Map<String, String> more, TaskContext context, Command.Output output)
         throws IOException {
-        final boolean jobsOwn = Stream.of(spec.mapperCommand(), spec.combinerCommand(), spec.reducerCommand())
-            .anyMatch(Optional.of(command)::equals);
+        final boolean jobsOwn = commandsOf(spec).anyMatch(command::equals);
         final Map<String, String> own = jobsOwn && spec.followsHadoop() ? spec.variables() : Map.of();
         requireEncodable("a command", command);
         for (final Map.Entry<String, String> variable : own.entrySet()) {
@@ -116,8 +115,7 @@ public final class Commands implements AutoCloseable {
             sideFiles = new SideFiles(spec, folders.working());
         }
         final CommandRules rules = CommandRules.of(spec, jobsOwn, status -> sideFiles.flawOfScript(command, status));
-        final Script script = new Script(command,
-            spec.isStrict() && !rules.mayFail() ? Pipelines.stagesOf(command) : List.of(), folders.report(starts++));
+        final Script script = new Script(command, checkedStages(spec, rules, command), folders.report(starts++));
         final ProcessBuilder shell =
             Warden.command(script.text(jobsOwn && spec.followsHadoop() ? sideFiles.aliasesFor(command) : ""));
         variables.addTo(shell.environment(), folders, own);
@@ -125,6 +123,20 @@ public final class Commands implements AutoCloseable {
         final Command started = new Command(name, script, shell, warden, context, control, rules, output);
         running.add(started);
         return started;
+    }
+
+    /** Tells whether a command of this job has a pipeline whose stages are checked. */
+    public static boolean checksPipelines(JobSpec spec) {
+        final CommandRules rules = CommandRules.of(spec, true, status -> Optional.empty());
+        return commandsOf(spec).anyMatch(command -> !checkedStages(spec, rules, command).isEmpty());
+    }
+
+    private static Stream<String> commandsOf(JobSpec spec) {
+        return Stream.of(spec.mapperCommand(), spec.combinerCommand(), spec.reducerCommand()).flatMap(Optional::stream);
+    }
+
+    private static List<Pipelines.Stage> checkedStages(JobSpec spec, CommandRules rules, String command) {
+        return spec.isStrict() && !rules.mayFail() ? Pipelines.stagesOf(command) : List.of();
     }
 
     private static void requireEncodable(String what, String text) throws IOException {

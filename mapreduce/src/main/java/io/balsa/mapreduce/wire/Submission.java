@@ -5,7 +5,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.function.Function;
-import java.util.stream.Stream;
 
 import io.balsa.mapreduce.InvalidJobException;
 import io.balsa.mapreduce.code.HeldJars;
@@ -16,6 +15,7 @@ import io.balsa.mapreduce.data.Warnings;
 import io.balsa.mapreduce.data.input.InputPlan;
 import io.balsa.mapreduce.data.scope.Reason;
 import io.balsa.mapreduce.internal.JobSpec;
+import io.balsa.mapreduce.streaming.Commands;
 import io.balsa.mapreduce.task.Split;
 import io.balsa.raft.spi.Levels;
 import io.balsa.raft.spi.RaftLog;
@@ -141,11 +141,11 @@ final class Submission {
 
     /** Only a pipeline can go wrong in silence: bytes that are not of the encoding get a warning of their own. */
     static List<String> warningsOfOlderRules(JobSpec job) {
-        return Stream.of(job.mapperCommand(), job.combinerCommand(), job.reducerCommand()).flatMap(Optional::stream)
-            .filter(command -> command.contains("|")).limit(1)
-            .map(command -> "in job " + job.name() + " only the last stage of a pipeline can fail a task, since the "
-                + "service is below level " + Levels.STRICT_JOBS + "; run 'mr member upgrade'")
-            .toList();
+        if (!Commands.checksPipelines(job)) {
+            return List.of();
+        }
+        return List.of("in job " + job.name() + " only the last stage of a pipeline can fail a task, since the service "
+            + "is below level " + Levels.STRICT_JOBS + "; run 'mr member upgrade'");
     }
 
     /** A copy may have been refused and a later one accepted: then the job is found. */
