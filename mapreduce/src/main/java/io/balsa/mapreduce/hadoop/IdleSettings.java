@@ -7,9 +7,41 @@ import java.util.stream.Stream;
 
 import io.balsa.node.shared.NearestName;
 
-/** Finds the settings that cannot take effect. Hadoop accepts them, so they cause only warnings. */
+/** Finds the settings that cannot take effect. Hadoop accepts them, so the harmless ones cause only warnings. */
 public final class IdleSettings {
+    private static final String ADD_PARTITIONER =
+        "has no effect; add -partitioner org.apache.hadoop.mapred.lib.KeyFieldBasedPartitioner";
+    private static final String ADD_COMPARATOR = "has no effect; add -D " + Setting.COMPARATOR.presentName()
+        + "=org.apache.hadoop.mapred.lib.KeyFieldBasedComparator";
+
     private IdleSettings() {
+    }
+
+    /**
+     * Refuses key options without a class, where the reducer would get other groups or another order than they ask for.
+     *
+     * @throws IllegalArgumentException which names the setting
+     */
+    public static void refuseHarmful(Map<String, String> options, int reduces) {
+        if (reduces > 0 && Setting.COMPARATOR.in(options).isEmpty()
+            && Setting.COMPARATOR_OPTIONS.in(options).orElse("").matches("(?s).*[nr].*")) {
+            throw Setting.COMPARATOR_OPTIONS.wrong(options, "which " + ADD_COMPARATOR);
+        }
+        if (reduces > 1 && Setting.PARTITIONER.in(options).isEmpty() && groupsByFewerFields(options)) {
+            final Setting given = Setting.PARTITIONER_FIELDS.in(options).isPresent() ? Setting.PARTITIONER_FIELDS
+                : Setting.PARTITIONER_OPTIONS;
+            throw given.wrong(options, "which " + ADD_PARTITIONER);
+        }
+    }
+
+    private static boolean groupsByFewerFields(Map<String, String> options) {
+        final KeyRules.Cut cut = KeyRules.of(options).mapper();
+        if (cut.keyFields() == 1) {
+            return false;
+        }
+        final List<KeyPart> parts = KeyRules.partitionParts(options);
+        return !parts.isEmpty() && parts.stream().allMatch(part -> part.separator().equals(cut.separator())
+            && part.lastField() > 0 && part.lastField() < cut.keyFields());
     }
 
     /** Returns a warning for each such setting among the options of a valid job. */
@@ -17,12 +49,10 @@ public final class IdleSettings {
         final KeyRules rules = KeyRules.of(options);
         final Stream<String> partitioning = Stream.of(Setting.PARTITIONER_OPTIONS, Setting.PARTITIONER_FIELDS)
             .filter(setting -> rules.partition().isEmpty()).flatMap(setting -> setting.namesIn(options))
-            .map(name -> name + " has no effect; add -partitioner org.apache.hadoop.mapred.lib."
-                + "KeyFieldBasedPartitioner");
+            .map(name -> name + " " + ADD_PARTITIONER);
         final Stream<String> sorting = Setting.COMPARATOR_OPTIONS.namesIn(options)
             .filter(name -> rules.order().isEmpty() && !options.getOrDefault(name, "").isBlank())
-            .map(name -> name + " has no effect; add -D " + Setting.COMPARATOR.presentName()
-                + "=org.apache.hadoop.mapred.lib.KeyFieldBasedComparator");
+            .map(name -> name + " " + ADD_COMPARATOR);
         final Stream<String> fields =
             Stream.concat(beyondKey("partitioner", rules.partition().orElse(List.of()), rules.mapper()),
                 beyondKey("comparator", rules.order(), rules.mapper()));

@@ -92,9 +92,14 @@ public record KeyRules(boolean keyValueInput, Cut mapper, Separator toReducer, C
             throw Setting.PARTITIONER.wrong(options, "but Hadoop's classes do not run here; give "
                 + "org.apache.hadoop.mapred.lib.KeyFieldBasedPartitioner, or leave it out");
         }
-        return Optional.of(Setting.PARTITIONER_FIELDS.number(options, 1, Integer.MAX_VALUE)
+        return Optional.of(checked(partitionParts(options), options));
+    }
+
+    /** Returns the parts of a key that the options give to KeyFieldBasedPartitioner. */
+    static List<KeyPart> partitionParts(Map<String, String> options) {
+        return Setting.PARTITIONER_FIELDS.number(options, 1, Integer.MAX_VALUE)
             .map(count -> List.of(KeyPart.firstFields(count.intValue(), separator(Setting.KEY_SEPARATOR, options))))
-            .orElseGet(() -> parts(Setting.PARTITIONER_OPTIONS, options))).map(parts -> checked(parts, options));
+            .orElseGet(() -> parts(Setting.PARTITIONER_OPTIONS, options));
     }
 
     private static List<KeyPart> order(Map<String, String> options) {

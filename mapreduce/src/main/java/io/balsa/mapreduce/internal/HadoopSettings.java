@@ -9,6 +9,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.regex.Pattern;
 
 import io.balsa.mapreduce.InvalidJobException;
+import io.balsa.mapreduce.hadoop.IdleSettings;
 import io.balsa.mapreduce.hadoop.KeyRules;
 import io.balsa.mapreduce.hadoop.Setting;
 import io.balsa.mapreduce.hadoop.Unsupported;
@@ -54,6 +55,9 @@ public final class HadoopSettings {
         final int reduces = reduces(given.reduces());
         replaceClasses(rules);
         requireCommandsFor(rules, reduces);
+        if (spec.mapperCommand().isPresent() && spec.reducerCommand().isPresent()) {
+            IdleSettings.refuseHarmful(options, reduces);
+        }
         final long attempts = agreed(Setting.ATTEMPTS, Setting.ATTEMPTS.number(options, 1, Integer.MAX_VALUE),
             given.attempts(), "number of attempts").orElse((long) spec.maxAttempts());
         final long timeoutMs = agreed(Setting.TASK_TIMEOUT, Setting.TASK_TIMEOUT.number(options, 0, Long.MAX_VALUE)

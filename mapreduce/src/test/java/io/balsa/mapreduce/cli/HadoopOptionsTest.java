@@ -120,6 +120,7 @@ final class HadoopOptionsTest {
         -D stream.map.output.field.separator= | separator=, which separates no fields
         -D stream.non.zero.exit.is.failure=no | failure=no, which is neither
         -D mapred.output.key.comparator.class=my.Order | comparator.class=my.Order, but
+        -D mapred.text.key.comparator.options=-k1,1nr | =-k1,1nr, which has no effect; add -D mapreduce.job.output
         -numReduceTasks 1 --reduces 2 | --reduces 2 contradicts -numReduceTasks 1
         -reducer NONE -numReduceTasks 1 | the reducer NONE, but asks for 1
         -reducer aggregate | reduces with aggregate
@@ -153,7 +154,7 @@ final class HadoopOptionsTest {
         -reducer true;exit;./pom.xml | which lacks pom.xml; add it with --file
         -D mapred.text.key.partitioner.options=-k1,1 | partitioner.options has no effect; add -partitioner
         -D num.key.fields.for.partition=1 | for.partition has no effect; add -partitioner
-        -D mapreduce.partition.keycomparator.options=-n | has no effect; add -D mapreduce.job.output.key.comparator
+        -D mapreduce.partition.keycomparator.options=-k1 | has no effect; add -D mapreduce.job.output.key.comparator
         PARTS=-k1,2 | the partitioner asks for field 2, but a key ends with field 1
         ORDER=-k3n -D stream.num.map.output.key.fields=2 | give -D stream.num.map.output.key.fields=3
         ORDER=-k2,2 -combiner cat -D stream.num.reduce.output.key.fields=2 | the comparator asks for field 2
@@ -224,6 +225,18 @@ final class HadoopOptionsTest {
         final String order = "-mapper cat -D mapred.output.key.comparator.class=" + LIB + "KeyFieldBasedComparator "
             + "-D mapred.text.key.comparator.options=";
         Stream.of("-k2,1n", "-k1.3n,1.2").forEach(wrong -> isRefused(order + wrong, "ends before it starts"));
+    }
+
+    @Test
+    void partitionersOptionsWithoutItAreRefusedWhereGroupsWouldBeSplit() {
+        final String twoFields = "-mapper cat -D stream.num.map.output.key.fields=2 ";
+        for (final String first : List.of("mapred.text.key.partitioner.options=-k1,1",
+            "num.key.fields.for.partition=1")) {
+            isRefused(twoFields + "--reduces 2 -D " + first, first + ", which has no effect; add -partitioner");
+            assertEquals(1, spec(twoFields + "-D " + first).reduces());
+            assertEquals(2, spec("-mapper cat --reduces 2 -D " + first).reduces());
+        }
+        assertEquals(2, spec(twoFields + "--reduces 2 -D mapred.text.key.partitioner.options=-k1,2").reduces());
     }
 
     @Test
