@@ -63,6 +63,15 @@ class SentMessagesTest {
         }
     }
 
+    /** The last release lacks this message, so its recording does too. */
+    @Test
+    void theClockOfLevel10KeepsItsLayout() {
+        final UnsafeBuffer sent =
+            new UnsafeBuffer(new ScriptedPeer(4).says(out -> out.termClock(0, 0x11, 0x22, 0x33)).getFirst());
+        assertEquals("38001c00bd02", part(sent, 0, 6), "block length, template and schema");
+        assertEquals("110000000000000022000000000000003300000000000000", part(sent, sent.capacity() - 24, 24));
+    }
+
     private static UnsafeBuffer bytes(String line) {
         return new UnsafeBuffer(HexFormat.of().parseHex(line.split(" ", 3)[1]));
     }
