@@ -113,7 +113,7 @@ public final class ReplicationWait {
         final long deadlineNs = System.nanoTime() + ANSWER_NS;
         RespConnection connection = null;
         try {
-            final Upstream upstream = statusLinks.borrow(leaderId, leader, deadlineNs, deadlineNs);
+            final Upstream upstream = statusLinks.borrow(leaderId, leader, () -> true, deadlineNs, deadlineNs);
             connection = upstream.connection;
             connection.send(STATUS);
             connection.flush();

@@ -122,7 +122,7 @@ public final class Forwarder {
             final boolean anew = last != LastRound.FINE;
             final Upstream upstream = anew
                 ? upstreams.borrowWhileLeading(leader, address.get(), stillLeads, last != LastRound.LOST, deadlineNs)
-                : upstreams.borrowInTime(leader, address.get(), stillLeads, answerByNs, deadlineNs);
+                : upstreams.borrow(leader, address.get(), stillLeads, answerByNs, deadlineNs);
             final RemoteRoute remote = new RemoteRoute(upstreams, upstream, leader, address.get(), room, stillLeads);
             if (anew) {
                 remote.expectDelay();

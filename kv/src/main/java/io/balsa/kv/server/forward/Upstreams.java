@@ -61,31 +61,13 @@ public final class Upstreams implements AutoCloseable {
      * Returns an idle connection, or else a new one. The exception names peer, port and likely cause. On a new
      * connection the peer must first answer by {@code answerByNs}, and finish the login by {@code loginByNs}. An idle
      * one is not checked, and may be dead. While {@link ConnectPace} holds attempts back, it throws the last failure.
-     * The wait for a turn of {@link HandshakePace} ends at {@code answerByNs}, and does not shorten the peer's time.
+     * It gives up connecting once {@code isWanted} is false, and at the latest about {@code OVERTIME_NS} after
+     * {@code loginByNs}, even if the lookup of the peer's name hangs.
      */
-    public Upstream borrow(int peer, HostPort address, long answerByNs, long loginByNs) throws IOException {
-        final Upstream kept = takeIdle(address, ANY_TIME);
-        if (kept != null) {
-            return kept;
-        }
-        final long sinceNs = System.nanoTime();
-        try {
-            final Upstream freed = awaitTurn(peer, address, answerByNs);
-            return freed != null ? freed : open(peer, admit(address),
-                Math.min(loginByNs, answerByNs + System.nanoTime() - sinceNs), loginByNs);
-        } finally {
-            handshakes.leave(Thread.currentThread());
-        }
-    }
-
-    /**
-     * Borrows as {@link #borrow} does, but throws once {@code isWanted} is false, and at the latest about
-     * {@code OVERTIME_NS} after {@code loginByNs}, even if the lookup of the peer's name hangs.
-     */
-    public Upstream borrowInTime(int peer, HostPort address, BooleanSupplier isWanted, long answerByNs, long loginByNs)
+    public Upstream borrow(int peer, HostPort address, BooleanSupplier isWanted, long answerByNs, long loginByNs)
         throws IOException {
         final Upstream kept = takeIdle(address, ANY_TIME);
-        return kept != null ? kept : awaitOpen(peer, address, isWanted, answerByNs, loginByNs);
+        return kept != null ? kept : awaitFreedOrNew(peer, address, isWanted, answerByNs, loginByNs);
     }
 
     /**
@@ -104,12 +86,20 @@ public final class Upstreams implements AutoCloseable {
         if (kept != null) {
             return kept;
         }
+        final Upstream upstream = awaitFreedOrNew(peer, address, stillLeads, deadlineNs, deadlineNs);
+        upstream.takeHandshakeAsReceipt(); // a freed one has just brought another round's answers
+        return upstream;
+    }
+
+    /** Connects in a turn of {@link HandshakePace}. The wait for that does not shorten the peer's time to answer. */
+    private Upstream awaitFreedOrNew(int peer, HostPort address, BooleanSupplier isWanted, long answerByNs,
+                                     long loginByNs)
+        throws IOException {
+        final long sinceNs = System.nanoTime();
         try {
-            final Upstream freed = awaitTurn(peer, address, deadlineNs);
-            final Upstream upstream =
-                freed != null ? freed : awaitOpen(peer, address, stillLeads, deadlineNs, deadlineNs);
-            upstream.takeHandshakeAsReceipt(); // a freed one has just brought another round's answers
-            return upstream;
+            final Upstream freed = awaitTurn(peer, address, loginByNs);
+            return freed != null ? freed : awaitOpen(peer, address, isWanted,
+                Math.min(loginByNs, answerByNs + System.nanoTime() - sinceNs), loginByNs);
         } finally {
             handshakes.leave(Thread.currentThread());
         }

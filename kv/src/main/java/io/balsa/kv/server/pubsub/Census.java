@@ -173,7 +173,7 @@ public final class Census {
                 throw new IOException("no time was left to ask node " + id);
             }
             final HostPort address = HostPort.parse(advertised);
-            final Upstream link = links.borrowInTime(id, address, () -> true, answerByNs(), deadlineNs);
+            final Upstream link = links.borrow(id, address, () -> true, answerByNs(), deadlineNs);
             try {
                 final NodeStatus status = exchange(id, link.connection);
                 links.giveBack(address, link);

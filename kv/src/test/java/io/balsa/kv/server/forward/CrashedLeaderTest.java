@@ -86,7 +86,7 @@ class CrashedLeaderTest {
             for (int interval = 1; interval <= 3; interval++) {
                 clock.pause(ConnectPace.INTERVAL_NS);
                 for (int client = 0; client < 20; client++) {
-                    assertThrows(IOException.class, () -> upstreams.borrow(0, address, byNs, byNs));
+                    assertThrows(IOException.class, () -> upstreams.borrow(0, address, () -> true, byNs, byNs));
                     assertThrows(IOException.class, () -> retry(0, address));
                 }
                 assertEquals(interval, proxy.accepted.availablePermits());

@@ -126,7 +126,7 @@ class FirewallsTest {
         final long timeoutNs = Poll.PATIENCE.toNanos();
         try (Upstreams upstreams = new Upstreams(new PeerPorts(nodes.cluster.member(1), Connector.PLAIN))) {
             final long byNs = System.nanoTime() + timeoutNs;
-            final Upstream ofAnother = upstreams.borrow(0, leader, byNs, byNs);
+            final Upstream ofAnother = upstreams.borrow(0, leader, () -> true, byNs, byNs);
             path.forget(false); // it brings no receipt, however often it is given back
             final Replica follower = nodes.cluster.member(1);
             final Replica busy = (Replica) Proxy.newProxyInstance(getClass().getClassLoader(),

@@ -23,13 +23,17 @@ import io.balsa.kv.ManualClock;
 import io.balsa.kv.resp.HostPort;
 import io.balsa.kv.server.CuttingProxy;
 import io.balsa.kv.server.GuardedNodes;
+import io.balsa.kv.server.forward.Forwarder.LastRound;
 import io.balsa.raft.spi.Levels;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.EnumSource;
 
 /** Checks that a crowd of rounds makes few TLS handshakes. */
 class HandshakePaceTest {
-    @Test
-    void aRoundBeyondTheTurnsTakesAFreedConnectionOrGivesUpInANewTerm() throws Exception {
+    @ParameterizedTest
+    @EnumSource(LastRound.class)
+    void aRoundBeyondTheTurnsTakesAFreedConnectionOrGivesUpInANewTerm(LastRound last) throws Exception {
         final CompletableFuture<Void> answers = new CompletableFuture<>();
         try (GuardedNodes nodes = new GuardedNodes(GuardedNodes.keyed(CHEAP).withUsersIndex(0));
              CuttingProxy wire = new CuttingProxy(nodes.port(LEADER));
@@ -39,7 +43,9 @@ class HandshakePaceTest {
             nodes.cluster.level = Levels.KEYED_LINKS;
             final HostPort address = HostPort.parse(wire.address());
             final long deadlineNs = System.nanoTime() + TIMEOUT.toNanos();
-            final Callable<Upstream> borrow = () -> upstreams.borrow(LEADER, address, deadlineNs, deadlineNs);
+            final Callable<Upstream> borrow = () -> last == LastRound.FINE
+                ? upstreams.borrow(LEADER, address, () -> true, deadlineNs, deadlineNs)
+                : upstreams.borrowWhileLeading(LEADER, address, () -> true, last != LastRound.LOST, deadlineNs);
             final Upstream first = borrow.call();
             wire.onBytes = text -> answers.join();
             final List<FutureTask<Upstream>> connecting = new ArrayList<>();
