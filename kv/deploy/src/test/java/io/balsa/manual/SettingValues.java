@@ -152,7 +152,8 @@ final class SettingValues {
             addSetters("Client of the store", unconnected, Map.of("reads", "reads.reading"));
         }
         addSetters("Client of the store", Credentials.NONE, Map.of("withTls", "connector.tls",
-            "withCertificate", "identity", "withPassword", "connector.login", "withClusterKey", "connector.login"));
+            "withCertificate", "identity", "withPassword", "connector.login", "withClusterKey", "connector.login",
+            "withClusterKeyTls", "connector.login"));
     }
 
     private void addProperties() throws ReflectiveOperationException {
