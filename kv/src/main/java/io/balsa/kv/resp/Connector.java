@@ -320,7 +320,7 @@ public record Connector(Optional<TlsContext> tls, Login login) {
             return new DeniedException("its certificate is not trusted (" + root.getMessage() + "); " + switch (root) {
                 case CertificateExpiredException late -> "it has expired: renew it";
                 case CertificateNotYetValidException early -> "it is not valid yet: wait, or correct this host's clock";
-                default -> "check the authority (--tls-ca), that the node has --tls-cert, and the names in that";
+                default -> "check the authority (--tls-ca), and that the node has a --tls-cert that names its host";
             }, false, e);
         }
         return String.valueOf(e.getMessage()).contains("Received fatal alert")

@@ -100,7 +100,8 @@ public final class KeyTls {
         final SSLSocket socket = (SSLSocket) Clients.CONTEXT.getSocketFactory()
             .createSocket(connected, address.host(), address.port(), true);
         socket.setSSLParameters(parameters());
-        return TlsContext.shakeHands(socket);
+        socket.startHandshake();
+        return socket;
     }
 
     /** Offers one group, since the JDK's client draws a key for each kind of group that it offers. */

@@ -112,10 +112,6 @@ public final class TlsContext {
         parameters.setProtocols(PROTOCOLS);
         parameters.setEndpointIdentificationAlgorithm("HTTPS");
         socket.setSSLParameters(parameters);
-        return shakeHands(socket);
-    }
-
-    static SSLSocket shakeHands(SSLSocket socket) throws IOException {
         try {
             socket.startHandshake();
         } catch (SocketTimeoutException e) {

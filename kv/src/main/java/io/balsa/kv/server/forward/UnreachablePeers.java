@@ -89,7 +89,7 @@ final class UnreachablePeers {
             return "the name is unknown here: check DNS and its --advertise";
         }
         if (failure instanceof SocketTimeoutException) {
-            return reason + ": if it runs, check for a firewall that drops this port, and its --advertise";
+            return reason + ": if it runs, check for a firewall that drops this port, its --advertise and its load";
         }
         return failure instanceof SocketException
             ? reason + ": if it runs, check for a firewall that rejects this port, its --resp-bind and --advertise"
