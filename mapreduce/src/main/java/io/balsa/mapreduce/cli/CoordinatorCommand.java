@@ -114,7 +114,7 @@ final class CoordinatorCommand implements Callable<Integer> {
     @Override
     public Integer call() throws InterruptedException {
         MemberLog.showRoutine();
-        OptionNames.translateOutputOf(Logger.getLogger(""));
+        OptionNames.translateOutputOf(Logger.getLogger(""), Main::translate);
         final Optional<MonitorServer> server = http.settings().map(settings -> MonitorServer.open(settings));
         try {
             return run(server);
@@ -137,7 +137,7 @@ final class CoordinatorCommand implements Callable<Integer> {
         final CoordinatorNode node =
             advertised.isPresent() ? CoordinatorNode.start(options, advertised.get()) : CoordinatorNode.start(options);
         final MemberEnd end = MemberEnd.watch(() -> stop(node), node::failure,
-            why -> Main.say("coordinator " + id + " has stopped: " + OptionNames.translate(why)),
+            why -> Main.say("coordinator " + id + " has stopped: " + Main.translate(why)),
             List.of(RaftNode.class, Coordinator.class, RequestLink.class));
         node.notices().forEach(Main::say);
         Main.say("coordinator " + id + " is asked at " + node.address()

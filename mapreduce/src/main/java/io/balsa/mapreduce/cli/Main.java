@@ -92,9 +92,14 @@ public final class Main implements Runnable {
             case RaftException trouble -> ExitStatus.FAILED;
             default -> throw failure; // nobody foresaw it: the stack trace is what helps
         };
-        say(OptionNames.translate(String.valueOf(failure.getMessage())).lines().findFirst()
+        say(translate(String.valueOf(failure.getMessage())).lines().findFirst()
             .orElse("no reason was given"));
         return status;
+    }
+
+    /** Returns a message of the engine with the options and commands of this program. */
+    static String translate(String message) {
+        return OptionNames.translate(message).replace("'keygen'", "'mr keygen'");
     }
 
     private static int onMistake(ParameterException mistake, String[] args) {

@@ -46,6 +46,8 @@ final class WorkerCommand implements Callable<Integer> {
         try (RemoteCoordination coordination = service.connect(patience);
              Worker worker = slots == null ? Worker.ofProcess(coordination, new Tasks(), Capacity.ofThisProcess())
                  : Worker.ofProcess(coordination, new Tasks(), CpuPermits.ofThisComputer(), slots)) {
+            coordination.onOutage(
+                why -> Main.say("warning: this worker waits until its --patience ends: " + Main.translate(why)));
             Runtime.getRuntime().addShutdownHook(new Thread(() -> leave(worker, coordination), "close-worker"));
             if (untilStdinEnds) {
                 Thread.ofPlatform().daemon().name("mr-stdin").start(() -> endWithStdin(worker, orphaned));

@@ -12,6 +12,8 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Future;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
+import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.stream.Stream;
 
@@ -40,6 +42,8 @@ public final class RemoteCoordination implements Coordination, AutoCloseable {
     private static final Duration LATEST = Duration.ofSeconds(30);
     /** How long a question to all coordinators waits for the name server. */
     private static final Duration LOOK_UP = Duration.ofSeconds(2);
+    /** A silence of this length deserves a warning: an election or a coordinator's start takes less. */
+    private static final Duration OUTAGE = Duration.ofSeconds(5);
 
     private final KnownCoordinators known;
     private final Duration timeout;
@@ -48,6 +52,9 @@ public final class RemoteCoordination implements Coordination, AutoCloseable {
     private final AttemptTimer timer;
     /** It is empty if a key was given. */
     private final Optional<ClientLock> lock;
+    private final AtomicBoolean outageTold = new AtomicBoolean();
+    private volatile Optional<Consumer<String>> outageListener = Optional.empty();
+    private volatile long answeredNs;
     private volatile Endpoint leader;
 
     RemoteCoordination(KnownCoordinators known, Duration timeout, RequestLink link, AttemptTimer timer,
@@ -59,6 +66,7 @@ public final class RemoteCoordination implements Coordination, AutoCloseable {
         this.clusterLink = new ClusterLink(link, timer, known::isGiven);
         this.timer = timer;
         leader = known.given().getFirst();
+        answeredNs = timer.nanoTime();
     }
 
     /**
@@ -115,6 +123,11 @@ public final class RemoteCoordination implements Coordination, AutoCloseable {
         final Asking<T> asking = new Asking<>(request, limit, decode, redirect);
         asking.advance();
         return asking.answer;
+    }
+
+    /** Has {@code listener} told the likely cause, once in each outage, when no leader has answered for seconds. */
+    public void onOutage(Consumer<String> listener) {
+        outageListener = Optional.of(listener);
     }
 
     /** Returns the coordinators' group, to show or change its members. Each call takes the timeout at most. */
@@ -247,9 +260,21 @@ public final class RemoteCoordination implements Coordination, AutoCloseable {
             }
             if (isOutOfTime()) {
                 leader = known.nextStart();
-                answer.completeExceptionally(new CoordinatorUnavailable(unavailable()));
+                answer.completeExceptionally(new CoordinatorUnavailable(unavailable(limit)));
             } else {
+                tellOfOutage();
                 advance();
+            }
+        }
+
+        private void tellOfOutage() {
+            if (outageListener.isEmpty()) {
+                return;
+            }
+            final long nowNs = timer.nanoTime();
+            final long waitedNs = limit.toNanos() - (deadlineNs - nowNs); // without freezes of this process
+            if (Math.min(waitedNs, nowNs - answeredNs) >= OUTAGE.toNanos() && outageTold.compareAndSet(false, true)) {
+                outageListener.orElseThrow().accept(unavailable(OUTAGE));
             }
         }
 
@@ -290,7 +315,11 @@ public final class RemoteCoordination implements Coordination, AutoCloseable {
                 }
                 final Optional<Endpoint> hint = elsewhere.filter(text -> !text.isEmpty()).map(Endpoint::parse);
                 clusterLink.onNamed(attempt.member(), hint.stream().toList(), LATEST, () -> onRefused(attempt, hint));
-            } else if (answer.complete(given)) {
+                return;
+            }
+            answeredNs = timer.nanoTime();
+            outageTold.set(false);
+            if (answer.complete(given)) {
                 leader = attempt.member();
                 known.refresh(clusterLink, attempt.member());
             }
@@ -313,9 +342,9 @@ public final class RemoteCoordination implements Coordination, AutoCloseable {
             return failover.dueNs() != dueNs;
         }
 
-        private synchronized String unavailable() {
+        private synchronized String unavailable(Duration waited) {
             final List<Endpoint> addresses = known.all();
-            final String length = limit.toMillis() < 1_000 ? limit.toMillis() + " ms" : limit.toSeconds() + " s";
+            final String length = waited.toMillis() < 1_000 ? waited.toMillis() + " ms" : waited.toSeconds() + " s";
             final Optional<String> obstacle = Stream.concat(foreign.values().stream(),
                 known.candidates(0).stream().flatMap(each -> link.obstacle(each).stream())).findFirst();
             if (obstacle.isPresent()) {

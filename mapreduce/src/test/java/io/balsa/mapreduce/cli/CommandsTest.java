@@ -107,7 +107,7 @@ final class CommandsTest {
     void aCoordinatorWithoutAKeyRefusesEachPortBeyondLoopback() {
         final String[] options = {"--listen=0.0.0.0:7600", "--bind=0.0.0.0", "--members=0=0.0.0.0:7610"};
         for (final String option : options) {
-            saysInOneLine(2, "'keygen' and give it to all processes with --cluster-key-file", "coordinator", option,
+            saysInOneLine(2, "'mr keygen' and give it to all processes with --cluster-key-file", "coordinator", option,
                 "--bootstrap", "--dir", dir + "/c");
             assertFalse(Files.exists(dir.resolve("c")));
         }

@@ -61,6 +61,27 @@ final class RemoteCoordinationTest {
     }
 
     @Test
+    void eachOutageIsToldOnceAfterFiveSeconds() {
+        final List<String> told = new CopyOnWriteArrayList<>();
+        try (RequestLink silent = holding(); RemoteCoordination remote = connect(Poll.NEVER, silent)) {
+            remote.onOutage(told::add);
+            for (int outage = 0; outage < 2; outage++) {
+                final CompletableFuture<Answer> answer = remote.ask(QUESTION);
+                Consumer<Answer> last = copy(8 * outage);
+                for (int second = 1; second < 8; second++) {
+                    timer.pass(ATTEMPT);
+                    last = copy(8 * outage + second);
+                    assertEquals(second < 5 ? outage : outage + 1, told.size());
+                }
+                last.accept(ANSWER);
+                assertAnswered(answer);
+            }
+        }
+        assertTrue(told.getLast().endsWith("5 s; is a majority of them running there, with the same cluster key?"),
+            told::toString);
+    }
+
+    @Test
     void theWaitForALostRequestEndsAndKeepsAnInterrupt() {
         Thread.currentThread().interrupt();
         final CompletionException thrown = assertThrows(CompletionException.class,
