@@ -1,7 +1,6 @@
 package io.balsa.mapreduce.worker;
 
 import java.io.IOException;
-import java.nio.file.AccessDeniedException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Optional;
@@ -161,7 +160,8 @@ final class Slot {
         final boolean byCommand = e instanceof TaskFailed && e.getCause() instanceof TimeoutException;
         final Optional<String> timeout = byCommand ? Optional.empty() : control.timedOut();
         final String report = timeout.map(why -> control.name() + ": " + why).orElseGet(() -> switch (e) {
-            case TaskFailed failed -> oneLine(failed.getMessage()) + "\n" + failed.details();
+            case TaskFailed failed -> oneLine(failed.getMessage())
+                + DeniedAccess.advice(failed, control.spec(), control.id().job()) + "\n" + failed.details();
             case TaskException ended -> oneLine(ended.getMessage());
             default -> oneLine(control.name() + ": " + e) + "\n" + Trace.of(e);
         });
@@ -201,8 +201,12 @@ final class Slot {
             if (FileFailures.isOfProcess(e)) {
                 throw new TaskFailed(control.name() + ": " + Reason.of(e), e);
             }
-            throw new TaskFailed(control.name() + ": the list of its inputs is "
-                + (e instanceof AccessDeniedException ? "private to another account: " : "lost: ") + Reason.of(e)
+            final Optional<String> denied = DeniedAccess.file(e);
+            if (denied.isPresent()) {
+                throw new TaskFailed(control.name() + ": the list of its inputs is private to another account: "
+                    + denied.get() + DeniedAccess.adviceOnWork(), e);
+            }
+            throw new TaskFailed(control.name() + ": the list of its inputs is lost: " + Reason.of(e)
                 + "; submit the job again, with a --work that all workers share", e);
         }
     }
