@@ -227,7 +227,8 @@ public final class Job {
 
     /**
      * Sets whether the job replaces another job's result in its {@link #output}. By default it refuses such a
-     * directory, and fails if another job publishes there first.
+     * directory, and fails if another job publishes there first. Once the job has succeeded, it also removes each
+     * {@code mr-out-N} beyond its own outputs.
      */
     public Job overwrite(boolean overwrite) {
         if (overwrite) {

@@ -92,11 +92,10 @@ final class MapOnlyTest {
 
     @Test
     @Tag("slow")
-    void outputsOfMoreMapsAreRefused() throws Exception {
+    void outputsOfMoreMapsAreRemoved() throws Exception {
         MapReduce.run(over(new WordCount().define(Map.of()), "a", "b"));
         final Job fewer = over(new WordCount().define(Map.of()), "c").overwrite(true);
-        assertTrue(
-            assertThrows(InvalidJobException.class, () -> MapReduce.run(fewer)).getMessage().contains("mr-out-1"));
-        assertThrows(InvalidJobException.class, () -> MapReduce.runSequentially(fewer));
+        MapReduce.run(fewer);
+        assertEquals(Map.of("mr-out-0", "c 1\n"), Texts.contents(dir.resolve("out")));
     }
 }

@@ -5,6 +5,7 @@ import java.nio.file.FileAlreadyExistsException;
 import java.nio.file.Path;
 
 import io.balsa.mapreduce.data.Publication;
+import io.balsa.mapreduce.data.Replacement;
 import io.balsa.mapreduce.internal.JobSpec;
 import io.balsa.raft.shared.FileFailures;
 
@@ -29,7 +30,7 @@ final class Publisher {
     private static String rename(JobState job) {
         final JobSpec spec = job.submit().spec().decode();
         try {
-            Publication.publish(Path.of(spec.outDir()), job.outputs(), spec.replacesResults());
+            Publication.publish(Path.of(spec.outDir()), job.outputs(), Replacement.of(spec));
             return "";
         } catch (IOException | RuntimeException e) { // whatever it was: untold, the job would wait for ever
             return "outputs cannot be named in " + spec.outDir() + ": "

@@ -10,6 +10,7 @@ import io.balsa.mapreduce.data.input.InputPlan;
 import io.balsa.mapreduce.data.scope.Reason;
 import io.balsa.mapreduce.internal.JobSpec;
 import io.balsa.mapreduce.task.JobFiles;
+import io.balsa.raft.spi.Levels;
 
 /** Finds results in an output folder that a new job would replace unasked, or leave in place beside its own. */
 public final class EarlierResults {
@@ -41,9 +42,6 @@ public final class EarlierResults {
                     + "that would stay beside this job's; move all such files away, or choose another folder");
             }
         }
-        if (spec.reduces() > 0) {
-            refuseBeyond(folder, names, spec, spec.reduces(), "a job with more reduces");
-        }
         result(folder, names, spec).ifPresent(name -> {
             throw new InvalidJobException(folder.locate("") + " holds " + name + " of another job; give --overwrite "
                 + "(Job.overwrite) to replace that result, or choose another folder");
@@ -66,10 +64,7 @@ public final class EarlierResults {
     public static void check(OutputFolder folder, InputPlan plan) {
         final List<String> names = names(folder);
         refuse(folder, names, plan.spec());
-        if (plan.spec().reduces() == 0) {
-            refuseBeyond(folder, names, plan.spec(), plan.maps().size(),
-                "an earlier job, and this job's maps write only up to mr-out-" + (plan.maps().size() - 1));
-        }
+        refuseSurplus(folder, names, plan.spec(), plan);
         if (names.contains(JobFiles.SUCCESS) && Publication.beyond(names, 0).isEmpty()) {
             Warnings.log(names.stream().filter(EarlierResults::isOthers).limit(1)
                 .map(name -> folder.locate("") + " holds " + name + " and the " + JobFiles.SUCCESS + " of an earlier "
@@ -83,13 +78,36 @@ public final class EarlierResults {
         return !name.startsWith(".") && !name.startsWith("_") && !OWN.matcher(name).matches();
     }
 
-    private static void refuseBeyond(OutputFolder folder, List<String> names, JobSpec spec, int outputs,
-                                     String writer) {
-        Publication.beyond(names, outputs).ifPresent(name -> {
-            throw new InvalidJobException(folder.locate("") + " holds " + name + " of " + writer
-                + "; remove all mr-out-* there" + (spec.replacesResults() ? "" : " and give --overwrite")
-                + ", or choose another folder");
-        });
+    /**
+     * Refuses a folder with numbered outputs that the planned job would neither replace nor remove.
+     *
+     * @param spec the job with the rules by which it will be published
+     * @throws InvalidJobException which names one of these outputs
+     */
+    public static void refuseSurplus(OutputFolder folder, JobSpec spec, InputPlan plan) {
+        refuseSurplus(folder, names(folder), spec, plan);
+    }
+
+    private static void refuseSurplus(OutputFolder folder, List<String> names, JobSpec spec, InputPlan plan) {
+        for (final String name : Publication.beyond(names, spec.reduces() > 0 ? spec.reduces() : plan.maps().size())) {
+            if (!isPart(folder, name)) {
+                throw new InvalidJobException(folder.locate("") + " holds " + name + ", which is no output of a job "
+                    + "but would pass for one; move it away, or choose another folder");
+            }
+            if (!spec.isStrict()) {
+                throw new InvalidJobException(folder.locate("") + " holds " + name + " of a job with more outputs, "
+                    + "which a service below level " + Levels.STRICT_JOBS + " does not remove; remove all mr-out-* "
+                    + "there, choose another folder, or run 'mr member upgrade'");
+            }
+        }
+    }
+
+    private static boolean isPart(OutputFolder folder, String name) {
+        try {
+            return Publication.isPart(folder, name);
+        } catch (final IOException e) {
+            throw unusable(folder, e);
+        }
     }
 
     private static List<String> names(OutputFolder folder) {

@@ -31,12 +31,13 @@ public final class Publication {
      * <p>A job that replaces nothing wins the directory by renaming its first output, which every job names alike.
      *
      * @param directory the job's output directory
-     * @param replaces  whether another job's result may be replaced
+     * @param replaces  how much of another job's result may be replaced
      * @return the outputs under their own names
      * @throws IOException if an output is under neither name, or cannot be renamed: this call leaves none that looks
      *                     like one
      */
-    public static List<Path> publish(Path directory, List<OutputFile> outputs, boolean replaces) throws IOException {
+    public static List<Path> publish(Path directory, List<OutputFile> outputs, Replacement replaces)
+        throws IOException {
         for (final OutputFile output : outputs) {
             requirePlainNames(output);
         }
@@ -44,8 +45,10 @@ public final class Publication {
         return outputs.stream().map(output -> directory.resolve(output.name())).toList();
     }
 
-    /** Publishes as {@link #publish(Path, List, boolean)} does, anywhere. Temporary names may lead into a folder. */
-    public static void publish(OutputFolder folder, List<OutputFile> outputs, boolean replaces) throws IOException {
+    /**
+     * Publishes as {@link #publish(Path, List, Replacement)} does, anywhere. Temporary names may lead into a folder.
+     */
+    public static void publish(OutputFolder folder, List<OutputFile> outputs, Replacement replaces) throws IOException {
         final List<OutputFile> left = new ArrayList<>();
         for (final OutputFile output : outputs) {
             if (folder.isFolder(output.name())) {
@@ -95,9 +98,14 @@ public final class Publication {
         }
     }
 
-    /** Returns the first of these names that belongs to a job with more than so many numbered outputs. */
-    static Optional<String> beyond(List<String> names, int outputs) {
-        return names.stream().filter(name -> reduce(name) >= outputs).findFirst();
+    /** Returns those of these names that belong to a job with more than so many numbered outputs. */
+    static List<String> beyond(List<String> names, int outputs) {
+        return names.stream().filter(name -> reduce(name) >= outputs).toList();
+    }
+
+    /** Tells whether a job may have written this numbered output, unlike a folder or {@code mr-out-07}. */
+    static boolean isPart(OutputFolder folder, String name) throws IOException {
+        return name.equals(JobFiles.output(reduce(name))) && !folder.isFolder(name);
     }
 
     /** Returns the first of these names in the folder that belongs to a job's result, whole or not. */
@@ -106,7 +114,7 @@ public final class Publication {
             return Optional.empty(); // the folder may be missing, or a file
         }
         final NamedOutputs named = NamedOutputs.in(folder);
-        return beyond(names, 0)
+        return beyond(names, 0).stream().findFirst()
             .or(() -> names.stream().filter(name -> name.equals(JobFiles.SUCCESS) || named.contains(name)).findFirst());
     }
 
@@ -116,27 +124,31 @@ public final class Publication {
         return output.matches() ? Integer.parseInt(output.group(1)) : -1;
     }
 
-    private static void rename(OutputFolder folder, List<OutputFile> left, List<OutputFile> outputs, boolean replaces)
+    private static void rename(OutputFolder folder, List<OutputFile> left, List<OutputFile> outputs,
+                               Replacement replaces)
         throws IOException {
         final List<String> names = outputs.stream().map(OutputFile::name).toList();
-        final Optional<String> other =
+        final List<String> surplus =
             beyond(folder.names(), 1 + names.stream().mapToInt(Publication::reduce).max().orElse(-1));
-        if (other.isPresent()) {
-            throw new FileAlreadyExistsException(folder.locate(other.get()), null,
-                "was written meanwhile by a job with more outputs");
+        for (final String name : surplus) {
+            if (replaces != Replacement.ALL || !isPart(folder, name)) {
+                throw new FileAlreadyExistsException(folder.locate(name), null,
+                    "was written meanwhile by a job with more outputs");
+            }
         }
         final NamedOutputs named = NamedOutputs.in(folder);
         final OutputFile first = outputs.getFirst();
         final List<String> renamed = new ArrayList<>();
         folder.create(waitingMarker(first)).close();
         try {
-            if (!replaces) {
+            if (replaces == Replacement.NONE) {
                 claim(folder, left, first);
                 renamed.add(first.name());
             }
             named.add(names);
-            if (replaces) {
+            if (replaces != Replacement.NONE) {
                 unmark(folder);
+                remove(folder, surplus, left.getLast());
             }
             for (final OutputFile output : left) {
                 if (output == left.getLast()) {
@@ -153,6 +165,19 @@ public final class Publication {
             }
             folder.delete(waitingMarker(first));
             throw e;
+        }
+    }
+
+    /** Removes the surplus durably before the last rename, since a repetition after that one removes nothing. */
+    private static void remove(OutputFolder folder, List<String> surplus, OutputFile last) throws IOException {
+        for (final String name : surplus) {
+            if (folder.length(last.temporary()).isEmpty()) {
+                return; // another coordinator was faster, and this name may be a later job's
+            }
+            folder.delete(name);
+        }
+        if (!surplus.isEmpty()) {
+            folder.force();
         }
     }
 

@@ -11,6 +11,7 @@ import io.balsa.mapreduce.JobResult;
 import io.balsa.mapreduce.code.HeldJars;
 import io.balsa.mapreduce.data.EarlierResults;
 import io.balsa.mapreduce.data.OutputFolder;
+import io.balsa.mapreduce.data.Replacement;
 import io.balsa.mapreduce.data.input.InputPlan;
 import io.balsa.mapreduce.data.scope.Reason;
 import io.balsa.mapreduce.internal.JobCode;
@@ -169,7 +170,7 @@ final class SparkRun {
 
     private void publish(Staging staging, TaskReport all) throws JobFailedException {
         try {
-            staging.publish(all.outputs(), spec.replacesResults());
+            staging.publish(all.outputs(), Replacement.of(spec));
         } catch (final IOException e) {
             throw new JobFailedException("the outputs of job " + spec.name() + " cannot be published: "
                 + Causes.of(e), e);

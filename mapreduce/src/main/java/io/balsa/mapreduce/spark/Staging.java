@@ -8,6 +8,7 @@ import java.util.List;
 
 import io.balsa.mapreduce.data.OutputFolder;
 import io.balsa.mapreduce.data.Publication;
+import io.balsa.mapreduce.data.Replacement;
 import io.balsa.mapreduce.data.scope.Reason;
 import io.balsa.mapreduce.task.JobFiles;
 import io.balsa.mapreduce.task.OutputFile;
@@ -61,7 +62,7 @@ final class Staging implements AutoCloseable {
         return out.locate(out.length(staged).isPresent() ? staged : upload(file, out, jobId));
     }
 
-    synchronized void publish(List<OutputFile> outputs, boolean replaces) throws IOException {
+    synchronized void publish(List<OutputFile> outputs, Replacement replaces) throws IOException {
         Publication.publish(out, outputs, replaces);
     }
 

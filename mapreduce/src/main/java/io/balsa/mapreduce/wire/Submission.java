@@ -1,6 +1,7 @@
 package io.balsa.mapreduce.wire;
 
 import java.io.IOException;
+import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -8,7 +9,9 @@ import java.util.function.Function;
 
 import io.balsa.mapreduce.InvalidJobException;
 import io.balsa.mapreduce.code.HeldJars;
+import io.balsa.mapreduce.data.EarlierResults;
 import io.balsa.mapreduce.data.FrozenFiles;
+import io.balsa.mapreduce.data.OutputFolder;
 import io.balsa.mapreduce.data.StoredPlan;
 import io.balsa.mapreduce.data.SubmittedFolder;
 import io.balsa.mapreduce.data.Warnings;
@@ -132,7 +135,9 @@ final class Submission {
     private void offer(JobSpec job, Function<JobSpec, Request> request) {
         final Answer answer = ask(request.apply(job));
         if (answer instanceof Answer.Refused refused && refused.isForLowLevel()) {
-            requireAccepted(ask(request.apply(job.withoutStrictRules())));
+            final JobSpec lenient = job.withoutStrictRules();
+            EarlierResults.refuseSurplus(OutputFolder.of(Path.of(job.outDir())), lenient, plan);
+            requireAccepted(ask(request.apply(lenient)));
             Warnings.log(warningsOfOlderRules(job));
         } else {
             requireAccepted(answer);

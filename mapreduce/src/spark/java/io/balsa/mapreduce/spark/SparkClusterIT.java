@@ -311,7 +311,7 @@ final class SparkClusterIT {
             "input " + cluster.uri("/a:b"), tallyOnHdfs("/a:b", "/refused"),
             "/none.jar cannot be fetched", tallyOnHdfs("/two", "/refused").jar(cluster.uri("/none.jar")),
             "output " + cluster.uri("/two"), tallyOnHdfs("/wide", "/two"),
-            "more reduces", tallyOnHdfs("/two", "/wide")).entrySet()) {
+            "give --overwrite", tallyOnHdfs("/two", "/wide")).entrySet()) {
             assertSays(wrong.getKey(),
                 assertThrows(InvalidJobException.class, () -> SparkMapReduce.run(wrong.getValue(), context)));
         }

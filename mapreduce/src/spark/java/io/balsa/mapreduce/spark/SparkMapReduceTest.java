@@ -191,7 +191,10 @@ final class SparkMapReduceTest {
         Files.createDirectories(directory.resolve("spark-out"));
         Files.writeString(directory.resolve("spark-out/mr-out-" + REDUCES), "old");
         assertTrue(assertThrows(InvalidJobException.class, () -> runOnSpark(job("wc", "spark-out"))).getMessage()
-            .contains("more reduces"));
+            .contains("give --overwrite"));
+        runOnSpark(job("wc", "spark-out").overwrite(true));
+        MapReduce.run(job("wc", "local"));
+        assertSameOutputs();
     }
 
     @Test

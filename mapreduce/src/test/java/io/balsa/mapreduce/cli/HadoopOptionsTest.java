@@ -206,7 +206,7 @@ final class HadoopOptionsTest {
     void aFolderWithMoreOutputsIsToLoseThemAll() throws IOException {
         Files.createFile(Files.createDirectory(dir.resolve("out")).resolve("mr-out-3"));
         final Said said = Said.by(words("run", "-mapper cat -numReduceTasks 1"));
-        assertTrue(said.err().contains("more reduces; remove all mr-out-* there and give --overwrite"), said.err());
+        assertTrue(said.err().contains("of another job; give --overwrite"), said.err());
     }
 
     @Test

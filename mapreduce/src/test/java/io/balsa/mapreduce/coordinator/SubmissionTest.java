@@ -314,6 +314,19 @@ final class SubmissionTest {
     }
 
     @Test
+    void onlyAGroupThatRemovesSurplusOutputsTakesAJobBesideThem() throws IOException {
+        Files.writeString(Files.createDirectories(dir.resolve("out")).resolve("mr-out-1"), "old");
+        final JobSpec spec = job(1).overwrite(true).spec();
+        final JobClient client = client(this::ask, Poll.PATIENCE);
+        client.submit(1, spec);
+        assertTrue(stored(1).decode().isStrict());
+        group.level = Levels.FLOOR;
+        final String why = assertThrows(InvalidJobException.class, () -> client.submit(2, spec)).getMessage();
+        assertTrue(why.contains("holds mr-out-1 of a job with more outputs, which a service below level 10"), why);
+        assertTrue(group.jobs().find(2).isEmpty());
+    }
+
+    @Test
     void aCoordinatorOfTheLastReleaseGetsAJobThatItCanRead() {
         final Answer unreadable = new Answer.Refused(
             "a job is written in version 4, this program reads up to 3; use the same program everywhere");

@@ -9,9 +9,11 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 
 import io.balsa.mapreduce.InvalidJobException;
 import io.balsa.mapreduce.Job;
+import io.balsa.mapreduce.JobFailedException;
 import io.balsa.mapreduce.MapReduce;
 import io.balsa.mapreduce.Texts;
 import io.balsa.mapreduce.samples.Indexer;
@@ -84,10 +86,31 @@ final class EarlierResultsTest {
         assertEquals("a 1\n", Files.readString(dir.resolve("out/mr-out-0")));
     }
 
+    @ParameterizedTest
+    @ValueSource(ints = {0, 1})
+    void surplusOutputsGoOnlyWhenAJobThatOverwritesHasSucceeded(int reduces) throws Exception {
+        final Job job = jobBeside("mr-out-0", "mr-out-1", "mr-out-10", "mr-out-1.bak", "_SUCCESS").reduces(reduces);
+        final Path out = dir.resolve("out");
+        final Map<String, String> before = Texts.contents(out);
+        assertRefused("of another job; give --overwrite", () -> MapReduce.run(job));
+        Files.write(dir.resolve("in"), new byte[] {'a', (byte) 0xff, 'a'});
+        assertThrows(JobFailedException.class, () -> MapReduce.run(job.overwrite(true)));
+        assertEquals(before, Texts.contents(out));
+        assertTrue(Files.exists(out.resolve("_SUCCESS")));
+
+        Files.writeString(dir.resolve("in"), "a");
+        MapReduce.run(job);
+        assertEquals(Set.of("mr-out-0", "mr-out-1.bak"), Texts.contents(out).keySet());
+        assertTrue(Files.exists(out.resolve("_SUCCESS")));
+    }
+
     @Test
-    void aMapOnlyJobIsToldOfItsMaps() throws IOException {
-        final Job job = jobBeside("mr-out-0", "mr-out-1").reduces(0).overwrite(true);
-        assertRefused("holds mr-out-1 of an earlier job, and this job's maps write only up to mr-out-0",
-            () -> MapReduce.run(job));
+    void anInputOrAFileThatNoJobHasWrittenIsNoSurplus() throws IOException {
+        final Job job = jobBeside("mr-out-07", "mr-out-2").overwrite(true);
+        assertRefused("holds mr-out-07, which is no output", () -> MapReduce.run(job));
+        Files.delete(dir.resolve("out/mr-out-07"));
+        Files.createDirectory(dir.resolve("out/mr-out-7"));
+        assertRefused("holds mr-out-7, which is no output", () -> MapReduce.run(job));
+        assertRefused("only this job's own output", () -> MapReduce.run(job.input(dir + "/out/mr-out-2")));
     }
 }

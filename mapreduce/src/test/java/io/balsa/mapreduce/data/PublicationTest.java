@@ -31,7 +31,7 @@ final class PublicationTest {
             Files.writeString(directory.resolve("." + name), "new");
             outputs.add(new OutputFile(name, "." + name, 3));
         }
-        Publication.publish(directory, outputs, true);
+        Publication.publish(directory, outputs, Replacement.ALL);
     }
 
     /** Writes two outputs that hold the name of their job, under temporary names. */
@@ -52,7 +52,7 @@ final class PublicationTest {
 
     private void assertRefused(List<OutputFile> outputs) {
         final String message = assertThrows(FileAlreadyExistsException.class,
-            () -> Publication.publish(directory, outputs, false)).getMessage();
+            () -> Publication.publish(directory, outputs, Replacement.NONE)).getMessage();
         assertTrue(message.contains("another job's result"), message);
     }
 
@@ -60,9 +60,9 @@ final class PublicationTest {
     void ofTwoJobsWithOneFolderTheFirstToPublishKeepsIt() throws Exception {
         final List<OutputFile> first = outputsOf("a");
         final List<OutputFile> second = outputsOf("b");
-        Publication.publish(directory, first, false);
+        Publication.publish(directory, first, Replacement.NONE);
         assertRefused(second);
-        Publication.publish(directory, first, false);
+        Publication.publish(directory, first, Replacement.NONE);
         assertResultOf("a");
         Files.delete(directory.resolve("mr-out-0"));
         assertRefused(second);
@@ -77,7 +77,7 @@ final class PublicationTest {
             Files.delete(directory.resolve(".amr-out-0"));
         }
         assertRefused(outputsOf("b"));
-        Publication.publish(directory, outputs, false);
+        Publication.publish(directory, outputs, Replacement.NONE);
         assertResultOf("a");
         assertEquals(Set.of("mr-out-0", "mr-out-1", ".bmr-out-0", ".bmr-out-1"), left());
     }
@@ -86,7 +86,7 @@ final class PublicationTest {
     void aJobThatResumesLeavesAloneWhatHasOverwrittenIt() throws Exception {
         final List<OutputFile> outputs = outputsOf("a");
         Files.move(directory.resolve(".amr-out-0"), directory.resolve("mr-out-0"));
-        Publication.publish(directory, outputsOf("b"), true);
+        Publication.publish(directory, outputsOf("b"), Replacement.ALL);
         assertRefused(outputs);
         assertResultOf("b");
     }
@@ -120,7 +120,8 @@ final class PublicationTest {
         Files.writeString(directory.resolve(".first"), "newer");
         Files.createDirectory(directory.resolve(".second")); // which cannot replace a file
         assertThrows(IOException.class, () -> Publication.publish(directory,
-            List.of(new OutputFile("mr-out-0", ".first", 5), new OutputFile("mr-out-1", ".second", 5)), true));
+            List.of(new OutputFile("mr-out-0", ".first", 5), new OutputFile("mr-out-1", ".second", 5)),
+            Replacement.ALL));
         assertFalse(Files.exists(directory.resolve("_SUCCESS")));
     }
 
@@ -130,10 +131,10 @@ final class PublicationTest {
         final Path marker = directory.resolve("_SUCCESS");
         publish("mr-out-0");
         Files.move(marker, directory.resolve(".mr-out-0_SUCCESS")); // cut off before its last step
-        Publication.publish(directory, outputs, true);
+        Publication.publish(directory, outputs, Replacement.ALL);
         assertEquals(Set.of("mr-out-0"), left());
         Files.delete(marker); // a later job has begun to publish
-        Publication.publish(directory, outputs, true);
+        Publication.publish(directory, outputs, Replacement.ALL);
         assertFalse(Files.exists(marker));
     }
 
@@ -144,7 +145,7 @@ final class PublicationTest {
         Files.writeString(out.resolve(".new"), "new");
         for (final OutputFile output : List.of(new OutputFile("../mine", ".new", 3),
             new OutputFile("mr-out-0", mine.toString(), 3))) {
-            assertThrows(IOException.class, () -> Publication.publish(out, List.of(output), true));
+            assertThrows(IOException.class, () -> Publication.publish(out, List.of(output), Replacement.ALL));
         }
         assertEquals("old", Files.readString(mine));
     }
@@ -155,9 +156,9 @@ final class PublicationTest {
         publish("mr-out-0", "late-out-0");
         final List<OutputFile> first =
             List.of(new OutputFile("mr-out-0", ".gone", 3), new OutputFile("early-out-0", ".gone", 3));
-        assertThrows(IOException.class, () -> Publication.publish(directory, first, true));
+        assertThrows(IOException.class, () -> Publication.publish(directory, first, Replacement.ALL));
         assertEquals(Set.of("mr-out-0", "late-out-0", ".mr-named-outputs"), left());
-        Publication.publish(directory, first.subList(0, 1), true);
+        Publication.publish(directory, first.subList(0, 1), Replacement.ALL);
         assertEquals(Set.of("mr-out-0", "late-out-0", ".mr-named-outputs"), left());
     }
 
@@ -165,14 +166,24 @@ final class PublicationTest {
     void anOldOutputDoesNotPassForOneThatIsLost() throws Exception {
         Files.writeString(directory.resolve("mr-out-0"), "of another job");
         assertThrows(IOException.class,
-            () -> Publication.publish(directory, List.of(new OutputFile("mr-out-0", ".lost", 3)), true));
+            () -> Publication.publish(directory, List.of(new OutputFile("mr-out-0", ".lost", 3)), Replacement.ALL));
     }
 
     @Test
     void outputsOfJobsThatRanAtTheSameTimeAreNotMixed() throws Exception {
         publish("mr-out-0", "mr-out-1");
-        assertThrows(FileAlreadyExistsException.class, () -> publish("mr-out-0"));
-        assertEquals(Set.of("mr-out-0", "mr-out-1", ".mr-out-0"), left());
+        Files.writeString(directory.resolve(".mr-out-0"), "new");
+        final List<OutputFile> fewer = List.of(new OutputFile("mr-out-0", ".mr-out-0", 3));
+        for (final Replacement rule : List.of(Replacement.NONE, Replacement.UNLESS_WIDER)) {
+            assertThrows(FileAlreadyExistsException.class, () -> Publication.publish(directory, fewer, rule));
+            assertEquals(Set.of("mr-out-0", "mr-out-1", ".mr-out-0"), left());
+        }
+        Publication.publish(directory, fewer, Replacement.ALL);
+        assertEquals(Set.of("mr-out-0"), left());
+
+        publish("mr-out-0", "mr-out-1");
+        Publication.publish(directory, fewer, Replacement.ALL);
+        assertEquals(Set.of("mr-out-0", "mr-out-1"), left(), "a late repetition removes nothing");
     }
 
     @Test
@@ -185,12 +196,12 @@ final class PublicationTest {
         final List<OutputFile> outputs = List.of(new OutputFile("mr-out-2", ".there", 1),
             new OutputFile("mr-out-3", ".gone", 1));
         Files.writeString(directory.resolve(".there"), "x");
-        assertThrows(IOException.class, () -> Publication.publish(directory, outputs, true));
+        assertThrows(IOException.class, () -> Publication.publish(directory, outputs, Replacement.ALL));
         assertFalse(Files.exists(directory.resolve("mr-out-2")));
 
         Files.createDirectories(directory.resolve(".gone")); // which cannot replace a file
         Files.writeString(directory.resolve("mr-out-3"), "old");
-        assertThrows(IOException.class, () -> Publication.publish(directory, outputs, true));
+        assertThrows(IOException.class, () -> Publication.publish(directory, outputs, Replacement.ALL));
         assertFalse(Files.exists(directory.resolve("mr-out-2")));
     }
 }
