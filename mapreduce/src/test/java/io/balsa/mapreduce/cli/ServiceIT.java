@@ -125,7 +125,9 @@ final class ServiceIT {
 
             worker.signal("TERM");
             assertEquals(143, worker.awaitEnd());
-            assertEquals("", worker.err(), "it ends without a word");
+            // On a busy host the coordinator may start so slowly that the worker warns of it.
+            assertEquals("", worker.err().replaceFirst("^mr: warning: this worker waits until .*\n", ""),
+                "it ends without a word");
             coordinator.signal("KILL");
             coordinator.awaitEnd();
         }
