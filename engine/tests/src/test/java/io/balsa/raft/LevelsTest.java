@@ -22,7 +22,7 @@ class LevelsTest {
     private static final int MAX_COMMAND_BYTES = 256;
     /** Stands for a level above the floor: a group reaches it only on request. */
     private static final int BY_UPGRADE = Levels.FLOOR - 1;
-    private static final String UNKNOWN_LEVEL = "this group is at level %d, and this program knows levels up to 2: "
+    private static final String UNKNOWN_LEVEL = "this group is at level %s, and this program knows levels up to 2: "
         + "start the program that the other members run";
 
     private final AgentGroup group = new AgentGroup(3, 1024, MAX_COMMAND_BYTES, 64 << 10, id -> new Ledger(0),
