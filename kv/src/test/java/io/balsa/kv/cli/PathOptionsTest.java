@@ -41,7 +41,8 @@ final class PathOptionsTest {
 
     static Stream<PathOptions.Found> paths() {
         return PathOptions.of(Main.commandLine(),
-            Set.of("NAME", "PREFIX", "KEY [EXPECTED] VALUE", "KEY", "VALUE", "TEXT", "RIGHT", "RIGHTS", "COMMAND"))
+            Set.of("NAME", "PREFIX", "KEY [EXPECTED] VALUE", "KEY", "VALUE", "TEXT", "RIGHT", "RIGHTS", "COMMAND",
+                "stdin|text"))
             .filter(path -> !path.toString().equals("node --config FILE"));
     }
 
