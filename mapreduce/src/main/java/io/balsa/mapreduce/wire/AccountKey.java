@@ -165,7 +165,7 @@ public final class AccountKey {
         return Files.exists(markOfPort(port));
     }
 
-    /** @throws RaftException when the mark is missing and cannot be made */
+    /** Makes the mark if it is missing, or throws {@link RaftException}. */
     public void set(Path mark) {
         try {
             if (!Files.exists(mark)) {
