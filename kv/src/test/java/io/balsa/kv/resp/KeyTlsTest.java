@@ -26,11 +26,13 @@ import io.balsa.kv.server.GuardedNodes;
 import io.balsa.kv.store.Caller;
 import io.balsa.raft.spi.Levels;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Has a holder of the cluster key connect to scripted servers that lack the key, or that are of 1.7.0. */
+@Tag("system")
 class KeyTlsTest {
     private static final KeyTls STRANGER = new KeyTls();
     private static final int HANDSHAKE_RECORD = 22;

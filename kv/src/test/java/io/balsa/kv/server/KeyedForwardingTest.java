@@ -23,11 +23,13 @@ import io.balsa.kv.resp.Connector;
 import io.balsa.kv.resp.KeyProof;
 import io.balsa.raft.spi.Levels;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Watches the bytes that reach a leader which has the cluster key and no certificate. */
+@Tag("system")
 class KeyedForwardingTest {
     private static final String VALUE = "card-4111";
     private static final String OLD = "O".repeat(42) + "A=";

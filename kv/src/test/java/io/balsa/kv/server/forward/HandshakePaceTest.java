@@ -25,11 +25,13 @@ import io.balsa.kv.server.CuttingProxy;
 import io.balsa.kv.server.GuardedNodes;
 import io.balsa.kv.server.forward.Forwarder.LastRound;
 import io.balsa.raft.spi.Levels;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
 /** Checks that a crowd of rounds makes few TLS handshakes. */
+@Tag("system")
 class HandshakePaceTest {
     @ParameterizedTest
     @EnumSource(LastRound.class)
