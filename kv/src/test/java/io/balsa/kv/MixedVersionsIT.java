@@ -147,9 +147,13 @@ class MixedVersionsIT {
              ClientPort twoPort = ClientPort.on(ports.get(2)).serve(two).start();
              BalsaClient client = BalsaClient.of(ports).open()) {
             final Admin admin = client.admin();
+            try (Child old = startOldMember(first, true)) { // without it, the group would rise beyond the release
+                Poll.await("the group is founded", () -> one.leadership().level() == LEVEL);
+                old.endInput();
+                assertEquals(0, old.awaitExit());
+            }
             final long count;
             try (RaftNode<Long> zero = todays.apply(0)) {
-                Poll.await("the group is founded", () -> zero.leadership().level() == Levels.newest());
                 count = Poll.awaitValue("a command is committed", () -> admin.handOver(OptionalInt.of(1), PATIENCE)
                     .isEmpty() && one.propose(new byte[1], PATIENCE) instanceof Outcome.Committed<Long> done
                         ? Optional.of(done.reply()) : Optional.empty());
