@@ -17,10 +17,12 @@ import io.balsa.harness.Poll;
 import io.balsa.kv.Credentials;
 import io.balsa.kv.KvClient;
 import io.balsa.kv.KvException;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import picocli.CommandLine;
 
 /** Checks the option with which a holder of the cluster key sends nothing in the clear. */
+@Tag("system")
 class CredentialOptionsTest {
     private static final String OPTION = "--cluster-key-tls";
     private static final String VARIABLE = "BALSA_CLUSTER_KEY_TLS";
