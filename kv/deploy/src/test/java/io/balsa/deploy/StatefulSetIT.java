@@ -188,7 +188,8 @@ final class StatefulSetIT {
     private void setPassword() throws Exception {
         final ManualSteps steps = ManualSteps.under("Kubernetes", installed, pods);
         steps.script(steps.block("user set").replace("openssl rand -hex 16", "echo secret"));
-        final String address = pods.getLast().clientAddress();
+        // A follower would name the leader by a name that only the pods know.
+        final String address = pods.get(status(pods.getFirst()).get("leader").getAsInt()).clientAddress();
         assertThrows(KvException.Refused.class, () -> KvClient.status(address, Poll.PATIENCE, Credentials.NONE));
         try (KvClient app =
             KvClient.connect(List.of(address), Poll.PATIENCE, Credentials.NONE.withPassword("app", "secret"))) {
