@@ -6,6 +6,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.concurrent.TimeUnit;
 
 import io.balsa.raft.spi.Levels;
 import org.junit.jupiter.api.AfterEach;
@@ -62,6 +63,29 @@ final class SharedForwardingTest extends ForwardingTest {
             if (lostReplies == 0) {
                 assertTrue(path.accepted.availablePermits() <= 8, path.accepted + " connections");
                 assertEquals(before + 10 * CLIENTS, cluster.applied(), "no read went through the log");
+            }
+        }
+    }
+
+    @ParameterizedTest
+    @ValueSource(ints = {0, 3})
+    void aCrowdOfNewClientsOpensItsSessionsAndWritesOnFewConnections(int lostReplies) throws IOException {
+        try (CuttingProxy path = connect()) {
+            path.repliesToLose.set(lostReplies);
+            path.replyDelayNs = TimeUnit.MILLISECONDS.toNanos(10); // or one connection could serve them in turn
+            while (clients.size() < 2 * CLIENTS) {
+                clients.add(nodes.client(1));
+            }
+            final List<RespSocket> crowd = clients.subList(CLIENTS, clients.size());
+            for (int i = 0; i < crowd.size(); i++) {
+                crowd.get(i).add("APPEND", "k" + i, "a").add("APPEND", "k" + i, "b").add("GET", "k" + i).send();
+            }
+            for (final RespSocket client : crowd) {
+                assertEquals(List.of(1L, 2L, "ab"), client.read(3));
+            }
+            assertEquals(lostReplies, path.lost.availablePermits());
+            if (lostReplies == 0) {
+                assertTrue(path.accepted.availablePermits() <= 8, path.accepted + " connections");
             }
         }
     }

@@ -73,8 +73,8 @@ public final class Forwarder {
 
     /**
      * Returns a route that forwards {@code slots} together with other clients' calls. Returns null if no leader is
-     * known, the batch is too large, or an unanswered call is neither a cheap update nor a cheap point read. Does not
-     * block. The caller still has to submit the calls and flush: {@code slots} are only inspected here.
+     * known, or unless {@link SharedRoute#takes} holds. Does not block. The caller still has to submit the calls and
+     * flush: {@code slots} are only inspected here.
      */
     public Route shared(List<Slot> slots, Caller caller, long deadlineNs) {
         if (!replica.leadership().hasLeader() || !SharedRoute.takes(slots, machine.view())) {

@@ -45,7 +45,8 @@ final class SharedRoute implements Route, ForwardedCall.Round {
 
     /**
      * Tells whether {@code slots} are small and quick enough to share a route; {@code view} gives the sizes of values.
-     * Every unanswered slot must be an update or a point read that needs neither a run at the leader nor much effort.
+     * Every unanswered slot must open a session, or be an update or a point read that needs neither a run at the leader
+     * nor much effort.
      */
     static boolean takes(List<Slot> slots, KvView view) {
         if (slots.size() > MAX_CALLS) {
@@ -53,7 +54,7 @@ final class SharedRoute implements Route, ForwardedCall.Round {
         }
         long bytes = 0;
         for (final Slot slot : slots) {
-            if (slot.reply == null) {
+            if (slot.reply == null && !(slot.call instanceof Call.OpenSession)) {
                 final Command command = slot.call instanceof Call.Update(Command update) ? update
                     : slot.call instanceof Call.Point(Command point) ? point : null;
                 if (command == null || command.needs(Needs.LEADER_RUN | Needs.EFFORT)) {

@@ -16,7 +16,8 @@
  * <h2>Shared routes</h2>
  * A follower has two senders for each user's writes and two for its reads, and up to eight where the leader is slow to
  * answer. A sender writes all waiting rounds to one connection. Each write keeps its client's session and number, so
- * after a failure the client's pipeline repeats the write, and it is executed exactly once.
+ * after a failure the client's pipeline repeats the write, and it is executed exactly once. The call that opens a
+ * session travels with the writes.
  * <ul>
  * <li>A retry takes a connection of its own, except the first one with each new leader.
  * <li>A batch takes a connection of its own if it holds a script, a blocking or searching command, over 64 requests, or
@@ -28,9 +29,9 @@
  *
  * <h2>A change of leader</h2>
  * When the leader's port refuses a follower, that follower connects to the other members during the election, and keeps
- * the connection to the winner. Retries try the closed port again after 100 ms. A client also takes a connection of its
- * own to open its session. Hundreds of TLS handshakes would take seconds on a young JVM, so under the cluster key a
- * follower makes four at a time, and the other rounds take the connections that come free.
+ * the connection to the winner. Retries try the closed port again after 100 ms. Hundreds of TLS handshakes would take
+ * seconds on a young JVM, so under the cluster key a follower makes four at a time, and the other rounds take the
+ * connections that come free.
  *
  * <h2>A forgotten connection</h2>
  * When a firewall forgets a follower's TCP connection to the leader, the follower notices within about three seconds

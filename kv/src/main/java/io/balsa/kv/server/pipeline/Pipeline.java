@@ -173,7 +173,7 @@ public final class Pipeline {
      */
     public void begin(List<Slot> slots) {
         start();
-        sharedTerm = router.forwarder().leaderTerm();
+        sharedTerm = 0;
         if (waitsForAbandoned() || !router.levels().passes(slots)) {
             return;
         }
@@ -190,6 +190,7 @@ public final class Pipeline {
         if (!asks) {
             return;
         }
+        sharedTerm = router.forwarder().leaderTerm();
         final Route route = direct || router.servesHere(reads.needed()) ? nonBlockingRoute
             : router.forwarder().shared(slots, caller, systemDeadlineNs());
         if (route != null && (!route.equals(nonBlockingRoute) || tryReserveOnce(slots, false))) {
@@ -399,16 +400,26 @@ public final class Pipeline {
         }
     }
 
-    /** Opens {@code session} and returns null, or returns the failure. It blocks, and retries until the deadline. */
+    /**
+     * Opens {@code session} and returns null, or returns the failure. It blocks, and retries until the deadline. The
+     * first attempt with each leader is shared, since the clients of a pool all open their sessions at once.
+     */
     private KvReply openSession() {
         final Slot open = Slot.of(new Call.OpenSession());
         pauseNs = FIRST_PAUSE_NS;
+        long triedTerm = 0;
         while (open.reply == null) {
-            final Optional<Route> chosen = chooseRoute();
+            final long term = router.forwarder().leaderTerm();
+            final Optional<Route> shared = term > triedTerm ? share(List.of(open)) : Optional.empty();
+            triedTerm = Math.max(triedTerm, term);
+            final Optional<Route> chosen = shared.or(this::chooseRoute);
             if (chosen.isPresent()) {
                 try (Route route = chosen.get()) {
                     open.attempt = route.submit(open.call);
                     route.flush();
+                    if (shared.isPresent()) {
+                        router.forwarder().dispatch();
+                    }
                     judge(open, open.attempt.await(systemDeadlineNs()));
                 }
             } else {
@@ -455,15 +466,24 @@ public final class Pipeline {
     }
 
     /**
-     * Returns a shared route if this is the batch's first round with a new leader, and the batch may share one. All
-     * waiting clients retry at that moment, and a handshake for each would take longer than the election.
+     * Returns a shared route if this is the batch's first round with this leader, and the batch may share one. Crowds
+     * come here: all waiting clients after an election, and new ones with their new sessions. A handshake for each
+     * would take seconds.
      */
-    private Optional<Route> shareAfterElection(List<Slot> slots) {
+    private Optional<Route> shareFirstRound(List<Slot> slots) {
         final long term = router.forwarder().leaderTerm();
-        if (term <= sharedTerm || direct || router.servesHere(reads.needed())) {
+        if (term <= sharedTerm) {
             return Optional.empty();
         }
         sharedTerm = term;
+        return share(slots);
+    }
+
+    /** Returns a shared route, if {@code slots} are forwarded and may share one. The caller must dispatch it. */
+    private Optional<Route> share(List<Slot> slots) {
+        if (direct || router.servesHere(reads.needed())) {
+            return Optional.empty();
+        }
         // The sender applies this deadline to other clients' calls too, so it is that of a new batch.
         final Route route =
             router.forwarder().shared(slots, caller, clock.toSystemNs(clock.nowNs() + requestTimeoutNs));
@@ -487,7 +507,7 @@ public final class Pipeline {
         }
         final boolean underWay = begun && slots.get(next).attempt != null;
         begun = false;
-        final Optional<Route> preferred = underWay ? Optional.of(nonBlockingRoute) : shareAfterElection(slots);
+        final Optional<Route> preferred = underWay ? Optional.of(nonBlockingRoute) : shareFirstRound(slots);
         final Optional<Route> chosen = preferred.isPresent() ? preferred : chooseRoute();
         if (chosen.isEmpty()) {
             updateSession(judge(slots.get(next), NO_LEADER), slots, next);
