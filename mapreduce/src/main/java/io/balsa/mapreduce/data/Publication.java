@@ -55,19 +55,29 @@ public final class Publication {
                 throw new FileAlreadyExistsException(folder.locate(output.name()), null,
                     "is a folder where an output must go");
             }
-            if (folder.length(output.temporary()).isPresent()) {
+            if (isWaiting(folder, output)) {
                 left.add(output);
             } else {
                 requireRenamed(folder, output);
             }
         }
         if (!left.isEmpty()) {
+            // The call that was cut off has removed the marker before its first rename.
+            if (replaces == Replacement.ALL && left.size() < outputs.size()
+                && folder.length(JobFiles.SUCCESS).isPresent() && isWaiting(folder, left.getLast())) {
+                throw new FileAlreadyExistsException(folder.locate(""), null,
+                    "has got another job's result, which has replaced a part of this job's");
+            }
             rename(folder, left, outputs, replaces);
         }
         folder.force();
         if (!outputs.isEmpty()) {
             mark(folder, outputs.getFirst());
         }
+    }
+
+    private static boolean isWaiting(OutputFolder folder, OutputFile output) throws IOException {
+        return folder.length(output.temporary()).isPresent();
     }
 
     /** The marker waits under a temporary name too, so a late repetition cannot mark the outputs of a later job. */
@@ -140,6 +150,12 @@ public final class Publication {
         final OutputFile first = outputs.getFirst();
         final List<String> renamed = new ArrayList<>();
         folder.create(waitingMarker(first)).close();
+        if (!isWaiting(folder, left.getLast())) { // another coordinator was faster, and a later job may have published
+            for (final OutputFile output : left) {
+                requireRenamed(folder, output);
+            }
+            return;
+        }
         try {
             if (replaces == Replacement.NONE) {
                 claim(folder, left, first);
@@ -171,7 +187,7 @@ public final class Publication {
     /** Removes the surplus durably before the last rename, since a repetition after that one removes nothing. */
     private static void remove(OutputFolder folder, List<String> surplus, OutputFile last) throws IOException {
         for (final String name : surplus) {
-            if (folder.length(last.temporary()).isEmpty()) {
+            if (!isWaiting(folder, last)) {
                 return; // another coordinator was faster, and this name may be a later job's
             }
             folder.delete(name);
@@ -187,7 +203,7 @@ public final class Publication {
         // Another coordinator may be renaming this job's outputs: mr-out-0 comes first, and _SUCCESS after the last.
         final boolean hasFirst = folder.length(first.name()).isPresent();
         final boolean isTaken = hasFirst
-            ? names.contains(JobFiles.SUCCESS) && folder.length(left.getLast().temporary()).isPresent()
+            ? names.contains(JobFiles.SUCCESS) && isWaiting(folder, left.getLast())
             : result(folder, names).isPresent();
         if (isTaken || !renameIfFree(folder, first)) {
             throw new FileAlreadyExistsException(folder.locate(""), null,

@@ -6,8 +6,10 @@ import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import java.io.IOException;
+import java.lang.reflect.Proxy;
 import java.nio.file.FileAlreadyExistsException;
 import java.nio.file.Files;
+import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
@@ -89,6 +91,45 @@ final class PublicationTest {
         Publication.publish(directory, outputsOf("b"), Replacement.ALL);
         assertRefused(outputs);
         assertResultOf("b");
+    }
+
+    @Test
+    void aJobThatOverwritesDoesNotResumeIntoALaterResult() throws Exception {
+        final List<OutputFile> outputs = outputsOf("a");
+        Files.move(directory.resolve(".amr-out-0"), directory.resolve("mr-out-0"));
+        Publication.publish(directory, outputsOf("b"), Replacement.ALL);
+        Files.writeString(directory.resolve("mr-out-2"), "b");
+        assertThrows(FileAlreadyExistsException.class, () -> Publication.publish(directory, outputs, Replacement.ALL));
+        assertResultOf("b");
+        assertTrue(Files.exists(directory.resolve("mr-out-2")));
+    }
+
+    @Test
+    void aJobThatOverwritesResumesAndRemovesTheSurplus() throws Exception {
+        final List<OutputFile> outputs = outputsOf("a");
+        Files.move(directory.resolve(".amr-out-0"), directory.resolve("mr-out-0"));
+        Files.writeString(directory.resolve("mr-out-2"), "old");
+        Publication.publish(directory, outputs, Replacement.ALL);
+        assertResultOf("a");
+        assertEquals(Set.of("mr-out-0", "mr-out-1"), left());
+    }
+
+    @Test
+    void aCoordinatorThatWasOvertakenRemovesNothingOfALaterResult() throws Exception {
+        Files.writeString(directory.resolve(".a"), "a");
+        final List<OutputFile> outputs = List.of(new OutputFile("mr-out-0", ".a", 1));
+        final OutputFolder slow = (OutputFolder) Proxy.newProxyInstance(OutputFolder.class.getClassLoader(),
+            new Class<?>[] {OutputFolder.class}, (proxy, method, arguments) -> {
+                if (method.getName().equals("names")) {
+                    Publication.publish(directory, outputs, Replacement.ALL);
+                    publish("mr-out-0", "mr-out-1", "late-out-0");
+                }
+                return method.invoke(OutputFolder.of(directory), arguments);
+            });
+        assertThrows(NoSuchFileException.class, () -> Publication.publish(slow, outputs, Replacement.ALL));
+        for (final String name : List.of("mr-out-0", "mr-out-1", "late-out-0", "_SUCCESS")) {
+            assertTrue(Files.exists(directory.resolve(name)), name);
+        }
     }
 
     private Set<String> left() throws IOException {
