@@ -44,13 +44,18 @@ public final class JobClient {
         try {
             requireFolder(spec);
             final OutputFolder out = OutputFolder.of(Path.of(spec.outDir()));
-            if (EarlierResults.isTaken(out, spec) && isKnown(id)) { // the result may be its own
-                refused = false;
-                return;
+            final InputPlan plan;
+            try {
+                EarlierResults.refuse(out, spec);
+                plan = InputPlan.of(spec, folder.path(), InputFiles.LOCAL);
+                EarlierResults.check(out, plan);
+            } catch (InvalidJobException e) {
+                if (EarlierResults.isTaken(out, spec) && isKnown(id)) { // the result may be its own
+                    refused = false;
+                    return;
+                }
+                throw e;
             }
-            EarlierResults.refuse(out, spec);
-            final InputPlan plan = InputPlan.of(spec, folder.path(), InputFiles.LOCAL);
-            EarlierResults.check(out, plan);
             if (!coordination.timeout().isZero()) {
                 ask(new Request.Look(id)); // any answer will do: nothing is written for a service that is not there
             }

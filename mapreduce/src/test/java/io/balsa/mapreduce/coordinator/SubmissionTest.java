@@ -10,6 +10,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import java.io.ByteArrayInputStream;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
+import java.io.OutputStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -17,6 +18,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.FutureTask;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Consumer;
@@ -24,6 +26,7 @@ import java.util.function.Function;
 import java.util.jar.JarOutputStream;
 import java.util.jar.Manifest;
 
+import io.balsa.harness.Launch;
 import io.balsa.harness.Poll;
 import io.balsa.mapreduce.InvalidJobException;
 import io.balsa.mapreduce.Job;
@@ -48,6 +51,7 @@ import io.balsa.mapreduce.wire.RequestCodec;
 import io.balsa.raft.spi.Levels;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -136,6 +140,25 @@ final class SubmissionTest {
         assertRefused("give --overwrite", JOB + 1, job(1));
         assertEquals(first, submit(JOB, job(1)));
         assertTrue(Files.exists(JobFiles.submittedDir(first.spec().decode(), JOB)));
+    }
+
+    @Test
+    @Tag("system")
+    void aJobThatBeginsToPublishWhileItIsSubmittedAgainKeepsItsFiles() throws Exception {
+        final Request.Submit first = submit(JOB, job(2));
+        final Path waiting = Files.createFile(dir.resolve("out").resolve(JobFiles.temporary("mr-out-1", JOB, 1)));
+        final Path pipe = dir.resolve("pipe");
+        Launch.of("mkfifo", pipe).run().expect(0);
+        final FutureTask<Path> publishing = new FutureTask<>(() -> {
+            try (OutputStream input = Files.newOutputStream(pipe)) { // the client plans until this is closed
+                input.write('x');
+                return Files.createFile(dir.resolve("out/mr-out-0"));
+            }
+        });
+        Thread.ofPlatform().daemon().start(publishing);
+        assertEquals(first, submit(JOB, job(2).input(pipe.toString())));
+        assertTrue(Files.exists(publishing.get()));
+        assertTrue(Files.exists(waiting));
     }
 
     @Test
