@@ -40,8 +40,12 @@ public final class IdleSettings {
             return false;
         }
         final List<KeyPart> parts = KeyRules.partitionParts(options);
-        return !parts.isEmpty() && parts.stream().allMatch(part -> part.separator().equals(cut.separator())
-            && part.lastField() > 0 && part.lastField() < cut.keyFields());
+        if (parts.isEmpty() || !parts.stream().allMatch(part -> part.separator().equals(cut.separator()))) {
+            return false;
+        }
+        // The first field that the parts leave out begins the key, or follows a part.
+        return Stream.concat(Stream.of(1), parts.stream().map(part -> part.lastField() + 1))
+            .anyMatch(field -> field <= cut.keyFields() && parts.stream().noneMatch(part -> part.touches(field)));
     }
 
     /** Returns a warning for each such setting among the options of a valid job. */

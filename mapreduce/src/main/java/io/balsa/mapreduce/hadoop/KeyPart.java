@@ -62,6 +62,10 @@ public record KeyPart(Separator separator, int firstField, int firstByte, int la
                 order.contains("r"));
     }
 
+    boolean touches(int field) {
+        return firstField <= field && (lastField == 0 || field <= lastField);
+    }
+
     boolean endsBeforeItStarts() {
         return lastField != 0
             && (lastField < firstField || (lastField == firstField && lastByte != 0 && lastByte < firstByte));

@@ -236,7 +236,9 @@ final class HadoopOptionsTest {
             assertEquals(1, spec(twoFields + "-D " + first).reduces());
             assertEquals(2, spec("-mapper cat --reduces 2 -D " + first).reduces());
         }
-        assertEquals(2, spec(twoFields + "--reduces 2 -D mapred.text.key.partitioner.options=-k1,2").reduces());
+        final String parts = twoFields + "--reduces 2 -D mapred.text.key.partitioner.options=";
+        Stream.of("-k2,2", "-k2").forEach(second -> isRefused(parts + second, "has no effect; add -partitioner"));
+        Stream.of("-k1,2", "-k1").forEach(both -> assertEquals(2, spec(parts + both).reduces()));
     }
 
     @Test
