@@ -28,7 +28,7 @@ import io.balsa.kv.store.User;
 /** Reads from a Redis server in RESP2; {@link ReplyReader.Sender#REDIS} says in which form. */
 public final class RedisConnection implements AutoCloseable {
     private static final String NOT_REDIS = "it does not answer like Redis";
-    private static final Pattern FIELD = Pattern.compile("(?m)^(\\w+):(.*)");
+    private static final Pattern FIELD = Pattern.compile("(?m)^([^:\\s]+):(.*)");
 
     private final Socket socket;
     private final ReplyReader replies;
@@ -140,9 +140,9 @@ public final class RedisConnection implements AutoCloseable {
         return expect(expected, receive());
     }
 
-    /** Returns the fields of INFO in their order, or none if the user lacks that command. */
+    /** Returns all fields of INFO in their order, or none if the user lacks that command. */
     Map<String, String> info() throws IOException {
-        send(words("INFO"));
+        send(words("INFO", "all"));
         final KvReply reply = receive();
         final Map<String, String> fields = new LinkedHashMap<>();
         if (!(reply instanceof KvReply.Failure failure && failure.message().matches("(NOPERM|ERR unknown).*"))) {

@@ -3,12 +3,16 @@ package io.balsa.kv.client;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.List;
+import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.Consumer;
+import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
+import io.balsa.kv.command.CommandSpec;
+import io.balsa.kv.command.CommandTable;
 import org.jspecify.annotations.NullMarked;
 
 /** Finds out by INFO whether an import copies all of its source, and whether that source is current. */
@@ -16,10 +20,17 @@ import org.jspecify.annotations.NullMarked;
 public final class SourceCheck {
     private static final Duration POLL = Duration.ofMillis(100);
     private static final String CHANGES = "rdb_changes_since_last_save";
+    private static final String CALLS = "cmdstat_";
+    /** The commands that change no key, besides the store's reads. Those in a script or a transaction count apart. */
+    private static final Pattern HARMLESS = Pattern.compile("ACL|AUTH|BGREWRITEAOF|BGSAVE|CLIENT|CLUSTER|COMMAND|CONFIG"
+        + "|DISCARD|ECHO|EVAL.*|EXEC|FCALL.*|HELLO|INFO|LASTSAVE|LATENCY|MEMORY|MULTI|PING|[PS]?(UN)?SUBSCRIBE"
+        + "|S?PUBLISH|QUIT|REPLCONF|ROLE|SAVE|SCRIPT|SELECT|SLOWLOG|TIME|(UN)?WATCH|XINFO");
 
     private final RedisConnection source;
     private Map<String, String> info = Map.of();
     private long writes;
+    /** A command whose writes a save may have taken out of the source's count. */
+    private Optional<String> uncounted = Optional.empty();
 
     /** Prepares the checks of a source. */
     public SourceCheck(RedisConnection source) {
@@ -72,12 +83,29 @@ public final class SourceCheck {
             .filter(database -> !database.endsWith("=0")).toList();
     }
 
-    /** Looks at the source again. Call it often, since each save of the source resets its count of writes. */
+    /**
+     * Looks at the source again. Each save resets its count of writes, and FLUSHALL saves by itself. So after a save
+     * this goes by the counts of commands, which also include calls that changed nothing.
+     */
     void repeat() throws IOException {
-        final long before = number(CHANGES);
+        final Map<String, String> before = info;
+        final long changesBefore = number(CHANGES);
+        final long secondBefore = number("server_time_usec") / 1_000_000; // 0 before Redis 6.2
         info = source.info();
-        writes += Math.max(0, number(CHANGES) - before);
+        writes += Math.max(0, number(CHANGES) - changesBefore);
+        // A save is dated in whole seconds, by a clock that may lag a little.
+        if (uncounted.isEmpty() && number("rdb_last_save_time") >= secondBefore - 1) {
+            uncounted = info.keySet().stream()
+                .filter(field -> field.startsWith(CALLS) && !has(field, before.getOrDefault(field, "")))
+                .map(field -> field.substring(CALLS.length()).toUpperCase(Locale.ROOT).split("\\|", 2)[0])
+                .filter(SourceCheck::mayWrite).findFirst();
+        }
         requireLink();
+    }
+
+    private static boolean mayWrite(String command) {
+        final CommandSpec known = CommandTable.find(command);
+        return !HARMLESS.matcher(command).matches() && (known == null || known.has(CommandSpec.Trait.WRITES));
     }
 
     /** Returns why the finished copy may differ from the source. */
@@ -86,7 +114,8 @@ public final class SourceCheck {
             return Optional.of("the source does not answer INFO, so it may have other databases, be a part of a Redis "
                 + "Cluster, or be out of date; give its user the right +info, and import again");
         }
-        return writes == 0 ? Optional.empty() : Optional.of("the source changed during the import"
+        final Optional<String> event = writes > 0 ? Optional.of("changed") : uncounted.map(command -> "ran " + command);
+        return event.map(what -> "the source " + what + " during the import"
             + (has("role", "master") ? "" : " (at a replica, a key that expires counts too)")
             + ", so the copy may be out of date; stop all its writers, delete the copy, and import again");
     }

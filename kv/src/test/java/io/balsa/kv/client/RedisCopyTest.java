@@ -106,12 +106,33 @@ final class RedisCopyTest extends AtLevel2 {
         assertTrue(assertThrows(SourceException.class, check::repeat).getMessage().contains("without a link"));
     }
 
+    @Test
+    void aWriteRaisesADoubtThoughASaveInTheSameStepResetsItsCount() throws IOException {
+        cluster.level = Levels.STREAMS;
+        redis.ask("SAVE");
+        final SourceCheck check = new SourceCheck(source);
+        check.awaitCurrent(PATIENCE, notice -> fail(notice));
+        redis.pipeline(List.of(List.of("PING"), List.of("CONFIG", "GET", "save"), List.of("DBSIZE"),
+            List.of("EVAL", "return redis.call('GET', 'k')", "0"), List.of("SAVE")));
+        copy(check);
+        assertEquals(Optional.empty(), check.doubt());
+
+        redis.pipeline(List.of(List.of("FLUSHALL"), List.of("SAVE")));
+        check.repeat();
+        check.repeat();
+        assertTrue(check.doubt().orElseThrow().startsWith("the source ran FLUSHALL during the import"));
+    }
+
     private Map<String, Fate> copy() throws IOException {
+        return copy(new SourceCheck(source));
+    }
+
+    private Map<String, Fate> copy(SourceCheck check) throws IOException {
         final Map<String, Fate> fates = new TreeMap<>();
         try (ClientCalls target = new ClientCalls(List.of(HostPort.parse(nodes.address(0))), PATIENCE,
             Connector.PLAIN)) {
             new RedisCopy(source, target, false, "scratch", (key, fate) -> fates.put(new String(key, UTF_8), fate))
-                .run(new SourceCheck(source));
+                .run(check);
         }
         return fates;
     }
