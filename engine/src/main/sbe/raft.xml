@@ -222,7 +222,7 @@
   <sbe:message name="ReadAnswer" id="12" sinceVersion="3" description="Said by a leader confirmed since it was asked">
     <field name="envelope" id="1" type="Envelope"/>
     <field name="number" id="2" type="int64"/>
-    <field name="readIndex" id="3" type="int64" description="-1: the sender does not lead"/>
+    <field name="readIndex" id="3" type="int64" description="-1: the sender does not lead; -2: its disk is full"/>
   </sbe:message>
 
   <sbe:message name="Clock" id="13" sinceVersion="3" description="To the leader, where the state machine is told the time">

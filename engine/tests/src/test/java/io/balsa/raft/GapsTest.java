@@ -12,6 +12,7 @@ import java.util.concurrent.CompletableFuture;
 
 import io.balsa.raft.shared.CountsGaps;
 import io.balsa.raft.spi.Levels;
+import io.balsa.raft.spi.RaftLog;
 import io.balsa.raft.testkit.Seeds;
 import io.balsa.raft.testkit.Simulation;
 import io.balsa.raft.testkit.internal.Registers;
@@ -130,6 +131,37 @@ class GapsTest {
         }
         assertTrue(machines[1].wakeAt() > until + LEASE_MS, "the command has found the lease free");
         assertTrue(machines[2].isGapCounted());
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void readsAreRefusedWhileFullDisksKeepTheGapOutOfTheLog(boolean areAllFull) {
+        foundAndTakeLease();
+        final CompletableFuture<ChangeOutcome> leased = group.agent(1).setLease(Duration.ofMillis(200));
+        group.runsUntil(leased::isDone, "the group has read leases");
+        stopAllFor(HOUR);
+        start(1, 2, 3);
+        group.log(1).room = RaftLog.Room.DISK_FULL;
+        group.log(2).room = areAllFull ? RaftLog.Room.DISK_FULL : RaftLog.Room.YES;
+        group.log(3).room = RaftLog.Room.DISK_FULL;
+        group.winsElection(1);
+        for (final Reading reading : List.of(Reading.LEADER, Reading.LEASE, Reading.ANYWHERE)) {
+            assertEquals(new LookOutcome.NotReadable<>(Outcome.Reason.DISK_FULL, 1), lookPastTheGap(1, reading));
+        }
+        assertEquals(new LookOutcome.NotReadable<>(Outcome.Reason.DISK_FULL, 1), lookPastTheGap(2, Reading.ANYWHERE));
+
+        group.log(1).room = RaftLog.Room.YES;
+        group.log(2).room = RaftLog.Room.YES;
+        for (int id = 1; id <= 2; id++) {
+            assertEquals(true, assertInstanceOf(LookOutcome.Seen.class, lookPastTheGap(id, Reading.ANYWHERE)).value());
+        }
+    }
+
+    private LookOutcome<Boolean> lookPastTheGap(int id, Reading reading) {
+        final CompletableFuture<LookOutcome<Boolean>> look =
+            group.agent(id).look(() -> machines[id].now() > NOON + HOUR, reading);
+        group.runsUntil(look::isDone, "the read is answered");
+        return look.join();
     }
 
     @ParameterizedTest

@@ -133,6 +133,19 @@ public final class ClusterTime {
         return writtenTerm == core.currentTerm() && gap == Gap.COUNTED ? gapIndex : Long.MAX_VALUE;
     }
 
+    /**
+     * Returns whether this leader's disk is full while its reads wait for an entry. That is the time entry with the
+     * gap, or the no-op of its term, which followers with full disks refuse.
+     */
+    public boolean lacksRoomForGap() {
+        if (core.role() != Role.LEADER) {
+            return false;
+        }
+        final boolean isWaiting = writtenTerm == core.currentTerm() ? gap == Gap.ENDS_A_TIMER && !gaps.hasWitness()
+            : countsGaps() && core.commitIndex() < core.readIndex() && gaps.hasLedForATimeout();
+        return isWaiting && log.roomFor(entry.capacity()) == RaftLog.Room.DISK_FULL;
+    }
+
     /** Makes time entries wait while {@code lacksFirstState}. It is called before the first cycle. */
     public void holdWhile(BooleanSupplier lacksFirstState) {
         isHeld = lacksFirstState;

@@ -117,11 +117,15 @@ final class Gaps implements Rows.Table {
     long measureMs(long storedMs) {
         final long agreedMs = clocks.agreedMs();
         if (agreedMs == Clocks.UNKNOWN || latestByFirstReadings(clocks.nowNs()) == Clocks.UNBOUNDED
-            || (!hasWitness() && lacksAVoter() && clocks.nowNs() - followedNs < timeoutNs)) {
+            || (!hasWitness() && lacksAVoter() && !hasLedForATimeout())) {
             return Clocks.UNKNOWN;
         }
         final long earliestMs = hasWitness() ? Math.min(agreedMs, greatestCountMs()) : agreedMs;
         return earliestMs <= storedMs ? 0 : Math.min(earliestMs - storedMs, MAX_GAP_MS);
+    }
+
+    boolean hasLedForATimeout() {
+        return clocks.nowNs() - followedNs >= timeoutNs;
     }
 
     private boolean lacksAVoter() {

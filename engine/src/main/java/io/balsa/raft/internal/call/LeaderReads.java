@@ -83,16 +83,12 @@ final class LeaderReads {
         return served;
     }
 
-    /** Refuses all queued reads, even confirmed ones, as {@code NOT_LEADER} with the hint {@code leaderId}. */
-    void leadershipLost(int leaderId) {
-        refuse(Outcome.Reason.NOT_LEADER, leaderId);
-    }
-
     void stop() {
         refuse(Outcome.Reason.STOPPED, Outcome.Rejected.NO_LEADER);
     }
 
-    private void refuse(Outcome.Reason reason, int leaderHint) {
+    /** Refuses all queued reads, even confirmed ones. */
+    void refuse(Outcome.Reason reason, int leaderHint) {
         while (head != tail) {
             callers.notReadable(slot[(int) head++ & mask], reason, leaderHint);
         }

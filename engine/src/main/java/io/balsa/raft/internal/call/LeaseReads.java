@@ -105,12 +105,9 @@ final class LeaseReads {
         return confirmed.serve(appliedIndex);
     }
 
-    /**
-     * Refuses the confirmed reads as {@code NOT_LEADER}, with the hint {@code leaderId}. The reads in {@code asked}
-     * stay for the next {@code poll}.
-     */
-    void leadershipLost(int leaderId) {
-        confirmed.leadershipLost(leaderId);
+    /** Refuses the confirmed reads. The reads in {@code asked} stay for the next {@code poll}. */
+    void refuseConfirmed(Outcome.Reason reason, int leaderHint) {
+        confirmed.refuse(reason, leaderHint);
     }
 
     void stop() {

@@ -11,6 +11,8 @@ import io.balsa.raft.internal.peer.Outbox;
  * committed. Before that, another leader might put other entries there, or none, and the follower would wait for ever.
  */
 public final class ReadAnswers implements Rows.Table {
+    /** Stands for the read index of a leader that must first write an entry, and has no room for it. */
+    static final long DISK_FULL = -2;
     private static final long DOES_NOT_LEAD = -1;
 
     private final RaftCore core;
@@ -83,6 +85,14 @@ public final class ReadAnswers implements Rows.Table {
                 waiting &= ~(1L << row);
                 outbox.readAnswer(row, number[row], Math.max(readIndex[row], leastIndex));
             }
+        }
+    }
+
+    /** Answers all questions with {@link #DISK_FULL}. */
+    void refuseForFullDisk() {
+        for (; waiting != 0; waiting &= waiting - 1) {
+            final int row = Long.numberOfTrailingZeros(waiting);
+            outbox.readAnswer(row, number[row], DISK_FULL);
         }
     }
 

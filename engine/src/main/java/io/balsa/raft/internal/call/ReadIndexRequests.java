@@ -144,12 +144,17 @@ public final class ReadIndexRequests {
     }
 
     /**
-     * Takes a leader's read {@code index} for question {@code aNumber}. It ignores an outdated answer, and a negative
-     * index, which means that the sender does not lead.
+     * Takes a leader's read {@code index} for question {@code aNumber}. It ignores an outdated answer, and one whose
+     * sender does not lead.
      */
     public void onAnswer(long aNumber, long index) {
-        if (isOpen && aNumber == number && index >= 0) {
+        if (!isOpen || aNumber != number) {
+            return;
+        }
+        if (index >= 0) {
             answer(index);
+        } else if (index == ReadAnswers.DISK_FULL) {
+            refuse(Outcome.Reason.DISK_FULL, core.leaderId());
         }
     }
 
@@ -190,9 +195,12 @@ public final class ReadIndexRequests {
         ownTicket = 0;
     }
 
-    void stop() {
+    /** Refuses all reads, and closes the open question. */
+    void refuse(Outcome.Reason reason, int leaderHint) {
+        isOpen = false;
+        ownTicket = 0;
         while (head != tail) {
-            callers.notReadable(slot[(int) head++ & mask], Outcome.Reason.STOPPED, NOBODY);
+            callers.notReadable(slot[(int) head++ & mask], reason, leaderHint);
         }
         answered = tail;
     }

@@ -1,5 +1,6 @@
 package io.balsa.raft.internal.call;
 
+import java.util.function.BooleanSupplier;
 import java.util.function.LongSupplier;
 
 import io.balsa.raft.Outcome;
@@ -37,6 +38,7 @@ public final class Reads {
     private final long recoveredIndex;
     private final IntArrayQueue early = new IntArrayQueue();
     private LongSupplier leastIndex = () -> 0;
+    private BooleanSupplier lacksRoom = () -> false;
     private long count;
     private long confirmedRound;
     private long nowNs;
@@ -75,10 +77,12 @@ public final class Reads {
 
     /**
      * Raises each read index that this member gives as a leader to {@code index}. Reads wait while that is
-     * {@code Long.MAX_VALUE}. It is called before the first cycle.
+     * {@code Long.MAX_VALUE}. They are refused while {@code isDiskFull} says that the entry at that index finds no
+     * room. It is called before the first cycle.
      */
-    public void raiseIndexesTo(LongSupplier index) {
+    public void raiseIndexesTo(LongSupplier index, BooleanSupplier isDiskFull) {
         leastIndex = index;
+        lacksRoom = isDiskFull;
     }
 
     private long leastIndex() {
@@ -196,6 +200,12 @@ public final class Reads {
      * {@link RaftCore#onTime}, so that the answers leave with the core's messages.
      */
     public void tell() {
+        if (lacksRoom.getAsBoolean()) {
+            atLeader.refuse(Outcome.Reason.DISK_FULL, core.leaderId());
+            leased.refuseConfirmed(Outcome.Reason.DISK_FULL, core.leaderId());
+            requests.refuse(Outcome.Reason.DISK_FULL, core.leaderId());
+            answers.refuseForFullDisk();
+        }
         requests.tell(leastIndex());
         if (core.statesDiffer()) {
             answers.leadershipLost();
@@ -225,8 +235,8 @@ public final class Reads {
      * the followers' ReadIndex requests. Reads that any member can serve go on waiting.
      */
     public void leadershipLost(int leaderId) {
-        atLeader.leadershipLost(leaderId);
-        leased.leadershipLost(leaderId);
+        atLeader.refuse(Outcome.Reason.NOT_LEADER, leaderId);
+        leased.refuseConfirmed(Outcome.Reason.NOT_LEADER, leaderId);
         requests.leadershipLost();
         answers.leadershipLost();
     }
@@ -239,7 +249,7 @@ public final class Reads {
         atLeader.stop();
         leased.stop();
         aged.stop();
-        requests.stop();
+        requests.refuse(Outcome.Reason.STOPPED, Outcome.Rejected.NO_LEADER);
     }
 
     /**
