@@ -73,7 +73,8 @@ final class CredentialOptions {
     private Credentials withLogin(Credentials credentials, Map<String, String> environment) {
         if (clusterKeyFile != null) {
             if (user != null || passwordFile != null) {
-                throw new UsageException("--cluster-key-file, or --user and --password-file: one of them");
+                throw new UsageException("--cluster-key-file and " + (user == null ? "--password-file" : "--user")
+                    + " belong to different logins; give either the key, or a user and its password");
             }
             return withKey(credentials, ClusterKey.read(clusterKeyFile), environment);
         }

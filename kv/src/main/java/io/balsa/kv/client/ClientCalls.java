@@ -426,7 +426,7 @@ public final class ClientCalls implements AutoCloseable {
                 case NOPERM -> throw denied(failure.message());
                 case NOAUTH, WRONGPASS -> {
                     disconnect(); // the next call logs in again
-                    throw denied(Denials.explained(failure));
+                    throw denied(address + ": " + Denials.explained(failure));
                 }
                 case STALE, ERR, WRONGTYPE, VERBATIM -> {
                     if (!hasEffect()) {

@@ -69,6 +69,7 @@ final class Denials {
 
     /** Returns a node's refusal, with what to do where Redis' words leave that out. */
     static String explained(KvReply.Failure failure) {
-        return failure.message() + (failure.equals(Users.NOAUTH) ? " Give a user and its password" : "");
+        return failure.message() + (failure.equals(Users.NOAUTH)
+            ? " Give a user and its password (--user, --password-file), or the cluster key (--cluster-key-file)" : "");
     }
 }

@@ -35,6 +35,8 @@ public record Connector(Optional<TlsContext> tls, Login login) {
     /** Why a node refuses a proof of the cluster key that has come in the clear. */
     public static final String KEY_NEEDS_TLS = "from level " + Levels.KEYED_LINKS + " a login with the cluster key "
         + "needs TLS, which the clients of 2.0.0 use by themselves; upgrade this client";
+    /** Why a node refuses a user and its password, in the words of Redis. */
+    public static final String WRONG_PASSWORD = "invalid username-password pair or user is disabled.";
     private static final int CHALLENGE_BYTES = 32;
     private static final long MAX_LOGIN_NS = TimeUnit.SECONDS.toNanos(15);
 
@@ -176,7 +178,12 @@ public record Connector(Optional<TlsContext> tls, Login login) {
                 if (leavesFor.isPresent()) {
                     requireLeader(connection, leavesFor.get(), answerByNs.getAsLong());
                 }
-                requireOk(address, connection.ask(passwordByNs, "AUTH", user, password));
+                final KvReply reply = connection.ask(passwordByNs, "AUTH", user, password);
+                if (reply instanceof KvReply.Failure failure && failure.message().equals(WRONG_PASSWORD)) {
+                    throw new DeniedException(WRONG_PASSWORD + " The login was as user '" + user
+                        + "'; check the user (--user) and its password (--password-file)", true, null);
+                }
+                requireOk(address, reply);
             }
             case Login.Key holder -> {
                 try {

@@ -82,9 +82,12 @@ class LockedClusterTest {
             "snapshot take", "backup save DIR/backup", "user list")) {
             final String said = run(ExitStatus.USAGE, line);
             assertTrue(said.contains("Authentication required") && said.lines().count() == 1, said);
+            assertTrue(said.contains(nodes.getLast().respAddress()) && said.contains("--password-file"), said);
         }
         Certificates.secret(dir.resolve("password"), PASSWORD + "\n");
         run(ExitStatus.OK, "user set ops --rights admin --new-password-file DIR/password --cluster-key-file DIR/key");
+        assertSays(ExitStatus.USAGE, "as user 'default'; check the user (--user)",
+            "get k --password-file DIR/password");
         final String asOps = " --user ops --password-file DIR/password";
         assertTrue(run(ExitStatus.USAGE, "get k" + asOps).contains("User ops has no permissions"));
         run(ExitStatus.NEGATIVE, "user delete absent" + asOps);

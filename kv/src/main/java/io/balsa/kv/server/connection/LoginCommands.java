@@ -28,8 +28,7 @@ import io.balsa.kv.store.Users;
  */
 final class LoginCommands {
     private static final int CHALLENGE_DIGITS = 64;
-    private static final KvReply WRONG_PASSWORD = new KvReply.Failure(KvReply.Code.WRONGPASS,
-        "invalid username-password pair or user is disabled.");
+    private static final KvReply WRONG_PASSWORD = new KvReply.Failure(KvReply.Code.WRONGPASS, Connector.WRONG_PASSWORD);
     private static final KvReply WRONG_KEY =
         new KvReply.Failure(KvReply.Code.WRONGPASS, "the cluster key is not that of this node");
 
