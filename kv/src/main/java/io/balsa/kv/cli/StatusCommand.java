@@ -9,6 +9,7 @@ import java.util.concurrent.Callable;
 import io.balsa.admin.NodeStatus;
 import io.balsa.admin.StatusAnswer;
 import io.balsa.cli.StatusReport;
+import io.balsa.cli.StatusTable;
 import io.balsa.kv.KvException;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -33,7 +34,8 @@ final class StatusCommand implements Callable<Integer> {
 
     /** A check also asks the members that were not named: first the leader, then those that it hears. */
     private List<StatusAnswer> poll() throws InterruptedException {
-        final List<StatusAnswer> answers = new ArrayList<>(ask(options.cluster(), options.timeout()));
+        final List<StatusAnswer> answers = new ArrayList<>(
+            StatusRequests.poller(options.timeout(), options.credentials()).ask(options.cluster(), this::printCauses));
         if (report.isCheck()) {
             answers.addAll(ask(leadersNotAsked(selected(answers)), options.timeout()));
             try {
@@ -44,6 +46,13 @@ final class StatusCommand implements Callable<Integer> {
             }
         }
         return answers;
+    }
+
+    /** A founder with a wrong key can be the only node that listens, since the others wait for it. */
+    private void printCauses(List<StatusAnswer> failures) {
+        if (!report.isCheck() && !report.isJson()) {
+            StatusTable.lines(failures).forEach(Results::line);
+        }
     }
 
     private List<NodeStatus> selected(List<StatusAnswer> answers) {

@@ -17,7 +17,11 @@ final class StatusRequests {
     /** Asks all at once, and returns the answers in the order of the addresses. */
     static List<StatusAnswer> ask(List<String> addresses, Duration timeout, Credentials credentials)
         throws InterruptedException {
+        return poller(timeout, credentials).ask(addresses);
+    }
+
+    static StatusPoller<KvException> poller(Duration timeout, Credentials credentials) {
         return new StatusPoller<>(address -> KvClient.status(address, timeout, credentials), KvException.class,
-            KvException.Refused.class::isInstance).ask(addresses);
+            KvException.Refused.class::isInstance);
     }
 }

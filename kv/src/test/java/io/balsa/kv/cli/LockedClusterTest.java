@@ -158,6 +158,17 @@ class LockedClusterTest {
         assertSays(ExitStatus.OK, "cluster " + id, "backup save DIR/backup" + selected);
     }
 
+    @Test
+    void theStatusShowsSilentNodesBesideOneWithAnotherKey() {
+        ClusterKey.generate().write(dir.resolve("other"));
+        final String silent = "127.0.0.1:" + FreePorts.neighbours(1);
+        final List<String> rows = run(ExitStatus.USAGE, "status --cluster-key-file DIR/other --cluster " + silent)
+            .lines().filter(line -> line.contains("unreachable")).toList();
+        assertEquals(2, rows.size());
+        assertTrue(rows.getFirst().contains(silent + " does not answer"), rows::toString);
+        assertTrue(rows.getLast().endsWith("the cluster key is not that of this node"), rows::toString);
+    }
+
     private void assertSays(int status, String words, String line) {
         final String said = run(status, line);
         assertTrue(said.contains(words), said);
