@@ -111,7 +111,7 @@ final class OwnDisk {
         return peers.matchIndex[row] == log.lastIndex() || nowNs - peers.advancedNs[row] < stallNs / 2;
     }
 
-    private boolean aMajorityHasRoom() {
+    boolean aMajorityHasRoom() {
         long withRoom = 0;
         for (int row = 0; row < peers.count(); row++) {
             withRoom |= peers.counts[row] && !peers.full[row] ? 1L << row : 0;

@@ -212,6 +212,11 @@ public final class RaftCore {
         ownDisk.fill(full, nowNs);
     }
 
+    /** Returns whether the other voters' disks have room for a majority, so that a full leader hands over. */
+    public boolean aMajorityHasRoom() {
+        return ownDisk.aMajorityHasRoom();
+    }
+
     /** Records whether the disk of the peer {@code from} is full, as its newest answer says. */
     public void onPeerDiskFull(int from, boolean full) {
         final int row = rows.rowOf(from);

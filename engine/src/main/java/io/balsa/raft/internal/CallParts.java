@@ -78,7 +78,7 @@ final class CallParts<R> {
         final BooleanSupplier lacksFirstState = () -> firstState.holdsCommands(cycleNs.getAsLong());
         proposals.holdWhile(lacksFirstState);
         time.ifPresent(known -> known.holdWhile(lacksFirstState));
-        time.ifPresent(known -> reads.raiseIndexesTo(known::leastReadIndex, known::lacksRoomForGap));
+        time.ifPresent(known -> reads.raiseIndexesTo(known::leastReadIndex, known::lacksRoomForReads));
         state.applier.answerTo(proposals);
         handOvers = new HandOvers(core);
         passedOn = new ForwardedChanges(core, peers.links, peers.credentials, peers.outbox, heartbeatNs);

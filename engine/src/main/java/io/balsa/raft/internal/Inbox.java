@@ -390,7 +390,7 @@ public final class Inbox implements Transport.FrameHandler {
             }
             case ReadAnswerDecoder.TEMPLATE_ID -> {
                 readAnswer.wrapAndApplyHeader(buffer, offset, header);
-                reads.requests().onAnswer(readAnswer.number(), readAnswer.readIndex());
+                reads.requests().onAnswer(row, readAnswer.number(), readAnswer.readIndex());
             }
             case ClockDecoder.TEMPLATE_ID -> {
                 clock.wrapAndApplyHeader(buffer, offset, header);

@@ -157,6 +157,16 @@ class GapsTest {
         }
     }
 
+    @Test
+    void aReadWaitsForTheHandOverIfOnlyTheLeadersDiskIsFull() {
+        foundAndTakeLease();
+        stopAllFor(HOUR);
+        start(1, 2, 3);
+        group.log(1).room = RaftLog.Room.DISK_FULL;
+        group.winsElection(1);
+        assertEquals(true, assertInstanceOf(LookOutcome.Seen.class, lookPastTheGap(2, Reading.ANYWHERE)).value());
+    }
+
     private LookOutcome<Boolean> lookPastTheGap(int id, Reading reading) {
         final CompletableFuture<LookOutcome<Boolean>> look =
             group.agent(id).look(() -> machines[id].now() > NOON + HOUR, reading);

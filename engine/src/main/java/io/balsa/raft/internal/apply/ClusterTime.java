@@ -134,16 +134,16 @@ public final class ClusterTime {
     }
 
     /**
-     * Returns whether this leader's disk is full while its reads wait for an entry. That is the time entry with the
-     * gap, or the no-op of its term, which followers with full disks refuse.
+     * Returns whether this leader's reads wait for an entry while its disk is full, and no other leader would have
+     * room. That entry is the time entry with the gap, or the no-op of its term, which full followers refuse.
      */
-    public boolean lacksRoomForGap() {
+    public boolean lacksRoomForReads() {
         if (core.role() != Role.LEADER) {
             return false;
         }
         final boolean isWaiting = writtenTerm == core.currentTerm() ? gap == Gap.ENDS_A_TIMER && !gaps.hasWitness()
             : countsGaps() && core.commitIndex() < core.readIndex() && gaps.hasLedForATimeout();
-        return isWaiting && log.roomFor(entry.capacity()) == RaftLog.Room.DISK_FULL;
+        return isWaiting && log.roomFor(entry.capacity()) == RaftLog.Room.DISK_FULL && !core.aMajorityHasRoom();
     }
 
     /** Makes time entries wait while {@code lacksFirstState}. It is called before the first cycle. */

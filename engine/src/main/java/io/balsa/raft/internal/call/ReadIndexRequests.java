@@ -144,17 +144,17 @@ public final class ReadIndexRequests {
     }
 
     /**
-     * Takes a leader's read {@code index} for question {@code aNumber}. It ignores an outdated answer, and one whose
-     * sender does not lead.
+     * Takes the read {@code index} for question {@code aNumber} from the peer in {@code row}. It ignores an outdated
+     * answer, one whose sender does not lead, and the refusal of a former leader.
      */
-    public void onAnswer(long aNumber, long index) {
+    public void onAnswer(int row, long aNumber, long index) {
         if (!isOpen || aNumber != number) {
             return;
         }
         if (index >= 0) {
             answer(index);
-        } else if (index == ReadAnswers.DISK_FULL) {
-            refuse(Outcome.Reason.DISK_FULL, core.leaderId());
+        } else if (index == ReadAnswers.DISK_FULL && links.id(row) == core.leaderId()) {
+            refuseForFullDisk();
         }
     }
 
@@ -195,12 +195,18 @@ public final class ReadIndexRequests {
         ownTicket = 0;
     }
 
-    /** Refuses all reads, and closes the open question. */
-    void refuse(Outcome.Reason reason, int leaderHint) {
+    /** Refuses the reads that lack a read index, and closes the open question. */
+    void refuseForFullDisk() {
         isOpen = false;
         ownTicket = 0;
+        while (tail != answered) {
+            callers.notReadable(slot[(int) --tail & mask], Outcome.Reason.DISK_FULL, core.leaderId());
+        }
+    }
+
+    void stop() {
         while (head != tail) {
-            callers.notReadable(slot[(int) head++ & mask], reason, leaderHint);
+            callers.notReadable(slot[(int) head++ & mask], Outcome.Reason.STOPPED, NOBODY);
         }
         answered = tail;
     }

@@ -77,8 +77,8 @@ public final class Reads {
 
     /**
      * Raises each read index that this member gives as a leader to {@code index}. Reads wait while that is
-     * {@code Long.MAX_VALUE}. They are refused while {@code isDiskFull} says that the entry at that index finds no
-     * room. It is called before the first cycle.
+     * {@code Long.MAX_VALUE}. They are refused while {@code isDiskFull} says that an entry which they wait for
+     * finds no room. It is called before the first cycle.
      */
     public void raiseIndexesTo(LongSupplier index, BooleanSupplier isDiskFull) {
         leastIndex = index;
@@ -203,7 +203,7 @@ public final class Reads {
         if (lacksRoom.getAsBoolean()) {
             atLeader.refuse(Outcome.Reason.DISK_FULL, core.leaderId());
             leased.refuseConfirmed(Outcome.Reason.DISK_FULL, core.leaderId());
-            requests.refuse(Outcome.Reason.DISK_FULL, core.leaderId());
+            requests.refuseForFullDisk();
             answers.refuseForFullDisk();
         }
         requests.tell(leastIndex());
@@ -249,7 +249,7 @@ public final class Reads {
         atLeader.stop();
         leased.stop();
         aged.stop();
-        requests.refuse(Outcome.Reason.STOPPED, Outcome.Rejected.NO_LEADER);
+        requests.stop();
     }
 
     /**
