@@ -62,7 +62,7 @@ public final class Publication {
             }
         }
         if (!left.isEmpty()) {
-            // The call that was cut off has removed the marker before its first rename.
+            // This job removed _SUCCESS before its first rename, so one that is there now is a later job's.
             if (replaces == Replacement.ALL && left.size() < outputs.size()
                 && folder.length(JobFiles.SUCCESS).isPresent() && isWaiting(folder, left.getLast())) {
                 throw new FileAlreadyExistsException(folder.locate(""), null,
@@ -149,13 +149,13 @@ public final class Publication {
         final NamedOutputs named = NamedOutputs.in(folder);
         final OutputFile first = outputs.getFirst();
         final List<String> renamed = new ArrayList<>();
-        folder.create(waitingMarker(first)).close();
         if (!isWaiting(folder, left.getLast())) { // another coordinator was faster, and a later job may have published
             for (final OutputFile output : left) {
                 requireRenamed(folder, output);
             }
             return;
         }
+        folder.create(waitingMarker(first)).close();
         try {
             if (replaces == Replacement.NONE) {
                 claim(folder, left, first);

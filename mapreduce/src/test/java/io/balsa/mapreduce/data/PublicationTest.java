@@ -1,11 +1,13 @@
 package io.balsa.mapreduce.data;
 
+import static java.nio.file.StandardCopyOption.REPLACE_EXISTING;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import java.io.IOException;
+import java.lang.reflect.InvocationTargetException;
 import java.lang.reflect.Proxy;
 import java.nio.file.FileAlreadyExistsException;
 import java.nio.file.Files;
@@ -18,6 +20,7 @@ import java.util.Set;
 import io.balsa.mapreduce.Texts;
 import io.balsa.mapreduce.task.OutputFile;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.function.Executable;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -118,18 +121,40 @@ final class PublicationTest {
     void aCoordinatorThatWasOvertakenRemovesNothingOfALaterResult() throws Exception {
         Files.writeString(directory.resolve(".a"), "a");
         final List<OutputFile> outputs = List.of(new OutputFile("mr-out-0", ".a", 1));
-        final OutputFolder slow = (OutputFolder) Proxy.newProxyInstance(OutputFolder.class.getClassLoader(),
-            new Class<?>[] {OutputFolder.class}, (proxy, method, arguments) -> {
-                if (method.getName().equals("names")) {
-                    Publication.publish(directory, outputs, Replacement.ALL);
-                    publish("mr-out-0", "mr-out-1", "late-out-0");
-                }
-                return method.invoke(OutputFolder.of(directory), arguments);
-            });
+        final OutputFolder slow = overtakenFolder(outputs, () -> publish("mr-out-0", "mr-out-1", "late-out-0"));
         assertThrows(NoSuchFileException.class, () -> Publication.publish(slow, outputs, Replacement.ALL));
         for (final String name : List.of("mr-out-0", "mr-out-1", "late-out-0", "_SUCCESS")) {
             assertTrue(Files.exists(directory.resolve(name)), name);
         }
+    }
+
+    @Test
+    void aCoordinatorThatWasOvertakenDoesNotMarkAHalfOfALaterResult() throws Exception {
+        final List<OutputFile> outputs = outputsOf("a");
+        final List<OutputFile> later = outputsOf("b");
+        Publication.publish(overtakenFolder(outputs, () -> {
+            Files.delete(directory.resolve("_SUCCESS"));
+            Files.move(directory.resolve(".bmr-out-0"), directory.resolve("mr-out-0"), REPLACE_EXISTING);
+        }), outputs, Replacement.ALL);
+        assertFalse(Files.exists(directory.resolve("_SUCCESS")));
+        Publication.publish(directory, later, Replacement.ALL);
+        assertResultOf("b");
+    }
+
+    /** Returns a folder whose listing takes so long that a successor publishes, and {@code laterJob} runs. */
+    private OutputFolder overtakenFolder(List<OutputFile> outputs, Executable laterJob) {
+        return (OutputFolder) Proxy.newProxyInstance(OutputFolder.class.getClassLoader(),
+            new Class<?>[] {OutputFolder.class}, (proxy, method, arguments) -> {
+                if (method.getName().equals("names")) {
+                    Publication.publish(directory, outputs, Replacement.ALL);
+                    laterJob.execute();
+                }
+                try {
+                    return method.invoke(OutputFolder.of(directory), arguments);
+                } catch (InvocationTargetException e) {
+                    throw e.getCause();
+                }
+            });
     }
 
     private Set<String> left() throws IOException {
