@@ -8,6 +8,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.Consumer;
+import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
@@ -21,15 +22,17 @@ public final class SourceCheck {
     private static final Duration POLL = Duration.ofMillis(100);
     private static final String CHANGES = "rdb_changes_since_last_save";
     private static final String CALLS = "cmdstat_";
+    private static final Pattern CALL_COUNT = Pattern.compile("calls=(\\d{1,18})");
     /** The commands that change no key, besides the store's reads. Those in a script or a transaction count apart. */
     private static final Pattern HARMLESS = Pattern.compile("ACL|AUTH|BGREWRITEAOF|BGSAVE|CLIENT|CLUSTER|COMMAND|CONFIG"
-        + "|DISCARD|ECHO|EVAL.*|EXEC|FCALL.*|HELLO|INFO|LASTSAVE|LATENCY|MEMORY|MULTI|PING|[PS]?(UN)?SUBSCRIBE"
-        + "|S?PUBLISH|QUIT|REPLCONF|ROLE|SAVE|SCRIPT|SELECT|SLOWLOG|TIME|(UN)?WATCH|XINFO");
+        + "|DISCARD|ECHO|EVAL.*|EXEC|FCALL.*|HELLO|INFO|LASTSAVE|LATENCY|MEMORY|MONITOR|MULTI|OBJECT|PING|S?PUBLISH"
+        + "|PUBSUB|QUIT|READONLY|READWRITE|REPLCONF|RESET|ROLE|SAVE|SCRIPT|SELECT|SLOWLOG|[PS]?(UN)?SUBSCRIBE|P?SYNC"
+        + "|TIME|WAIT.*|(UN)?WATCH|XINFO|.*_RO");
 
     private final RedisConnection source;
     private Map<String, String> info = Map.of();
     private long writes;
-    /** A command whose writes a save may have taken out of the source's count. */
+    /** What the source did whose writes a save may have taken out of its count. */
     private Optional<String> uncounted = Optional.empty();
 
     /** Prepares the checks of a source. */
@@ -96,11 +99,21 @@ public final class SourceCheck {
         // A save is dated in whole seconds, by a clock that may lag a little.
         if (uncounted.isEmpty() && number("rdb_last_save_time") >= secondBefore - 1) {
             uncounted = info.keySet().stream()
-                .filter(field -> field.startsWith(CALLS) && !has(field, before.getOrDefault(field, "")))
+                .filter(field -> field.startsWith(CALLS) && calls(info, field) != calls(before, field))
                 .map(field -> field.substring(CALLS.length()).toUpperCase(Locale.ROOT).split("\\|", 2)[0])
-                .filter(SourceCheck::mayWrite).findFirst();
+                .filter(SourceCheck::mayWrite).findFirst().map(command -> "ran " + command);
+            // The last INFO must have been counted, unless CONFIG RESETSTAT ran.
+            if (secondBefore > 0 && calls(info, CALLS + "info") <= calls(before, CALLS + "info")) {
+                uncounted = Optional.of("saved and lost its counts of commands");
+            }
         }
         requireLink();
+    }
+
+    /** Returns how often a command has run. Calls that the source has rejected, as for an ACL, do not count. */
+    private static long calls(Map<String, String> fields, String field) {
+        final Matcher count = CALL_COUNT.matcher(fields.getOrDefault(field, ""));
+        return count.lookingAt() ? Long.parseLong(count.group(1)) : 0;
     }
 
     private static boolean mayWrite(String command) {
@@ -114,7 +127,7 @@ public final class SourceCheck {
             return Optional.of("the source does not answer INFO, so it may have other databases, be a part of a Redis "
                 + "Cluster, or be out of date; give its user the right +info, and import again");
         }
-        final Optional<String> event = writes > 0 ? Optional.of("changed") : uncounted.map(command -> "ran " + command);
+        final Optional<String> event = writes > 0 ? Optional.of("changed") : uncounted;
         return event.map(what -> "the source " + what + " during the import"
             + (has("role", "master") ? "" : " (at a replica, a key that expires counts too)")
             + ", so the copy may be out of date; stop all its writers, delete the copy, and import again");

@@ -113,7 +113,8 @@ final class RedisCopyTest extends AtLevel2 {
         final SourceCheck check = new SourceCheck(source);
         check.awaitCurrent(PATIENCE, notice -> fail(notice));
         redis.pipeline(List.of(List.of("PING"), List.of("CONFIG", "GET", "save"), List.of("DBSIZE"),
-            List.of("EVAL", "return redis.call('GET', 'k')", "0"), List.of("SAVE")));
+            List.of("EVAL", "return redis.call('GET', 'k')", "0"), List.of("PUBSUB", "CHANNELS"),
+            List.of("SET", "rejected-without-a-value"), List.of("SAVE")));
         copy(check);
         assertEquals(Optional.empty(), check.doubt());
 
@@ -121,6 +122,15 @@ final class RedisCopyTest extends AtLevel2 {
         check.repeat();
         check.repeat();
         assertTrue(check.doubt().orElseThrow().startsWith("the source ran FLUSHALL during the import"));
+    }
+
+    @Test
+    void aSaveRaisesADoubtIfTheCountsOfCommandsWereReset() throws IOException {
+        final SourceCheck check = new SourceCheck(source);
+        check.awaitCurrent(PATIENCE, notice -> fail(notice));
+        redis.pipeline(List.of(List.of("INCR", "n"), List.of("CONFIG", "RESETSTAT"), List.of("SAVE")));
+        check.repeat();
+        assertTrue(check.doubt().orElseThrow().startsWith("the source saved and lost its counts of commands"));
     }
 
     private Map<String, Fate> copy() throws IOException {
