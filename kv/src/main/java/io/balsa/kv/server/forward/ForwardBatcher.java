@@ -15,6 +15,7 @@ import java.util.function.LongFunction;
 import io.balsa.kv.resp.Call;
 import io.balsa.kv.server.route.Route;
 import io.balsa.kv.server.route.Route.Attempt;
+import io.balsa.kv.server.route.Route.Result;
 import io.balsa.kv.store.Caller;
 
 /**
@@ -167,23 +168,29 @@ final class ForwardBatcher {
     private void forward(Caller caller, List<ForwardedCall> batch) {
         final long byNs = deadlineNs;
         int answered = 0;
-        try (Route route = leader.apply(byNs).orElse(null)) {
-            if (route == null) {
-                return;
-            }
-            route.actFor(caller);
-            final List<Attempt> attempts = new ArrayList<>(batch.size());
-            for (final ForwardedCall forwarded : batch) {
-                attempts.add(forwarded.submitTo(route));
-            }
-            route.flush();
-            for (long dropped = 0; answered < batch.size(); answered++) {
-                final ForwardedCall forwarded = batch.get(answered);
-                if (dropped > MAX_DROPPED_BYTES && forwarded.call instanceof Call.Look) {
+        try {
+            Result result;
+            try (Route route = leader.apply(byNs).orElse(null)) {
+                if (route == null) {
                     return;
                 }
-                dropped += forwarded.deliver(attempts.get(answered).await(byNs));
+                route.actFor(caller);
+                final List<Attempt> attempts = new ArrayList<>(batch.size());
+                for (final ForwardedCall forwarded : batch) {
+                    attempts.add(forwarded.submitTo(route));
+                }
+                route.flush();
+                result = attempts.getFirst().await(byNs);
+                for (long dropped = 0; answered < batch.size() - 1;) {
+                    dropped += batch.get(answered++).deliver(result);
+                    if (dropped > MAX_DROPPED_BYTES && batch.get(answered).call instanceof Call.Look) {
+                        return;
+                    }
+                    result = attempts.get(answered).await(byNs);
+                }
             }
+            // The connection is back in the pool by now, so the next round of this client needs no new one.
+            batch.get(answered++).deliver(result);
         } finally {
             batch.subList(answered, batch.size()).forEach(ForwardedCall::abandon);
         }

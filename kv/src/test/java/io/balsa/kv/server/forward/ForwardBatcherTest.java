@@ -2,9 +2,12 @@ package io.balsa.kv.server.forward;
 
 import static io.balsa.kv.store.Commands.command;
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import java.util.List;
 import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Function;
 import java.util.stream.Stream;
@@ -22,7 +25,7 @@ import io.balsa.kv.wire.OpCode;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 
-/** Replies that are longer than the follower expected stay within its budget. */
+/** A sender frees its connection in time, and keeps unexpectedly long replies within the budget. */
 final class ForwardBatcherTest {
     private static final int ROOM = 1 << 20;
     private static final Command GET = command(OpCode.GET, "k");
@@ -30,6 +33,7 @@ final class ForwardBatcherTest {
     private final long deadlineNs = ManualClock.patientDeadlineNs();
     private final ReadBudget room = new ReadBudget(ROOM);
     private final AtomicInteger transferred = new AtomicInteger();
+    private final AtomicBoolean closed = new AtomicBoolean();
     private final ForwardBatcher batcher = new ForwardBatcher(byNs -> Optional.of(new Leader()));
     private final SharedRoute round = new SharedRoute(batcher, room, deadlineNs);
     private int replyBytes;
@@ -68,7 +72,7 @@ final class ForwardBatcherTest {
 
         @Override
         public void close() {
-            // it has no connection
+            closed.set(true);
         }
     }
 
@@ -88,6 +92,15 @@ final class ForwardBatcherTest {
     @Test
     void aRoundKeepsOnlyItsFirstShortLooks() {
         assertEquals(3, answeredOf64(5_000, way -> way.submit(new Call.Point(GET))));
+    }
+
+    @Test
+    void theConnectionIsFreeBeforeTheLastAnswerArrives() {
+        final CompletableFuture<Boolean> wasClosed = new CompletableFuture<>();
+        assertTrue(round.submit(1, 1, 0, GET).wakeWhenDone(() -> wasClosed.complete(closed.get())));
+        round.flush();
+        batcher.dispatch();
+        assertTrue(wasClosed.join());
     }
 
     @Test
