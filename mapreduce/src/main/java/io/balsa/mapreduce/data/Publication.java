@@ -80,13 +80,29 @@ public final class Publication {
         return folder.length(output.temporary()).isPresent();
     }
 
+    /**
+     * Tells whether another coordinator has renamed these outputs meanwhile. A later job may then have published.
+     *
+     * @throws NoSuchFileException if an output is under neither name
+     */
+    private static boolean isOvertaken(OutputFolder folder, List<OutputFile> left) throws IOException {
+        if (isWaiting(folder, left.getLast())) {
+            return false;
+        }
+        for (final OutputFile output : left) {
+            requireRenamed(folder, output);
+        }
+        return true;
+    }
+
     /** The marker waits under a temporary name too, so a late repetition cannot mark the outputs of a later job. */
     private static String waitingMarker(OutputFile first) {
         return first.temporary() + JobFiles.SUCCESS;
     }
 
-    private static void unmark(OutputFolder folder) throws IOException {
-        if (folder.length(JobFiles.SUCCESS).isPresent()) {
+    /** Removes the {@code _SUCCESS} of the former job. One that came after this job's {@code last} output stays. */
+    private static void unmark(OutputFolder folder, OutputFile last) throws IOException {
+        if (folder.length(JobFiles.SUCCESS).isPresent() && isWaiting(folder, last)) {
             folder.delete(JobFiles.SUCCESS);
             folder.force();
         }
@@ -149,13 +165,13 @@ public final class Publication {
         final NamedOutputs named = NamedOutputs.in(folder);
         final OutputFile first = outputs.getFirst();
         final List<String> renamed = new ArrayList<>();
-        if (!isWaiting(folder, left.getLast())) { // another coordinator was faster, and a later job may have published
-            for (final OutputFile output : left) {
-                requireRenamed(folder, output);
-            }
+        if (isOvertaken(folder, left)) {
             return;
         }
         folder.create(waitingMarker(first)).close();
+        if (isOvertaken(folder, left)) { // closing forces the file, which can take long
+            return;
+        }
         try {
             if (replaces == Replacement.NONE) {
                 claim(folder, left, first);
@@ -163,7 +179,7 @@ public final class Publication {
             }
             named.add(names);
             if (replaces != Replacement.NONE) {
-                unmark(folder);
+                unmark(folder, left.getLast());
                 remove(folder, surplus, left.getLast());
             }
             for (final OutputFile output : left) {

@@ -121,7 +121,8 @@ final class PublicationTest {
     void aCoordinatorThatWasOvertakenRemovesNothingOfALaterResult() throws Exception {
         Files.writeString(directory.resolve(".a"), "a");
         final List<OutputFile> outputs = List.of(new OutputFile("mr-out-0", ".a", 1));
-        final OutputFolder slow = overtakenFolder(outputs, () -> publish("mr-out-0", "mr-out-1", "late-out-0"));
+        final OutputFolder slow =
+            overtakenAfter("names", outputs, () -> publish("mr-out-0", "mr-out-1", "late-out-0"));
         assertThrows(NoSuchFileException.class, () -> Publication.publish(slow, outputs, Replacement.ALL));
         for (final String name : List.of("mr-out-0", "mr-out-1", "late-out-0", "_SUCCESS")) {
             assertTrue(Files.exists(directory.resolve(name)), name);
@@ -132,7 +133,7 @@ final class PublicationTest {
     void aCoordinatorThatWasOvertakenDoesNotMarkAHalfOfALaterResult() throws Exception {
         final List<OutputFile> outputs = outputsOf("a");
         final List<OutputFile> later = outputsOf("b");
-        Publication.publish(overtakenFolder(outputs, () -> {
+        Publication.publish(overtakenAfter("names", outputs, () -> {
             Files.delete(directory.resolve("_SUCCESS"));
             Files.move(directory.resolve(".bmr-out-0"), directory.resolve("mr-out-0"), REPLACE_EXISTING);
         }), outputs, Replacement.ALL);
@@ -141,18 +142,26 @@ final class PublicationTest {
         assertResultOf("b");
     }
 
-    /** Returns a folder whose listing takes so long that a successor publishes, and {@code laterJob} runs. */
-    private OutputFolder overtakenFolder(List<OutputFile> outputs, Executable laterJob) {
+    @Test
+    void aCoordinatorThatIsOvertakenAtItsMarkerLeavesTheResultMarked() throws Exception {
+        final List<OutputFile> outputs = outputsOf("a");
+        Publication.publish(overtakenAfter("create", outputs, () -> {}), outputs, Replacement.ALL);
+        assertResultOf("a");
+    }
+
+    /** Returns a folder whose {@code call} returns only once a successor has published and {@code laterJob} has run. */
+    private OutputFolder overtakenAfter(String call, List<OutputFile> outputs, Executable laterJob) {
         return (OutputFolder) Proxy.newProxyInstance(OutputFolder.class.getClassLoader(),
             new Class<?>[] {OutputFolder.class}, (proxy, method, arguments) -> {
-                if (method.getName().equals("names")) {
-                    Publication.publish(directory, outputs, Replacement.ALL);
-                    laterJob.execute();
-                }
                 try {
                     return method.invoke(OutputFolder.of(directory), arguments);
                 } catch (InvocationTargetException e) {
                     throw e.getCause();
+                } finally {
+                    if (method.getName().equals(call)) {
+                        Publication.publish(directory, outputs, Replacement.ALL);
+                        laterJob.execute();
+                    }
                 }
             });
     }
