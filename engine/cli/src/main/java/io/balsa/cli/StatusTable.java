@@ -77,7 +77,7 @@ public final class StatusTable {
             final List<String> row = new ArrayList<>(Collections.nCopies(HEADINGS.size(), UNKNOWN));
             row.set(1, "unreachable");
             row.set(row.size() - 1, reason);
-            return row;
+            return List.copyOf(row);
         }
         final NodeStatus node = answer.status().orElseThrow();
         return Stream.<Object>of(node.id(), Json.name(node.role()), node.term(),

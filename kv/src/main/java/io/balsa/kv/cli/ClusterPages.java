@@ -93,7 +93,7 @@ final class ClusterPages {
         if (first == null) {
             arguments.add(OPTIONAL);
         }
-        return arguments;
+        return List.copyOf(arguments);
     }
 
     /** Prints the address of a node's page to standard error, since scripts parse standard output. */

@@ -83,7 +83,7 @@ final class KnownNodes {
             for (final byte[] other : others) {
                 named.add(parse(other));
             }
-            return named;
+            return List.copyOf(named);
         }
         return List.of();
     }

@@ -167,12 +167,13 @@ final class FullStore {
             }
         }
         closeAll(stalled);
-        if (type == ValueType.HASH) {
-            listChannelsAndClients();
-        } else if (type == ValueType.STRING) {
-            holdOldVersions();
-        } else if (type == ValueType.ZSET) {
-            readAtOnce(Way.IN_MULTI.of(List.of("ZRANGE", LARGE, "0", "-1", "WITHSCORES"), 2));
+        switch (type) {
+            case HASH -> listChannelsAndClients();
+            case STRING -> holdOldVersions();
+            case ZSET -> readAtOnce(Way.IN_MULTI.of(List.of("ZRANGE", LARGE, "0", "-1", "WITHSCORES"), 2));
+            default -> {
+                // the other types have no load of their own
+            }
         }
         assertEquals(":1", client.ask(List.of("DEL", FILLER)));
         full = machine.view();

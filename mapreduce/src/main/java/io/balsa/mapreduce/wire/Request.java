@@ -150,7 +150,7 @@ public sealed interface Request {
         }
     }
 
-    /** How is this job, or with 0 all of them? */
+    /** Asks for the status of a job, or with 0 of all jobs. */
     record Look(long job) implements Request {
     }
 

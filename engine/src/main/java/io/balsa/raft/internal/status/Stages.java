@@ -241,7 +241,7 @@ public final class Stages {
                     of.getValueAtPercentile(50), of.getValueAtPercentile(99), of.getMaxValue()));
             }
         }
-        return stages;
+        return List.copyOf(stages);
     }
 
     /** Returns the durations of each stage since the node started, regardless of any {@link #restart}. */

@@ -147,7 +147,7 @@ final class SimOverload<R> {
             }
             all.addAll(wave);
         }
-        return all;
+        return List.copyOf(all);
     }
 
     /** Plays a trial with a stream at a member, and then with one from outside. */

@@ -50,15 +50,20 @@ public final class CborItems {
             return;
         }
         final long argument = argument(small);
-        if (kind == Cbor.BYTES || kind == Cbor.TEXT) {
-            final int length = length(argument);
-            at += length;
-        } else if (kind == ARRAY || kind == MAP) {
-            for (long left = (kind == MAP ? 2L : 1L) * length(argument); left > 0; left--) {
-                skip(depth + 1);
+        switch (kind) {
+            case Cbor.BYTES, Cbor.TEXT -> {
+                final int length = length(argument);
+                at += length;
             }
-        } else if (kind == TAG) {
-            skip(depth + 1);
+            case ARRAY, MAP -> {
+                for (long left = (kind == MAP ? 2L : 1L) * length(argument); left > 0; left--) {
+                    skip(depth + 1);
+                }
+            }
+            case TAG -> skip(depth + 1);
+            default -> {
+                // the head is the whole item
+            }
         }
     }
 
