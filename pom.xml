@@ -45,24 +45,24 @@
 
     <!-- The package page of io.balsa.aeron says what a newer Aeron needs. -->
     <aeron.version>1.51.0</aeron.version>
-    <agrona.version>2.6.0</agrona.version>
+    <agrona.version>2.7.2</agrona.version>
     <sbe.version>1.38.1</sbe.version>
     <chronicle-queue.version>2026.4</chronicle-queue.version>
-    <netty.version>4.2.21.Final</netty.version>
+    <netty.version>4.2.22.Final</netty.version>
     <jspecify.version>1.0.1</jspecify.version>
     <pcollections.version>5.0.0</pcollections.version>
     <picocli.version>4.7.7</picocli.version>
-    <gson.version>2.13.2</gson.version>
-    <slf4j.version>2.0.17</slf4j.version>
+    <gson.version>2.15.0</gson.version>
+    <slf4j.version>2.0.20</slf4j.version>
     <hdrhistogram.version>2.2.2</hdrhistogram.version>
     <jmh.version>1.37</jmh.version>
     <junit.version>5.14.4</junit.version>
-    <surefire.version>3.6.1</surefire.version>
+    <surefire.version>3.7.0</surefire.version>
     <jazzer.version>0.30.0</jazzer.version>
-    <guava.version>33.7.2-jre</guava.version>
-    <archunit.version>1.5.0</archunit.version>
-    <asm.version>9.10.1</asm.version>
-    <pitest.version>1.30.0</pitest.version>
+    <guava.version>33.8.0-jre</guava.version>
+    <archunit.version>1.5.1</archunit.version>
+    <asm.version>9.11.1</asm.version>
+    <pitest.version>1.30.2</pitest.version>
     <pitest-junit5.version>1.2.3</pitest-junit5.version>
     <!-- Error Prone runs with -Plint, or when -Derrorprone.options gives it options. properties.bsh chooses its files. -->
     <errorprone>-XepDisableWarningsInGeneratedCode ${errorprone.taste} ${errorprone.options} ${errorprone.places}</errorprone>
@@ -71,7 +71,7 @@
     <errorprone.options/>
     <!-- what would make files, names, messages or protocols depend on where a program runs -->
     <errorprone.places>-Xep:DefaultLocale:ERROR -Xep:StringCaseLocaleUsage:ERROR -Xep:DefaultCharset:ERROR -Xep:JavaTimeDefaultTimeZone:ERROR</errorprone.places>
-    <errorprone.version>2.52.0</errorprone.version>
+    <errorprone.version>2.54.0</errorprone.version>
     <nullaway.version>0.14.4</nullaway.version>
 
     <!-- What Agrona and Chronicle need of the JDK. The manifests of the runnable jars repeat it; see JvmFlagsTest.
@@ -256,7 +256,7 @@
           <!-- SBE: a module that has a schema names it in ${sbe.schema} and binds the execution "sbe" -->
           <groupId>org.codehaus.mojo</groupId>
           <artifactId>exec-maven-plugin</artifactId>
-          <version>3.6.4</version>
+          <version>3.8.1</version>
           <dependencies>
             <dependency><groupId>uk.co.real-logic</groupId><artifactId>sbe-tool</artifactId><version>${sbe.version}</version></dependency>
           </dependencies>
@@ -292,14 +292,15 @@
     <plugins>
       <plugin>
         <artifactId>maven-enforcer-plugin</artifactId>
-        <version>3.7.0</version>
+        <version>3.8.0</version>
         <executions>
           <execution>
             <id>build-environment</id>
             <goals><goal>enforce</goal></goals>
             <configuration>
               <rules>
-                <requireMavenVersion><version>[3.6.3,)</version></requireMavenVersion>
+                <requireMavenVersion><version>[3.10,)</version></requireMavenVersion>
+                <requireJavaVersion><version>[${java.level},)</version></requireJavaVersion>
                 <requireUpperBoundDeps/>
                 <requirePluginVersions><banSnapshots>true</banSnapshots></requirePluginVersions>
               </rules>
@@ -325,7 +326,7 @@
       <plugin>
         <groupId>org.codehaus.mojo</groupId>
         <artifactId>build-helper-maven-plugin</artifactId>
-        <version>3.6.1</version>
+        <version>3.9.1</version>
         <executions>
           <execution>
             <id>ci-folder</id>
@@ -397,8 +398,7 @@
         <artifactId>maven-checkstyle-plugin</artifactId>
         <version>3.6.0</version>
         <dependencies>
-          <!-- the newest line that runs on Java 17 -->
-          <dependency><groupId>com.puppycrawl.tools</groupId><artifactId>checkstyle</artifactId><version>12.3.1</version></dependency>
+          <dependency><groupId>com.puppycrawl.tools</groupId><artifactId>checkstyle</artifactId><version>14.6.0</version></dependency>
         </dependencies>
         <executions>
           <execution>
@@ -487,7 +487,7 @@
       </plugin>
       <plugin>
         <artifactId>maven-source-plugin</artifactId>
-        <version>3.3.1</version>
+        <version>3.5.0</version>
         <configuration>
           <skipSource>${attachments.skip}</skipSource>
           <!-- Here and in the Javadoc's jar, the default entries would name the JDK that runs Maven. -->

@@ -16,13 +16,14 @@
     <sbe.schema>src/main/sbe/mapreduce.xml</sbe.schema>
     <!-- some test classes compute and some wait for time-outs: beside each other, but not on the same virtual threads -->
     <test.forks>3</test.forks>
+    <!-- that of Chronicle, with which the log is tested -->
     <jnr-ffi.version>2.2.15</jnr-ffi.version>
     <!-- at least that of Spark, which finds this one where it looks for its own -->
-    <zstd-jni.version>1.5.7-28</zstd-jni.version>
+    <zstd-jni.version>1.6.0-3</zstd-jni.version>
     <commons-compress.version>1.28.0</commons-compress.version>
-    <xz.version>1.12</xz.version>
-    <duckdb.version>2.0.0.1</duckdb.version>
-    <spark.version>4.2.0</spark.version>
+    <xz.version>1.13</xz.version>
+    <duckdb.version>2.0.1.0</duckdb.version>
+    <spark.version>4.3.0</spark.version>
     <!-- those of this Spark -->
     <commons-lang3.version>3.20.0</commons-lang3.version>
     <hadoop.version>3.5.0</hadoop.version>
@@ -197,7 +198,7 @@
           <plugin>
             <groupId>org.codehaus.mojo</groupId>
             <artifactId>build-helper-maven-plugin</artifactId>
-            <version>3.6.1</version>
+            <version>3.9.1</version>
             <executions>
               <execution>
                 <id>bench-sources</id>
@@ -270,7 +271,7 @@
           <plugin>
             <groupId>org.codehaus.mojo</groupId>
             <artifactId>build-helper-maven-plugin</artifactId>
-            <version>3.6.1</version>
+            <version>3.9.1</version>
             <executions>
               <execution>
                 <id>spark-tests</id>
@@ -283,7 +284,7 @@
           <plugin>
             <!-- executors are started from a folder with Spark's jars; bin/mr takes it too, where SPARK_HOME is not set -->
             <artifactId>maven-invoker-plugin</artifactId>
-            <version>3.10.1</version>
+            <version>3.11.0</version>
             <executions>
               <execution>
                 <id>spark-home</id>

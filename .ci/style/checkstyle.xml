@@ -31,9 +31,8 @@
     <module name="MissingJavadocType">
       <message key="javadoc.missing" value="Add a Javadoc whose first sentence says what this type does."/>
     </module>
-    <module name="JavadocStyle">
-      <property name="checkHtml" value="false"/>
-      <message key="javadoc.noPeriod" value="End the first sentence of this Javadoc with a full stop."/>
+    <module name="SummaryJavadoc">
+      <message key="summary.first.sentence" value="End the first sentence of this Javadoc with a full stop."/>
     </module>
     <module name="TodoComment">
       <property name="id" value="Unfinished"/>
@@ -48,6 +47,11 @@
     </module>
   </module>
 
+  <!-- A Javadoc may consist of tags alone. The lint demands a summary where a member is public. -->
+  <module name="SuppressionSingleFilter">
+    <property name="checks" value="SummaryJavadoc"/>
+    <property name="message" value="Summary javadoc is missing"/>
+  </module>
   <module name="SuppressionSingleFilter">
     <property name="files" value="[\\/]src[\\/]test[\\/]"/>
     <property name="checks" value="MissingJavadocType"/>

@@ -15,7 +15,7 @@
 
   <properties>
     <aeron.version>1.51.0</aeron.version>
-    <agrona.version>2.6.0</agrona.version>
+    <agrona.version>2.7.2</agrona.version>
     <chronicle-queue.version>2026.4</chronicle-queue.version>
   </properties>
 

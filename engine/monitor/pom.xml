@@ -13,7 +13,7 @@
   <description>Metrics for Prometheus and Micrometer, health probes and a status page for a Raft node.</description>
   <properties>
     <module.name>io.balsa.monitor</module.name>
-    <micrometer.version>1.16.9</micrometer.version>
+    <micrometer.version>1.18.1</micrometer.version>
   </properties>
 
   <dependencies>

@@ -17,7 +17,7 @@
     <test.forks>3</test.forks>
     <!-- Surefire adds this engine for the JUnit 4 that Guava's suites bring, which one test runs itself -->
     <surefire.excludeJUnit5Engines>junit-vintage</surefire.excludeJUnit5Engines>
-    <jackson.version>2.22.4</jackson.version>
+    <jackson.version>2.23.1</jackson.version>
   </properties>
 
   <dependencies>

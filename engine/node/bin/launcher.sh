@@ -163,7 +163,7 @@ build() {
   find_built
   if [ -z "$built" ]; then
     command -v mvn >/dev/null ||
-      fail "it is not built yet and there is no Maven to build it: install Maven 3.6.3 or newer (apt install maven)"
+      fail "it is not built yet and there is no Maven to build it: install Maven 3.10 or newer"
     complain "first use: building with Maven, which takes a minute or more (log: $log)"
     case $product in
       *.jar) unfinished= ;;

@@ -31,7 +31,7 @@
       <plugin><artifactId>maven-clean-plugin</artifactId><version>3.5.0</version></plugin>
       <plugin>
         <artifactId>maven-dependency-plugin</artifactId>
-        <version>3.9.0</version>
+        <version>3.11.0</version>
         <configuration>
           <outputDirectory>${project.build.directory}</outputDirectory>
           <includeScope>runtime</includeScope>

@@ -124,9 +124,10 @@
  * idle turn counts no work, and every property has a setter
  * </table>
  *
- * <p>The sources of Aeron 1.52 show what a port needs; it has not been run. Drop the call of
+ * <p>The sources of Aeron 1.52 show what a port needs. Drop the call of
  * {@code asyncExecutorEnabled}, which is gone: its successor runs on the invoker's thread by itself. Logs are made by
  * that agent, in a later turn than the request, so check {@code Shortage} and {@code TermChange}. Begin at 1.52.2,
- * since the sender of 1.52.0 and 1.52.1 counts work while it is idle, which keeps the loop from sleeping.
+ * since the sender of 1.52.0 and 1.52.1 counts work while it is idle, which keeps the loop from sleeping. On 1.54.4,
+ * dropping that call is not enough: client links get no answers, and {@code AeronDefaults} lacks new properties.
  */
 package io.balsa.aeron;

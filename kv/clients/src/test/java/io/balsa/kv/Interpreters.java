@@ -31,7 +31,7 @@ final class Interpreters {
     static synchronized Launch node(String script, List<String> arguments) throws IOException, InterruptedException {
         if (!installed) {
             Launch.of("npm", "install", "--no-audit", "--no-fund", "--ignore-scripts", "--prefix", NPM_PREFIX,
-                "ioredis@6.2.0", "redis@6.4.0", "redlock@4.2.0", "rate-limiter-flexible@11.6.2", "bullmq@6.9.0",
+                "ioredis@6.2.0", "redis@6.4.0", "redlock@4.2.0", "rate-limiter-flexible@11.10.0", "bullmq@6.9.14",
                 "bee-queue@2.0.0").run().expect(0);
             installed = true;
         }

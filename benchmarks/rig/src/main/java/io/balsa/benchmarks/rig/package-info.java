@@ -242,7 +242,7 @@
  * Each has the settings, among those that it offers, that measured best on two cores. None weakens durability. Balsa
  * has its defaults, and its calls are {@code RaftNode.offer} and {@code offerRead}. Each table names its calls.
  * <ul>
- * <li>jgroups-raft 1.1.4, {@code RaftHandle.setAsync} and {@code getAsync}: TCP with {@code tcp_nodelay},
+ * <li>jgroups-raft 1.1.6, {@code RaftHandle.setAsync} and {@code getAsync}: TCP with {@code tcp_nodelay},
  * {@code no-bundler} and no thread pool; credits of 10 MB; file log with {@code log_use_fsync} and a cache of 16,384
  * entries; snapshots on request only; FD_SOCK2 and FD_ALL3. The bundlers {@code transfer-queue} and
  * {@code sender-sends} are slower.

@@ -37,7 +37,7 @@ public enum Contender {
     FOLLOWER("Balsa, at a follower", "as Balsa, with all connections to one follower; sockets only"),
     COUNTER("Balsa, INCR", "as Balsa, with INCR of one key for each write; sockets only"),
     SCRIPT("Balsa, a script", "as Balsa, with a script that increments one key for each write; sockets only"),
-    JGROUPS("jgroups-raft 1.1.4", "TCP with tcp_nodelay, no bundler and no thread pool except for failover, credits "
+    JGROUPS("jgroups-raft 1.1.6", "TCP with tcp_nodelay, no bundler and no thread pool except for failover, credits "
         + "of 10 MB; file log, log_use_fsync as said, a cache of 16,384 entries, snapshots on request; without writes "
         + "its reads wait for no follower, so they never count as best"),
     JGROUPSTYPED("jgroups-raft, typed, blocking", "as jgroups-raft, with the codec, state machine and virtual threads "

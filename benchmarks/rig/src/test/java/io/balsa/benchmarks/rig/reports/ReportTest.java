@@ -139,7 +139,7 @@ final class ReportTest {
     void aTableNamesTheCallsOfTheSystemsThatItHolds() {
         final Plan plan = Plan.parse(List.of("--size", "64"));
         final String text = printed(plan, measured(plan));
-        assertTrue(text.contains("calls measured: Balsa: RaftNode.offer; jgroups-raft 1.1.4: RaftHandle.setAsync; "
+        assertTrue(text.contains("calls measured: Balsa: RaftNode.offer; jgroups-raft 1.1.6: RaftHandle.setAsync; "
             + "Aeron Cluster 1.51.0: AeronCluster.offer and pollEgress\n"), text);
         assertEquals("calls measured: Balsa: GET; etcd: Range over gRPC",
             Calls.line(List.of(Contender.BALSA, Contender.ETCD), Layout.SOCKETS, Cell.Kind.READ));
