@@ -52,7 +52,7 @@ final class StatusText {
         for (final WorkerStatus worker : workers) {
             lines.add(String.format(row, worker.name(), worker.running(), worker.failed(), seconds(worker.silentMs())));
         }
-        return lines;
+        return List.copyOf(lines);
     }
 
     /** What {@code mr status --json} prints: an array, one object for each job, oldest first. */

@@ -173,7 +173,7 @@ final class CoordinatorLock {
             lines.add(name + " admits every account of this host while its service is below level "
                 + Levels.KEYED_LINKS + "; 'mr member upgrade' raises it");
         }
-        return lines;
+        return List.copyOf(lines);
     }
 
     /**

@@ -28,6 +28,7 @@ final class TaskPlace implements TaskControl {
     private final JobSpec spec;
 
     /** Makes a directory for the task's files; it is removed when Spark's task has ended, whichever way. */
+    @SuppressWarnings("deprecation") // cpus() is what all releases of Spark 4 have
     TaskPlace(SentJob job) throws IOException {
         this.job = job;
         final SparkEnv executor = SparkEnv.get();

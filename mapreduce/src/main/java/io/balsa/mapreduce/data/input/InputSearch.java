@@ -105,7 +105,7 @@ final class InputSearch {
                     + "that begin with . or _; give a file, a glob in quotes or another folder"
                     : "no file matches input " + input + "; give a file or a glob in quotes");
         }
-        return found;
+        return List.copyOf(found);
     }
 
     private static boolean isGlob(String name) {
