@@ -74,11 +74,7 @@
     </dependency>
     <dependency><groupId>org.slf4j</groupId><artifactId>slf4j-api</artifactId></dependency>
     <dependency><groupId>org.slf4j</groupId><artifactId>slf4j-nop</artifactId><scope>runtime</scope></dependency>
-    <dependency>
-      <groupId>com.tngtech.archunit</groupId><artifactId>archunit</artifactId><scope>test</scope>
-      <!-- it asks for a newer one than the rest does -->
-      <exclusions><exclusion><groupId>org.slf4j</groupId><artifactId>slf4j-api</artifactId></exclusion></exclusions>
-    </dependency>
+    <dependency><groupId>com.tngtech.archunit</groupId><artifactId>archunit</artifactId><scope>test</scope></dependency>
     <!--
       The adapter to Spark is compiled always and runs where somebody brings Spark: these five jars are all it is
       compiled against. The profile "spark" brings the others.
