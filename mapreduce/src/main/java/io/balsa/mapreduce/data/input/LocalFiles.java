@@ -114,11 +114,16 @@ final class LocalFiles implements InputFiles {
     @Override
     public String realName(String name) throws IOException {
         final Path path = simplified(path(name).toAbsolutePath());
-        Path there = path;
-        while (there.getParent() != null && !Files.exists(there)) {
-            there = there.getParent();
+        for (Path there = path; there.getParent() != null; there = there.getParent()) {
+            try {
+                if (Files.exists(there)) {
+                    return distinctName(there.toRealPath().resolve(there.relativize(path)));
+                }
+            } catch (final NoSuchFileException e) {
+                // The end of another job has just removed its work folder.
+            }
         }
-        return distinctName(there.toRealPath().resolve(there.relativize(path)));
+        return distinctName(path);
     }
 
     /** Spells out the bytes of each part that is no text, since two such parts may decode to the same string. */
