@@ -180,7 +180,10 @@ class MetricsTest {
         try (Watched one = Watched.alone(dir, machine, true).ready();
              Monitor monitor = one.monitorWith(difference::get)) {
             final MonitorServer http = one.http().serve(monitor, Access.OPEN);
-            monitor.refresh();
+            Poll.await("the new monitor sees the founding's last entries applied", () -> {
+                monitor.refresh();
+                return monitor.health().ready();
+            });
             final String metrics = Watched.ask(http, "GET /metrics", "Host: localhost");
             assertTrue(metrics.contains("\nraft_state_differs 1") && metrics.contains("\nraft_state_diverged 0"));
             assertEquals(Health.READY, monitor.health());
