@@ -46,7 +46,9 @@ class FullHeapTest {
     @ParameterizedTest
     @ValueSource(booleans = {false, true})
     void aMemberServesOrEndsAndKeepsWhatItAcknowledged(boolean isHosted, @TempDir Path dir) throws Exception {
-        Jvm.withFlags(Service.class, "-Xmx32m", "-XX:MaxDirectMemorySize=256m", "-XX:+UseG1GC", Jvm.QUICK_START)
+        // On JDK 25, G1's limit on its overhead can refuse an allocation after the test has freed the heap.
+        Jvm.withFlags(Service.class, "-Xmx32m", "-XX:MaxDirectMemorySize=256m", "-XX:+UseG1GC",
+            "-XX:-UseGCOverheadLimit", Jvm.QUICK_START)
             .with(dir, Loopback.members(1).get(0), isHosted).run().expect(0);
     }
 

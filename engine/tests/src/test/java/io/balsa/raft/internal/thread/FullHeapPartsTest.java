@@ -24,7 +24,9 @@ import org.junit.jupiter.api.Test;
 final class FullHeapPartsTest {
     @Test
     void noReportResultOrRequestIsLost() throws Exception {
-        Jvm.withFlags(Parts.class, "-Xmx8m", "-XX:+UseG1GC", Jvm.QUICK_START).run().expect(0);
+        // On JDK 25, G1's limit on its overhead can refuse an allocation after the test has freed the heap.
+        Jvm.withFlags(Parts.class, "-Xmx8m", "-XX:+UseG1GC", "-XX:-UseGCOverheadLimit", Jvm.QUICK_START)
+            .run().expect(0);
     }
 
     static final class Parts {
