@@ -513,6 +513,8 @@
           <additionalDependencies>
             <additionalDependency><groupId>io.balsa</groupId><artifactId>${project.artifactId}</artifactId><version>${project.version}</version></additionalDependency>
           </additionalDependencies>
+          <!-- The plugin would choose that option by the JDK that runs Maven, and not by the one that -Djdk names. -->
+          <disableNoFonts>true</disableNoFonts>
           <additionalOptions>${javadoc.fonts}</additionalOptions>
           <additionalJOptions><option>-J-XX:TieredStopAtLevel=1</option><option>-J-XX:+UseSerialGC</option></additionalJOptions>
         </configuration>
