@@ -27,6 +27,7 @@ import java.util.stream.Stream;
 import io.balsa.harness.OwnThread;
 import io.balsa.harness.Poll;
 import io.balsa.raft.core.Role;
+import io.balsa.raft.shared.MemberLacks;
 import io.balsa.raft.spi.StateMachine;
 import org.agrona.DirectBuffer;
 import org.agrona.LangUtil;
@@ -35,6 +36,7 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.Arguments;
 import org.junit.jupiter.params.provider.MethodSource;
 
 /** The program's code does what it likes; its node goes on, or ends as it should. */
@@ -244,8 +246,36 @@ class UserCodeTest {
         final String event = thrown instanceof OutOfMemoryError ? "memory ran out" : "the state machine threw";
         assertTrue(why.startsWith(event + " at entry 2 of term 1 (" + thrown.getClass().getName()), why);
         assertTrue(why.endsWith((thrown instanceof OutOfMemoryError ? "give it more heap (-Xmx)"
-            : "fix the state machine") + " and start it again"), why);
+            : thrown instanceof LinkageError ? "or class path" : "fix the state machine") + " and start it again"),
+            why);
         assertFalse(why.contains("\n"), why);
+        node.close();
+    }
+
+    static Stream<Arguments> lacksOfTheJvm() {
+        final String jdk = ": mend this member's JDK (" + Runtime.version() + ") or class path";
+        final Throwable currency = new MemberLacks("no currency XCG", new IllegalArgumentException());
+        final Throwable initializer = new ExceptionInInitializerError(new IllegalStateException("no RATES_FILE"));
+        final String mendClass = "(no RATES_FILE): mend that class or what it needs on this member";
+        return Stream.of(Arguments.of(currency, "lacks something" + jdk),
+            Arguments.of(new IllegalArgumentException("unreadable", currency), "(no currency XCG)" + jdk),
+            Arguments.of(new NoSuchFieldError("CLEAR"), "lacks something" + jdk),
+            Arguments.of(new IllegalStateException("outer", new IOException("inner", new NoSuchMethodError("m"))),
+                "(java.lang.NoSuchMethodError: m)" + jdk),
+            Arguments.of(initializer, mendClass),
+            Arguments.of(new NoClassDefFoundError("Could not initialize class Rates").initCause(initializer),
+                mendClass));
+    }
+
+    @ParameterizedTest
+    @MethodSource("lacksOfTheJvm")
+    void whatOnlyThisJvmLacksIsNoReasonToPassOverAnEntry(Throwable thrown, String advice) {
+        machine.inApply = () -> LangUtil.rethrowUnchecked(thrown);
+        start();
+        assertEquals(new Outcome.Indeterminate<>(Outcome.Cause.STOPPED), propose());
+        final String why = failure();
+        assertTrue(why.endsWith(advice + " and start it again"), why);
+        assertFalse(why.contains("passOver"), why);
         node.close();
     }
 
