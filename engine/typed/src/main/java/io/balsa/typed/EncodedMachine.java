@@ -1,7 +1,9 @@
 package io.balsa.typed;
 
+import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.io.InputStream;
+import java.io.OutputStream;
 import java.io.PushbackInputStream;
 import java.util.List;
 import java.util.Optional;
@@ -154,9 +156,9 @@ class EncodedMachine<C, R, S> implements StateMachine<R>, StoredValues.Source, S
     }
 
     /**
-     * Returns a view that encodes {@code machine.snapshot()}, or the own view of a {@code TypedOnDisk}. A state that
-     * cannot be encoded, or uses an addition before its version, fails only when the view is written, with a
-     * {@code StorageException}.
+     * Returns a view that encodes a {@linkplain RecordCodec#stableCopy stable copy} of {@code machine.snapshot()}, or
+     * the own view of a {@code TypedOnDisk}. A state that cannot be encoded, or uses an addition before its version,
+     * fails only when the view is written, with a {@code StorageException}.
      */
     @Override
     public Optional<View> freeze() {
@@ -165,23 +167,43 @@ class EncodedMachine<C, R, S> implements StateMachine<R>, StoredValues.Source, S
             return Optional.of(streamed.freeze());
         }
         final S state = machine.snapshot();
-        return Optional.of(out -> {
-            LiveMaps.beginSnapshot();
-            try {
-                if (versions != null && !storesAnyVersion) {
-                    versions.checkState(state, version);
-                }
-                codecs.states.writeExact(state, out);
-            } catch (IllegalArgumentException e) { // the node goes on, and its log keeps what the snapshot would lose
-                if (ThreadGuard.unmask(e) instanceof OutOfMemoryError error) {
-                    throw error;
-                }
-                throw new StorageException("the state of " + machine.getClass().getName() + " cannot be stored: "
-                    + e.getMessage(), e);
-            } finally {
-                LiveMaps.endSnapshot();
+        try {
+            final S stable = codecs.states.stableCopy(state);
+            return Optional.of(out -> write(stable, version, out));
+        } catch (IllegalArgumentException noEqualCopy) {
+            return Optional.of(writeNow(state, version));
+        }
+    }
+
+    /** Returns a view of the bytes that {@code state} has now, or of the failure to write them. */
+    private View writeNow(S state, int version) {
+        final ByteArrayOutputStream bytes = new ByteArrayOutputStream();
+        try {
+            write(state, version, bytes);
+            return bytes::writeTo;
+        } catch (IOException | RuntimeException failure) {
+            return out -> {
+                throw failure;
+            };
+        }
+    }
+
+    private void write(S state, int version, OutputStream out) throws IOException {
+        LiveMaps.beginSnapshot();
+        try {
+            if (versions != null && !storesAnyVersion) {
+                versions.checkState(state, version);
             }
-        });
+            codecs.states.writeExact(state, out);
+        } catch (IllegalArgumentException e) { // the node goes on, and its log keeps what the snapshot would lose
+            if (ThreadGuard.unmask(e) instanceof OutOfMemoryError error) {
+                throw error;
+            }
+            throw new StorageException("the state of " + machine.getClass().getName() + " cannot be stored: "
+                + e.getMessage(), e);
+        } finally {
+            LiveMaps.endSnapshot();
+        }
     }
 
     @Override

@@ -22,8 +22,10 @@ import io.balsa.typed.internal.codec.CborOutput;
 import io.balsa.typed.internal.codec.Differences;
 import io.balsa.typed.internal.codec.Jackson;
 import io.balsa.typed.internal.codec.Mark;
+import io.balsa.typed.internal.codec.Mutability;
 import io.balsa.typed.internal.codec.RecordShape;
 import io.balsa.typed.internal.codec.Shape;
+import io.balsa.typed.internal.codec.StableCopy;
 import io.balsa.typed.internal.codec.StorableTypes;
 import io.balsa.typed.internal.codec.StoredNames;
 import io.balsa.typed.internal.former.FormerCodec;
@@ -78,6 +80,7 @@ public final class RecordCodec<T> implements Codec<T> {
     private final StorableTypes types;
     /** Writes and reads the values of {@code type} in the exact form. */
     private final Shape shape;
+    private final StableCopy copies;
     private final boolean formerMayLoseValues;
     /** The codec of the former form. It is created lazily, since a new group never needs it. */
     private volatile @Nullable FormerCodec former;
@@ -100,6 +103,7 @@ public final class RecordCodec<T> implements Codec<T> {
             Jackson.requireForAnnotations(name);
         }
         shape = types.shape();
+        copies = new StableCopy(shape);
         formerMayLoseValues = !types.doubts().isEmpty();
     }
 
@@ -216,6 +220,19 @@ public final class RecordCodec<T> implements Codec<T> {
 
     Shape shape() {
         return shape;
+    }
+
+    /**
+     * Returns a value that equals {@code value}, and that later commands leave unchanged. See {@link StableCopy#of}.
+     *
+     * @throws IllegalArgumentException if there is none, so that the value must be walked before the next command
+     */
+    T stableCopy(T value) {
+        return cast(copies.of(value));
+    }
+
+    Mutability mutability() {
+        return copies.mutability();
     }
 
     /** Returns the shapes of the records within the type. */

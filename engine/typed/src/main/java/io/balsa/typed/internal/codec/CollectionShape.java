@@ -111,7 +111,7 @@ public record CollectionShape(String place, Class<?> declared, Shape element,
         return all;
     }
 
-    private Collection<@Nullable Object> empty(boolean set) {
+    Collection<@Nullable Object> empty(boolean set) {
         return set ? new LinkedHashSet<>() : factory.get();
     }
 }

@@ -64,6 +64,14 @@ public final class RecordShape implements Shape {
         shapes[place] = shape;
     }
 
+    RecordParts fields() {
+        return parts;
+    }
+
+    Shape shapeAt(int place) {
+        return shapes[place];
+    }
+
     /** The caller may be a member's loop, so the common pool compiles. */
     private void countUse() {
         if (uses.get() < USES_BEFORE_COMPILING && uses.incrementAndGet() == USES_BEFORE_COMPILING) {
@@ -181,7 +189,11 @@ public final class RecordShape implements Shape {
             final Object value = parts.get(record, place);
             values[place] = value == null ? shapes[place].absent() : viewOrCopy.apply(shapes[place], value);
         }
-        final Object remade = parts.make(values);
+        requireSameComponents(record, parts.make(values));
+    }
+
+    /** Throws {@link IllegalArgumentException} if the constructor has changed a component of {@code remade}. */
+    void requireSameComponents(Object record, Object remade) {
         for (int place = 0; place < shapes.length; place++) {
             if (Differences.first(parts.get(record, place), parts.get(remade, place), "") != null) {
                 throw new IllegalArgumentException(parts.name(place) + " would not come back equal, since the"

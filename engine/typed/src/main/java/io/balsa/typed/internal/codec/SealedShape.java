@@ -36,6 +36,11 @@ final class SealedShape implements Shape {
         out.end();
     }
 
+    /** Returns the shape of the record or enum that {@code value} belongs to. */
+    Shape shapeOf(Object value) {
+        return shapes[placeOf(value)];
+    }
+
     private int placeOf(Object value) {
         for (int place = 0; place < cases.length; place++) {
             if (cases[place].isInstance(value)) {
