@@ -11,6 +11,7 @@ import exchange.Tally.Add;
 import io.balsa.node.BalsaNode;
 import io.balsa.node.LocalGroup;
 import io.balsa.raft.CommandId;
+import io.balsa.raft.SharedSession;
 import io.balsa.raft.SubmitOutcome;
 import io.balsa.typed.TypedNode;
 import org.junit.jupiter.api.Test;
@@ -31,7 +32,7 @@ class SharedSessionTest {
             assertEquals(1, node.submit(new CommandId(session, 2), ONE, timeout).orElseThrow());
             assertEquals(GONE, node.submit(new CommandId(session, 1), ONE, timeout));
 
-            final SharedSession shared = new SharedSession(node.openSession(timeout).orElseThrow());
+            SharedSession shared = new SharedSession(node.openSession(timeout).orElseThrow());
             final CommandId overtaken = shared.next();
             assertEquals(2, node.submit(shared.next(), ONE, timeout).orElseThrow());
             assertEquals(3, node.submit(overtaken, ONE, timeout).orElseThrow());
@@ -44,6 +45,7 @@ class SharedSessionTest {
 
     @Test
     void eightThreadsAtThreeMembersLoseNoCommand(@TempDir Path dir) {
+        final Add command = ONE;
         try (LocalGroup<TypedNode<Add, Long>> group =
             LocalGroup.start(3, dir, one -> TypedNode.start(one, new Tally()))) {
             final SharedSession shared = new SharedSession(group.member(0).openSession(timeout).orElseThrow());
@@ -51,9 +53,12 @@ class SharedSessionTest {
                 for (int i = 0; i < 200; i++) {
                     final TypedNode<Add, Long> node = group.member(i % 3);
                     threads.execute(() -> {
-                        final CommandId id = shared.next();
-                        node.submit(id, ONE, timeout);
-                        shared.finish(id);
+                        CommandId id = shared.next();
+                        try {
+                            node.submit(id, command, timeout); // and any retries with the same id
+                        } finally {
+                            shared.finish(id);
+                        }
                     });
                 }
             }

@@ -116,13 +116,14 @@ public sealed interface SubmitOutcome<R extends @Nullable Object> {
         /**
          * The reply is unavailable: the session has moved past this sequence, the member has dropped the reply to keep
          * within {@link SessionLimits#replyBytes}, or the codec failed to write or read it. A command that is
-         * {@linkplain RaftConfig#passedOver() passed over} also ends with this cause.
+         * {@linkplain RaftConfig#passedOver() passed over} also ends with this cause, and so does one whose
+         * {@link CommandId} was used for other bytes.
          *
          * <p>The metric {@code raft_replies_dropped_total} counts the dropped replies. A member logs each entry that it
          * passes over. It also logs the first reply that it cannot encode, the first that it cannot decode, and the
-         * first that is too long for a client port.
+         * first that is too long for a client port. It warns of a reused id once in ten seconds.
          */
-        REPLY_GONE("its reply is discarded or unreadable here; read the state");
+        REPLY_GONE("its reply is discarded or unreadable here, or its id was used for other bytes; read the state");
 
         private final String text;
 

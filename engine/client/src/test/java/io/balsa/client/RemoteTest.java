@@ -166,6 +166,8 @@ class RemoteTest {
         assertEquals(5, first.join().orElseThrow());
         assertEquals(first.join(), client.submit(id, add, CODECS, TIMEOUT));
         assertEquals(first.join(), group.member(1).node.submit(id, add, TIMEOUT));
+        assertEquals(new SubmitOutcome.Unknown<>(SubmitOutcome.Cause.REPLY_GONE),
+            client.submit(id, new Add("again", 6), CODECS, TIMEOUT));
         Thread.currentThread().interrupt();
         final SubmitOutcome<Long> interrupted = client.submit(new CommandId(id.session(), 8), add, CODECS, TIMEOUT);
         assertTrue(Thread.interrupted());

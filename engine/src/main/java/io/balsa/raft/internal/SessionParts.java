@@ -13,6 +13,7 @@ import io.balsa.raft.internal.identity.Credentials;
 import io.balsa.raft.internal.peer.PublishedLeadership;
 import io.balsa.raft.internal.session.ForwardedEntries;
 import io.balsa.raft.internal.session.LeaderRoute;
+import io.balsa.raft.internal.session.ReusedIds;
 import io.balsa.raft.internal.session.SessionMachine;
 import io.balsa.raft.internal.session.Streams;
 import io.balsa.raft.internal.session.Submissions;
@@ -41,7 +42,8 @@ final class SessionParts<R> {
         final Alarm alarm = sharedAlarm.map(Alarm::share).orElseGet(() -> new Alarm(
             Thread.ofPlatform().daemon().name(storage.groupName() + "-" + config.nodeId() + "-alarm").factory()));
         submissions = new Submissions(config, route, machine.limits(), origin, calls.callers.meters(), state.stages,
-            leadership::get, alarm, calls.backlog, gate, levels);
+            leadership::get, alarm, calls.backlog, gate, levels,
+            new ReusedIds(machine, storage.groupName() + "-" + config.nodeId()));
         streams = new Streams(config, submissions, leadership::get, levels, gate);
         state.applier.answerTo(submissions);
         forwarded.tellRefusalsTo(submissions::refused);

@@ -7,8 +7,8 @@ import io.balsa.raft.spi.Codec;
 import io.balsa.raft.spi.StateMachine;
 
 /**
- * Lets the test kit read the commands, replies and states of a typed machine. Equal values may have different bytes, as
- * after a release that has reordered the components of a record.
+ * Lets the test kit and the sessions read the commands, replies and states of a typed machine. Equal values may have
+ * different bytes, as after a release that has reordered the components of a record.
  */
 public interface StoredValues {
     /** Marks a state machine that knows its own encoding, or wraps one that may. */
@@ -23,6 +23,12 @@ public interface StoredValues {
 
     /** Encodes a command, and throws {@code IllegalArgumentException} if it is of another type. */
     byte[] encodeCommand(Object command);
+
+    /**
+     * Returns an encoded command in the form whose first byte is {@code firstByte}. Returns empty if it has that form
+     * already, or cannot take it.
+     */
+    Optional<byte[]> inOtherForm(byte[] command, byte firstByte);
 
     Codec<Object> replies();
 

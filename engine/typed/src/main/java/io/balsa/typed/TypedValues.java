@@ -23,8 +23,8 @@ import io.balsa.typed.internal.tree.FrozenShape;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Reads the values of a typed machine for the test kit. Recorded histories hold the paths of {@link #names}, so their
- * spelling must stay.
+ * Reads the values of a typed machine for the test kit and the sessions. Recorded histories hold the paths of
+ * {@link #names}, so their spelling must stay.
  *
  * @param hasOwnViews whether the machine writes its snapshots itself, as a {@link TypedOnDisk} does
  */
@@ -37,6 +37,22 @@ record TypedValues(RecordCodec<?> commandCodec, RecordCodec<?> replyCodec, Recor
     @Override
     public byte[] encodeCommand(Object command) {
         return ofAny(commandCodec).encode(command);
+    }
+
+    @Override
+    public Optional<byte[]> inOtherForm(byte[] command, byte firstByte) {
+        final boolean isExact = RecordCodec.isExact(command);
+        return isExact == RecordCodec.isExact(new byte[] {firstByte}) ? Optional.empty()
+            : convert(commandCodec, command, isExact);
+    }
+
+    private static <C> Optional<byte[]> convert(RecordCodec<C> codec, byte[] command, boolean isExact) {
+        try {
+            final C value = codec.decodeStrictly(command);
+            return Optional.of(isExact ? codec.encode(value) : codec.exact().encode(value));
+        } catch (RuntimeException refused) { // so no caller has sent this command in that form
+            return Optional.empty();
+        }
     }
 
     @Override

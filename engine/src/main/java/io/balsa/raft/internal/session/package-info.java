@@ -10,6 +10,7 @@
  * <p>An applied entry answers every submission with its session and sequence, at each member. So the leader drops a
  * copy while {@code UnappliedCommands} has its original, unless the copy's member has
  * reported that it applied the original. A member whose report came too late sends the copy again, as after a loss.
+ * {@code ReusedIds} withholds the reply from a submission whose bytes are not those of the applied command.
  *
  * <p>A follower sends the entries of a cycle in one frame, an {@code EntryRun}. {@code SessionEntry} has the stored
  * headers. The leader's {@code SessionAppender} writes one header for a run of commands; {@code LastHeader} has the

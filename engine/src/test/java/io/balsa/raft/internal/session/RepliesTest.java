@@ -5,7 +5,9 @@ import static org.junit.jupiter.api.Assertions.assertSame;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import java.util.Arrays;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.NavigableMap;
 import java.util.Random;
 import java.util.TreeMap;
@@ -19,6 +21,7 @@ class RepliesTest {
         final Random random = new Random(1);
         final Replies replies = new Replies();
         final NavigableMap<Long, String> model = new TreeMap<>();
+        final Map<Long, Long> fingerprints = new HashMap<>();
         long lowest = 1;
         for (int round = 0; round < 500; round++) {
             final int width = 1 << random.nextInt(9);
@@ -28,7 +31,9 @@ class RepliesTest {
                 if (!model.containsKey(sequence)) {
                     final byte[] bytes = anyBytes(random, round > 50);
                     model.put(sequence, describe(new Reply(sequence, round, bytes)));
-                    assertSame(replies.add(sequence, round, bytes), replies.apartAt(replies.rankOf(sequence)));
+                    fingerprints.put(sequence, round > 20 && random.nextBoolean() ? sequence : Fingerprint.NONE);
+                    assertSame(replies.add(sequence, round, bytes, fingerprints.get(sequence)),
+                        replies.apartAt(replies.rankOf(sequence)));
                 }
             }
             final List<String> before = List.copyOf(model.values());
@@ -42,6 +47,10 @@ class RepliesTest {
             }
             assertEquals(List.copyOf(model.values()), describeAll(replies));
             assertEquals(before, describeAll(copy));
+            for (final Replies held : List.of(replies, copy)) {
+                IntStream.range(0, held.size()).mapToLong(held::sequenceAt)
+                    .forEach(sequence -> assertEquals(fingerprints.get(sequence), held.fingerprint(sequence)));
+            }
         }
     }
 
