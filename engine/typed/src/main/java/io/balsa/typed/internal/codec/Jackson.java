@@ -14,6 +14,7 @@ public final class Jackson {
     /** Older releases refuse or misread stored records whose annotations do more than rename. */
     private static final int OLDEST_MINOR_FOR_ANNOTATIONS = 18;
     private static final Version CORE = com.fasterxml.jackson.core.json.PackageVersion.VERSION;
+    private static final Version CBOR = com.fasterxml.jackson.dataformat.cbor.PackageVersion.VERSION;
     private static final List<Version> FOUND = List.of(PackageVersion.VERSION, CORE);
 
     private Jackson() {
@@ -23,10 +24,11 @@ public final class Jackson {
      * Returns a factory that resolves types as the former form does, which knows {@code Optional}. It has a cache of
      * its own, so keep it out of static fields: it would hold the program's classes and their loader.
      *
-     * @throws RaftException when Jackson is too old for any type
+     * @throws RaftException when Jackson is too old for any type, or for its CBOR module
      */
     public static TypeFactory types() {
         require(FOUND);
+        requireFit(CBOR, CORE);
         return TypeFactory.defaultInstance().withModifier(new Jdk8TypeModifier());
     }
 
@@ -37,6 +39,15 @@ public final class Jackson {
 
     static void require(List<Version> found) {
         require(found, OLDEST_MINOR, "");
+    }
+
+    /** A newer CBOR module fails to link only at its first use, which may be the replay of an old command. */
+    static void requireFit(Version cbor, Version core) {
+        if (!core.isUnknownVersion() && cbor.getMinorVersion() > core.getMinorVersion()) {
+            throw new RaftException("the class path has " + cbor.getArtifactId() + " " + cbor + ", which cannot run on"
+                + " the older " + core.getArtifactId() + " " + core + "; import com.fasterxml.jackson:jackson-bom"
+                + " first in dependencyManagement, and set no version of a single module");
+        }
     }
 
     public static void requireForAnnotations(String type) {

@@ -31,6 +31,18 @@ class JacksonTest {
     }
 
     @Test
+    void aCborModuleMayNotBeNewerThanTheCore() {
+        final Version core = found(19, 19).getLast();
+        Jackson.requireFit(new Version(2, 19, 4, null, "group", "jackson-dataformat-cbor"), core);
+        Jackson.requireFit(new Version(2, 18, 0, null, "group", "jackson-dataformat-cbor"), core);
+        final Version newer = new Version(2, 20, 0, null, "group", "jackson-dataformat-cbor");
+        Jackson.requireFit(newer, Version.unknownVersion());
+        assertEquals("the class path has jackson-dataformat-cbor 2.20.0, which cannot run on the older jackson-core"
+            + " 2.19.1; import com.fasterxml.jackson:jackson-bom first in dependencyManagement, and set no version of a"
+            + " single module", assertThrows(RaftException.class, () -> Jackson.requireFit(newer, core)).getMessage());
+    }
+
+    @Test
     void annotationsNeedANewerOne() {
         Jackson.requireForAnnotations(found(18, 18), "Add");
         assertEquals("the class path has jackson-databind 2.17.1, Balsa needs 2.18 or newer for the annotations within"
