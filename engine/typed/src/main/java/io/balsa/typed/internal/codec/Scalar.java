@@ -1,6 +1,7 @@
 package io.balsa.typed.internal.codec;
 
 import java.lang.invoke.MethodType;
+import java.net.URI;
 import java.util.List;
 import java.util.function.BiConsumer;
 import java.util.function.Function;
@@ -51,7 +52,7 @@ public record Scalar<T>(Class<T> type, BiConsumer<CborOutput, T> writer, Functio
     @Override
     public long digestPresent(Object value, DigestWalk walk) {
         walk.countLength(value);
-        return walk.count(ValueDigest.scalar(value, this));
+        return walk.count(ValueDigest.scalar(value, type == URI.class ? Links.UNMARKED : this));
     }
 
     @Override

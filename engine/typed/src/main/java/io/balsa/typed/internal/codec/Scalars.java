@@ -2,7 +2,6 @@ package io.balsa.typed.internal.codec;
 
 import java.math.BigDecimal;
 import java.math.BigInteger;
-import java.net.URI;
 import java.util.Currency;
 import java.util.HashMap;
 import java.util.List;
@@ -32,8 +31,8 @@ final class Scalars {
         }, List::of));
         addNumbers();
         FORMER = Set.copyOf(ALL.keySet());
-        addText(Currency.class, Currency::getInstance, "EUR", "JPY");
-        addText(URI.class, URI::create, "", "urn:a:b", "../a%20b?c#d");
+        addText(Currency.class, Currencies::of, "EUR", "JPY");
+        add(Links.SHAPE);
     }
 
     private Scalars() {
@@ -84,8 +83,9 @@ final class Scalars {
         add(new Scalar<>(BigInteger.class, Scalars::writeBig, Scalars::readBig,
             () -> List.of(BigInteger.ZERO, BigInteger.ONE, BigInteger.valueOf(3), BigInteger.valueOf(-1),
                 BigInteger.TWO.pow(63), BigInteger.TWO.pow(70).negate())));
-        addText(BigDecimal.class, BigDecimal::new, "0", "0.00", "1", "3", "1.500", "-0.01", "1E+30",
-            "-92233720368547758090.1");
+        add(new Scalar<>(BigDecimal.class, Scalars::writeDecimal, in -> new BigDecimal(in.text()),
+            () -> Stream.of("0", "0.00", "1", "3", "1.500", "-0.01", "1E+30", "-92233720368547758090.1")
+                .map(BigDecimal::new).toList()));
         addText(UUID.class, UUID::fromString, "0-0-0-0-0", "0-0-0-0-1", "ffffffff-ffff-ffff-ffff-ffffffffffff");
     }
 
@@ -114,6 +114,12 @@ final class Scalars {
 
     static int integer(CborInput in) {
         return (int) in.readLong(Integer.MIN_VALUE, Integer.MAX_VALUE);
+    }
+
+    /** A subclass may have a text of its own, such as an amount with its currency. */
+    private static void writeDecimal(CborOutput out, BigDecimal value) {
+        out.text((value.getClass() == BigDecimal.class ? value : new BigDecimal(value.unscaledValue(), value.scale()))
+            .toString());
     }
 
     private static void writeBig(CborOutput out, BigInteger value) {

@@ -75,7 +75,7 @@ final class TimeScalars {
 
     private static void addZonedTimes() {
         addText(ZoneOffset.class, ZoneOffset::of, "Z", "+05:45", "-18:00");
-        addText(ZoneId.class, ZoneId::of, "Z", "UTC", "Europe/Berlin");
+        addText(ZoneId.class, Zones::zone, "Z", "UTC", "Europe/Berlin");
         addText(OffsetTime.class, OffsetTime::parse, "00:00Z", "23:59:59.999999999-18:00");
         addSequence(OffsetDateTime.class, (out, at) -> {
             writeDateTime(out, at.toLocalDateTime());
@@ -86,8 +86,7 @@ final class TimeScalars {
             writeDateTime(out, at.toLocalDateTime());
             out.writeLong(at.getOffset().getTotalSeconds());
             out.text(at.getZone().getId());
-        }, in -> ZonedDateTime.ofInstant(readDateTime(in), ZoneOffset.ofTotalSeconds(integer(in)),
-            ZoneId.of(in.text())),
+        }, in -> Zones.time(readDateTime(in), ZoneOffset.ofTotalSeconds(integer(in)), in.text()),
             () -> List.of(ZonedDateTime.parse("2025-10-26T02:30+02:00[Europe/Berlin]"),
                 ZonedDateTime.parse("2025-10-26T02:30+01:00[Europe/Berlin]"), OffsetDateTime.MAX.toZonedDateTime()));
     }

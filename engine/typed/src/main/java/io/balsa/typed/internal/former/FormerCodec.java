@@ -96,7 +96,7 @@ public final class FormerCodec {
             .disable(StreamWriteFeature.AUTO_CLOSE_TARGET).disable(StreamReadFeature.AUTO_CLOSE_SOURCE).build();
         final ObjectMapper mapper = CBORMapper.builder(factory)
             .annotationIntrospector(new JacksonAnnotationIntrospector()) // the shared one keeps classes of annotations
-            .addModules(new Jdk8Module(), new JavaTimeModule(), ExactTexts.module(),
+            .addModules(new Jdk8Module(), new JavaTimeModule(), new FormerTables(), ExactTexts.module(),
                 new SimpleModule().addAbstractTypeMapping(Set.class, LinkedHashSet.class))
             .visibility(PropertyAccessor.GETTER, JsonAutoDetect.Visibility.NONE)
             .visibility(PropertyAccessor.IS_GETTER, JsonAutoDetect.Visibility.NONE)
