@@ -2,6 +2,7 @@ package io.balsa.typed;
 
 import java.util.Map;
 
+import com.fasterxml.jackson.core.type.TypeReference;
 import io.balsa.typed.internal.tree.EntryCodec;
 import io.balsa.typed.internal.tree.EntryType;
 import io.balsa.typed.internal.tree.PageTree;
@@ -29,9 +30,10 @@ import org.jspecify.annotations.Nullable;
  *
  * <p><b>Keys and values are copied in and out,</b> since they lie encoded in pages. A {@code put} costs its whole
  * value, so keep nested data under keys of several parts. To change a value, put a new one: the collections of a value
- * that the map hands out are unmodifiable once its constructor has run. A change to an array, or to a mutable copy or
- * view that a constructor has made, is lost. Methods that look for a value, such as {@code remove(key, value)}, match
- * arrays by their contents. {@code equals} and {@code hashCode} do not, so compare maps with arrays by {@link #hash}.
+ * that the map hands out are unmodifiable once its constructor has run. A change to a {@code byte[]}, which is the only
+ * array that a value may hold, is lost. So is one to a mutable copy or view that a constructor has made. Methods that
+ * look for a value, such as {@code remove(key, value)}, match a {@code byte[]} by its contents. {@code equals} and
+ * {@code hashCode} do not, so compare such maps by {@link #hash}.
  *
  * <p>The function of {@code compute} or {@code merge} may write to the map. Its result then overrides what it wrote
  * under the same key.
@@ -57,16 +59,35 @@ public final class StateMap<K, V> extends RangeMap<K, V> {
      * decoding.
      *
      * @throws IllegalArgumentException if a type cannot be stored, is a generic class, or declares a mutable collection
-     *     such as {@code ArrayList}
+     *     such as {@code ArrayList}, and if the values hold an array other than {@code byte[]}
      */
     public static <K extends Comparable<? super K>, V> StateMap<K, V> of(Class<K> keys, Class<V> values) {
+        return empty(keys, EntryType.of(values, FrozenMap::shape));
+    }
+
+    /**
+     * Returns an empty map whose values have type arguments, such as lists. A {@code List<Long>} has the stored bytes
+     * and the hash of a {@code long[]}:
+     *
+     * <pre>{@code
+     * final StateMap<String, List<Long>> visits = StateMap.ofGeneric(String.class, new TypeReference<>() {});
+     * }</pre>
+     *
+     * @throws IllegalArgumentException as {@link #of} does, and if {@code values} leaves a type variable open
+     */
+    public static <K extends Comparable<? super K>, V> StateMap<K, V> ofGeneric(Class<K> keys,
+                                                                                TypeReference<V> values) {
+        return empty(keys, EntryType.of(values, FrozenMap::shape));
+    }
+
+    private static <K, V> StateMap<K, V> empty(Class<K> keys, EntryType values) {
         final EntryType keyType = EntryType.of(keys, FrozenMap::shape);
         if (!Comparable.class.isAssignableFrom(keyType.raw())) {
             throw new IllegalArgumentException(
                 "a StateMap sorts its keys, and " + keys.getSimpleName()
                     + " has no natural order; implement Comparable");
         }
-        return new StateMap<>(new PageTree(new EntryCodec(keyType, EntryType.of(values, FrozenMap::shape))));
+        return new StateMap<>(new PageTree(new EntryCodec(keyType, values.forValues())));
     }
 
     /**

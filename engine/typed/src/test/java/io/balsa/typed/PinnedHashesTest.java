@@ -42,6 +42,7 @@ import java.util.UUID;
 
 import com.fasterxml.jackson.annotation.JsonProperty;
 import com.fasterxml.jackson.annotation.JsonTypeName;
+import com.fasterxml.jackson.core.type.TypeReference;
 import org.junit.jupiter.api.Test;
 import org.pcollections.TreePMap;
 import org.pcollections.TreePSet;
@@ -83,6 +84,13 @@ class PinnedHashesTest {
 
     private <V> void add(String name, Class<V> type, V value) {
         final StateMap<String, V> map = StateMap.of(String.class, type);
+        map.put("key", value);
+        add(name, map);
+    }
+
+    /** Pins the list that has replaced an array, under the hash that 1.7.0 gave to that array. */
+    private <V> void addGeneric(String name, TypeReference<V> type, V value) {
+        final StateMap<String, V> map = StateMap.ofGeneric(String.class, type);
         map.put("key", value);
         add(name, map);
     }
@@ -187,8 +195,10 @@ class PinnedHashesTest {
         add("an enum as a case", Figure.class, Blank.NONE);
         add(Place.class, new Place("north", 7));
         add("a record without stored components", Place.class, new Place(null, 0));
-        add(long[].class, new long[] {1, 0, -1});
-        add(String[].class, new String[] {"a", null});
+        addGeneric("long[]", new TypeReference<List<Long>>() {
+        }, List.of(1L, 0L, -1L));
+        addGeneric("String[]", new TypeReference<List<String>>() {
+        }, Arrays.asList("a", null));
         add(Lists.class,
             new Lists(Arrays.asList("a", null), new ArrayDeque<>(List.of(2, 1)), TreePVector.singleton(5L)));
         add("empty lists", Lists.class, new Lists(List.of(), new ArrayDeque<>(), TreePVector.empty()));

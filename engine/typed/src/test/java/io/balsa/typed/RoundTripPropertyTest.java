@@ -78,7 +78,8 @@ class RoundTripPropertyTest {
     }
 
     private static void checkHash(Class<?> type, RandomGenerator random) {
-        if (new StorableTypes(Jackson.types().constructType(type), FrozenMap::shape).mutablePlaces().isEmpty()) {
+        final StorableTypes types = new StorableTypes(Jackson.types().constructType(type), FrozenMap::shape);
+        if (types.mutablePlaces().isEmpty() && types.arrays().isEmpty()) {
             SampleMaps.assertOneHash(type, VALUES, random);
         }
     }

@@ -8,6 +8,7 @@ import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.Collection;
 import java.util.Collections;
 import java.util.Deque;
@@ -60,7 +61,12 @@ class StateMapCopiesTest {
                NavigableMap<String, List<String>> navigableMap, Optional<Nested> optional,
                TreePVector<Inner> vector) {}
 
-    record InArray(Inner[] all) {}
+    record InArray(Inner[] all) implements Comparable<InArray> {
+        @Override
+        public int compareTo(InArray other) {
+            return Arrays.toString(all).compareTo(Arrays.toString(other.all));
+        }
+    }
 
     record InFrozenMap(FrozenMap<Long, Inner> all) {}
 
@@ -118,7 +124,9 @@ class StateMapCopiesTest {
     @Test
     void soAreThoseWithinArraysAndFrozenMaps() {
         final Inner inner = new Inner(list());
-        assertRefused(() -> mapOf(InArray.class, new InArray(new Inner[] {inner})).get(1L).all()[0].list().add("x"));
+        final StateMap<InArray, Long> byArray = StateMap.of(InArray.class, Long.class);
+        byArray.put(new InArray(new Inner[] {inner}), 1L);
+        assertRefused(() -> byArray.firstKey().all()[0].list().add("x"));
         final InFrozenMap held = new InFrozenMap(mapOf(Inner.class, inner).freeze());
         assertRefused(() -> mapOf(InFrozenMap.class, held).get(1L).all().get(1L).list().add("x"));
     }

@@ -56,9 +56,9 @@ class StateMapHashTest {
 
     record Twig(Account account, float weight, ZonedDateTime grown, byte[] seed) implements Tree {}
 
-    record Fork(List<Tree> list, Set<Tree> set, Collection<Optional<UUID>> all, Deque<char[]> deque,
+    record Fork(List<Tree> list, Set<Tree> set, Collection<Optional<UUID>> all, Deque<byte[]> deque,
                 Map<Account, Tree> map, FrozenMap<BigDecimal, Tree> frozen, TreePSet<Instant> persistent,
-                Optional<Tree> optional, Tree[] array)
+                Optional<Tree> optional)
         implements Tree {}
 
     private static <V> long hash(Class<V> type, V value) {
@@ -152,14 +152,13 @@ class StateMapHashTest {
     }
 
     @Test
-    void theOrderOfListsDequesAndArraysCounts() {
+    void theOrderOfListsAndDequesCounts() {
         record Listed(List<String> all) {}
         record Queued(Deque<String> all) {}
         record Vectored(TreePVector<String> all) {}
         assertTrue(countsOrder(Listed.class, Listed::new));
         assertTrue(countsOrder(Queued.class, all -> new Queued(new ArrayDeque<>(all))));
         assertTrue(countsOrder(Vectored.class, all -> new Vectored(TreePVector.from(all))));
-        assertTrue(countsOrder(String[].class, all -> all.toArray(String[]::new)));
     }
 
     @Test

@@ -68,6 +68,7 @@ public final class StorableTypes {
     private final Set<String> doubts = new LinkedHashSet<>();
     private final Set<String> losses = new LinkedHashSet<>();
     private final List<String> mutablePlaces = new ArrayList<>();
+    private final Map<String, JavaType> arrays = new LinkedHashMap<>();
     private final Set<String> aliasedNames = new LinkedHashSet<>();
     private final Function<MapShape, ? extends Shape> frozenShapes;
     private final Shape root;
@@ -114,6 +115,11 @@ public final class StorableTypes {
         return mutablePlaces;
     }
 
+    /** Returns the places that declare an array other than {@code byte[]}, each with its outermost such array. */
+    public Map<String, JavaType> arrays() {
+        return arrays;
+    }
+
     /** Returns the stored names within the type that have an alias. */
     public Set<String> aliasedNames() {
         return aliasedNames;
@@ -138,6 +144,7 @@ public final class StorableTypes {
         }
         if (raw.isArray()) {
             doubtUnless(raw != char[].class, type, place);
+            arrays.putIfAbsent(place, type);
             return new ArrayShape(raw.getComponentType(), shapeOf(type.getContentType(), place));
         }
         if (raw == Optional.class || OPTIONAL_NUMBERS.containsKey(raw)) {

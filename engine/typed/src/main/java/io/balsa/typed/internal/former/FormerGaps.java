@@ -10,6 +10,8 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 import com.fasterxml.jackson.annotation.JsonIgnoreProperties;
+import com.fasterxml.jackson.core.JsonParser;
+import com.fasterxml.jackson.core.JsonToken;
 import com.fasterxml.jackson.databind.BeanDescription;
 import com.fasterxml.jackson.databind.DeserializationConfig;
 import com.fasterxml.jackson.databind.DeserializationContext;
@@ -19,6 +21,7 @@ import com.fasterxml.jackson.databind.ObjectMapper;
 import com.fasterxml.jackson.databind.SerializationConfig;
 import com.fasterxml.jackson.databind.deser.BeanDeserializerBuilder;
 import com.fasterxml.jackson.databind.deser.BeanDeserializerModifier;
+import com.fasterxml.jackson.databind.deser.DeserializationProblemHandler;
 import com.fasterxml.jackson.databind.introspect.BeanPropertyDefinition;
 import com.fasterxml.jackson.databind.module.SimpleModule;
 import com.fasterxml.jackson.databind.ser.BeanPropertyWriter;
@@ -32,7 +35,7 @@ import org.jspecify.annotations.Nullable;
  * Lets Jackson read stored bytes of the former form that it would otherwise refuse. These are bytes with a computed
  * property, such as {@code @JsonProperty boolean overdrawn()}, and those of a record that has since gained a persistent
  * collection, a {@link FrozenMap}, or a map with keys that Jackson cannot read. Computed properties are skipped when
- * reading, and left out when writing.
+ * reading, and left out when writing. A {@code List<Character>} reads the text that a {@code char[]} has left.
  */
 final class FormerGaps extends SimpleModule {
     private static final long serialVersionUID = 1L;
@@ -50,6 +53,15 @@ final class FormerGaps extends SimpleModule {
         context.addDeserializers(new FormerPersistents());
         context.addDeserializers(frozenMaps);
         context.addKeyDeserializers(FormerGaps::newKeys);
+        context.addDeserializationProblemHandler(new DeserializationProblemHandler() {
+            @Override
+            public Object handleUnexpectedToken(DeserializationContext context, JavaType type, JsonToken token,
+                                                JsonParser in, String why)
+                throws IOException {
+                return token == JsonToken.VALUE_STRING && isListOfChars(type)
+                    ? in.getText().chars().mapToObj(unit -> (char) unit).collect(Collectors.toList()) : NOT_HANDLED;
+            }
+        });
         context.addBeanDeserializerModifier(new BeanDeserializerModifier() {
             @Override
             public BeanDeserializerBuilder updateBuilder(DeserializationConfig config, BeanDescription record,
@@ -68,6 +80,10 @@ final class FormerGaps extends SimpleModule {
                 return properties;
             }
         });
+    }
+
+    private static boolean isListOfChars(JavaType type) {
+        return type.isTypeOrSubTypeOf(List.class) && type.getContentType().hasRawClass(Character.class);
     }
 
     /**

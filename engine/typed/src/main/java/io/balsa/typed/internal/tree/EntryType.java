@@ -2,13 +2,17 @@ package io.balsa.typed.internal.tree;
 
 import java.lang.invoke.MethodType;
 import java.lang.ref.WeakReference;
+import java.lang.reflect.Type;
 import java.util.Collections;
 import java.util.IdentityHashMap;
 import java.util.Map;
 import java.util.Set;
 import java.util.WeakHashMap;
 import java.util.function.Function;
+import java.util.function.Supplier;
+import java.util.stream.Collectors;
 
+import com.fasterxml.jackson.core.type.TypeReference;
 import com.fasterxml.jackson.databind.JavaType;
 import io.balsa.typed.FrozenMap;
 import io.balsa.typed.StateMap;
@@ -35,13 +39,15 @@ public final class EntryType {
     private final Class<?> raw;
     private final Shape shape;
     private final boolean takesDecodedValues;
+    private final @Nullable String arrayRefusal;
     /** Is found at the first use, since the shape of a recursive type is incomplete at first. All threads agree. */
     private @Nullable Boolean hasCollections;
 
-    private EntryType(JavaType type, Shape shape, boolean takesDecodedValues) {
+    private EntryType(JavaType type, Shape shape, boolean takesDecodedValues, @Nullable String arrayRefusal) {
         this.type = type;
         this.shape = shape;
         this.takesDecodedValues = takesDecodedValues;
+        this.arrayRefusal = arrayRefusal;
         raw = type.getRawClass();
     }
 
@@ -50,7 +56,7 @@ public final class EntryType {
      * {@link #write} does not decode them again, which would double the work at each level of nested frozen maps.
      */
     static EntryType ofDecoded(JavaType type, Shape shape) {
-        return new EntryType(type, shape, true);
+        return new EntryType(type, shape, true, null);
     }
 
     /**
@@ -60,34 +66,82 @@ public final class EntryType {
      * @throws IllegalArgumentException that says why such a map cannot hold the type
      */
     public static EntryType of(Class<?> given, Function<MapShape, FrozenShape> frozenShapes) {
-        final WeakReference<EntryType> reference = KNOWN.get(given);
+        return known(given, () -> {
+            Class<?> element = given;
+            while (element.isArray()) {
+                element = element.getComponentType();
+            }
+            if (element.getTypeParameters().length > 0) {
+                throw new IllegalArgumentException("StateMap.of cannot know the type arguments of "
+                    + element.getSimpleName() + "; declare a record around it, as in record Tags(List<String> all), or"
+                    + " use StateMap.ofGeneric for such values");
+            }
+            return check(MethodType.methodType(given).wrap().returnType(), frozenShapes);
+        });
+    }
+
+    /** Returns the type of a {@link StateMap}'s values, which may have type arguments. It throws as its overload. */
+    public static EntryType of(TypeReference<?> given, Function<MapShape, FrozenShape> frozenShapes) {
+        return known(given.getClass(), () -> check(given.getType(), frozenShapes));
+    }
+
+    private static EntryType known(Class<?> key, Supplier<EntryType> maker) {
+        final WeakReference<EntryType> reference = KNOWN.get(key);
         final EntryType known = reference == null ? null : reference.get();
         if (known != null) {
             return known;
         }
-        final EntryType made = check(MethodType.methodType(given).wrap().returnType(), frozenShapes);
-        KNOWN.put(given, new WeakReference<>(made));
+        final EntryType made = maker.get();
+        KNOWN.put(key, new WeakReference<>(made));
         return made;
     }
 
-    private static EntryType check(Class<?> raw, Function<MapShape, FrozenShape> frozenShapes) {
-        Class<?> element = raw;
-        while (element.isArray()) {
-            element = element.getComponentType();
-        }
-        if (element.getTypeParameters().length > 0) {
-            throw new IllegalArgumentException("a StateMap cannot hold the generic class " + element.getSimpleName()
-                + ", whose type arguments it cannot know; declare a record around it, as in"
-                + " record Tags(List<String> all)");
-        }
-        final JavaType type = Jackson.types().constructType(raw);
+    private static EntryType check(Type given, Function<MapShape, FrozenShape> frozenShapes) {
+        final JavaType type = Jackson.types().constructType(given);
         final StorableTypes types = new StorableTypes(type, frozenShapes);
         if (!types.mutablePlaces().isEmpty()) {
             throw new IllegalArgumentException("a StateMap cannot hold " + types.mutablePlaces().getFirst()
                 + ": it hands out copies, so a change to that collection would be lost; declare an interface, such as"
                 + " List, Set or Map");
         }
-        return new EntryType(type, types.shape(), false);
+        return new EntryType(type, types.shape(), false,
+            types.arrays().entrySet().stream().findFirst().map(first -> refusalOf(type, first)).orElse(null));
+    }
+
+    /** Words the refusal of an array within {@code type}, given with its place. */
+    private static String refusalOf(JavaType type, Map.Entry<String, JavaType> array) {
+        final String list = nameOf(array.getValue(), true);
+        return "a StateMap's value cannot " + (type.isArrayType() ? "be " + nameOf(type, false)
+            : "hold " + array.getKey() + " (" + nameOf(array.getValue(), false) + ")")
+            + ": the map hands out copies, so a change to that array would be lost; "
+            + (type.isArrayType() ? "use StateMap.ofGeneric with new TypeReference<" + list + ">() {}"
+                : "declare " + list)
+            + ", which has the same stored bytes and hash";
+    }
+
+    /** Returns a type as a source spells it. With {@code asLists}, lists replace the arrays that a value refuses. */
+    private static String nameOf(JavaType type, boolean asLists) {
+        if (asLists && type.isArrayType() && !type.hasRawClass(byte[].class)) {
+            return "List<" + nameOf(type.getContentType(), true) + ">";
+        }
+        if (type.isArrayType()) {
+            return nameOf(type.getContentType(), false) + "[]";
+        }
+        final Class<?> raw = asLists ? MethodType.methodType(type.getRawClass()).wrap().returnType()
+            : type.getRawClass();
+        return raw.getSimpleName() + (type.getBindings().isEmpty() ? "" : type.getBindings().getTypeParameters()
+            .stream().map(argument -> nameOf(argument, asLists)).collect(Collectors.joining(", ", "<", ">")));
+    }
+
+    /**
+     * Returns this type, or throws {@code IllegalArgumentException} if it holds an array other than {@code byte[]}. An
+     * array cannot be made unmodifiable. Keys may hold one, since nobody expects a change to a key to last.
+     */
+    public EntryType forValues() {
+        if (arrayRefusal != null) {
+            throw new IllegalArgumentException(arrayRefusal);
+        }
+        return this;
     }
 
     public JavaType type() {
