@@ -5,6 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.IntFunction;
@@ -43,7 +44,7 @@ class ReusedObjectsTest {
     record Cart(List<Integer> items) {
     }
 
-    private static final class Shop implements TypedMachine<Cart, Cart, Cart> {
+    private static class Shop implements TypedMachine<Cart, Cart, Cart> {
         private List<Integer> items = new ArrayList<>();
 
         @Override
@@ -64,29 +65,49 @@ class ReusedObjectsTest {
     }
 
     @Test
-    void aTypedMachineMayShareItsStateWithRemoteCallers() {
-        final Shop shop = new Shop();
+    void aTypedMachineMayShareItsStateWithAllCallers() {
         final Cart reused = new Cart(new ArrayList<>(List.of(0)));
         final IntFunction<Cart> commands = number -> {
             reused.items().set(0, number);
             return reused;
         };
-        try (TypedNode<Cart, Cart> node = TypedNode.start(BalsaNode.development(dir), shop);
+        try (TypedNode<Cart, Cart> node = TypedNode.start(BalsaNode.development(dir), new Shop());
              ClientPort port = ClientPort.on(address).serve(node).start();
              CommandStream<Cart, Cart> local = node.stream()) {
             assertOwnReplies(RecordCodec.ofMachine(Shop.class), commands, cart -> cart.items().getLast());
 
-            // Local callers get the shared list itself, so the state must show that their commands were copied.
             final long session = node.openSession(TIMEOUT).orElseThrow();
             final List<IntFunction<CompletableFuture<SubmitOutcome<Cart>>>> calls = List.of(
                 number -> local.submitAsync(commands.apply(number), TIMEOUT),
                 number -> node.submitAsync(commands.apply(number), TIMEOUT),
                 number -> node.submitAsync(new CommandId(session, number, 1), commands.apply(number), TIMEOUT));
             for (final IntFunction<CompletableFuture<SubmitOutcome<Cart>>> call : calls) {
-                replies(call, cart -> 0);
-                assertEquals(NUMBERS,
-                    node.read(() -> shop.items.reversed().stream().limit(NUMBERS.size()).sorted().toList(), TIMEOUT));
+                assertEquals(NUMBERS, replies(call, cart -> cart.items().getLast()));
             }
+        }
+    }
+
+    @Test
+    void aTypedCommandOrReplyBeyondTheLimitLeavesTheStreamOpen() {
+        final List<Integer> billion = Collections.nCopies(1_000_000_000, Integer.MAX_VALUE);
+        final Shop shop = new Shop() {
+            @Override
+            public Cart apply(Cart more) {
+                return more.items().isEmpty() ? new Cart(billion) : super.apply(more);
+            }
+        };
+        final MachineCodecs<Cart, Cart> codecs = RecordCodec.ofMachine(Shop.class);
+        final SubmitOutcome<Cart> tooLarge = new SubmitOutcome.Rejected<>(SubmitOutcome.Reason.TOO_LARGE);
+        try (TypedNode<Cart, Cart> node = TypedNode.start(BalsaNode.development(dir), shop);
+             ClientPort port = ClientPort.on(address).serve(node).start();
+             BalsaClient client = BalsaClient.of(List.of(address)).cluster("development").open();
+             CommandStream<Cart, Cart> stream = client.stream(codecs, TIMEOUT)) {
+            final CommandId id = new CommandId(client.openSession(TIMEOUT).orElseThrow(), 1);
+            assertEquals(tooLarge, client.submit(id, new Cart(billion), codecs, TIMEOUT));
+            assertEquals(tooLarge, stream.submitAsync(new Cart(billion), TIMEOUT).join());
+            assertEquals(new SubmitOutcome.Unknown<>(SubmitOutcome.Cause.REPLY_GONE),
+                stream.submitAsync(new Cart(List.of()), TIMEOUT).join());
+            assertEquals(new Cart(List.of(7)), stream.submitAsync(new Cart(List.of(7)), TIMEOUT).join().orElseThrow());
         }
     }
 

@@ -9,6 +9,7 @@ import java.util.List;
 import java.util.Optional;
 
 import com.fasterxml.jackson.databind.JavaType;
+import io.balsa.raft.SessionLimits;
 import io.balsa.raft.shared.StateContents;
 import io.balsa.raft.shared.StoredValues;
 import io.balsa.raft.shared.ThreadGuard;
@@ -19,9 +20,12 @@ import io.balsa.raft.spi.StateMachine;
 import io.balsa.raft.spi.StorageException;
 import io.balsa.raft.spi.Timed;
 import io.balsa.raft.spi.Versioned;
+import io.balsa.typed.internal.codec.Cbor;
 import io.balsa.typed.internal.codec.CborInput;
 import io.balsa.typed.internal.codec.CborOutput;
 import io.balsa.typed.internal.codec.LiveMaps;
+import io.balsa.typed.internal.codec.Mutability;
+import io.balsa.typed.internal.codec.StableCopy;
 import org.agrona.DirectBuffer;
 import org.jspecify.annotations.Nullable;
 
@@ -34,7 +38,10 @@ class EncodedMachine<C, R, S> implements StateMachine<R>, StoredValues.Source, S
         @Override
         protected Codecs<?, ?, ?> computeValue(Class<?> machine) {
             final JavaType[] types = RecordCodec.typesOf(machine);
-            return new Codecs<>(new RecordCodec<>(types[0]), new RecordCodec<>(types[1]), new RecordCodec<>(types[2]));
+            final RecordCodec<?> commands = new RecordCodec<>(types[0]);
+            final RecordCodec<?> replies = new RecordCodec<>(types[1]);
+            return new Codecs<>(commands, replies, new RecordCodec<>(types[2]),
+                new StableCopy(replies.shape(), Mutability.Use.REPLY));
         }
     };
 
@@ -43,12 +50,14 @@ class EncodedMachine<C, R, S> implements StateMachine<R>, StoredValues.Source, S
     /** Null unless the machine is {@link Versioned}. */
     private final @Nullable TypedVersions<C, R, S> versions;
     private final CborInput commandReader = new CborInput();
-    private final CborOutput replyScratch = new CborOutput();
+    /** Null if the type of the replies is immutable. */
+    private final @Nullable OwnReplies<R> ownReplies;
     /** The group's {@linkplain Levels level} as of the present call, so in a restore the snapshot's. */
     private int level = Levels.EXACT_RECORDS;
     private boolean storesAnyVersion;
 
-    private record Codecs<C, R, S>(RecordCodec<C> commands, RecordCodec<R> replies, RecordCodec<S> states) {
+    private record Codecs<C, R, S>(RecordCodec<C> commands, RecordCodec<R> replies, RecordCodec<S> states,
+                                   StableCopy replyCopies) {
     }
 
     @SuppressWarnings("unchecked") // the codecs are made from these very type arguments
@@ -56,6 +65,8 @@ class EncodedMachine<C, R, S> implements StateMachine<R>, StoredValues.Source, S
         this.machine = machine;
         codecs = (Codecs<C, R, S>) CODECS.get(machine.getClass());
         versions = TypedVersions.of(machine, codecs.commands, codecs.replies, codecs.states);
+        ownReplies = codecs.replyCopies.mutability().mayChange(codecs.replies.shape())
+            ? new OwnReplies<>(codecs.replies, codecs.replyCopies) : null;
     }
 
     /** Wraps a typed state machine. The result is {@link Timed} if {@code machine} is. */
@@ -87,17 +98,25 @@ class EncodedMachine<C, R, S> implements StateMachine<R>, StoredValues.Source, S
         return new RecordGuard<>(codecs.commands, machine.getClass());
     }
 
-    /** Returns the codec of the replies that are sent to remote clients. */
+    /** Returns the codec of the replies that are sent to remote clients. It stops beyond what a port sends. */
     Codec<R> sentReplies() {
-        return codecs.replies.exact();
+        return codecs.replies.exactWithin(() -> CborOutput.limitedTo(RecordCodec.MAX_MESSAGE_BYTES, Cbor.MAX_DEPTH));
+    }
+
+    /** Returns {@link #replies(SessionLimits)} for the default limits. */
+    Codec<R> replies() {
+        return replies(SessionLimits.DEFAULT);
     }
 
     /**
-     * Returns the codec of the replies that sessions cache for retries. It shares a buffer with this object, so only
-     * the thread that applies commands may encode with it.
+     * Returns the codec of the replies that sessions with these limits cache for retries. It reuses a buffer, so only
+     * the thread that applies commands may encode with it. It stops beyond what the sessions keep, but no sooner than
+     * a port does, since streams size their windows by the lengths.
      */
-    Codec<R> replies() {
-        return Codec.of(reply -> codecs.replies.encodeExact(reply, replyScratch), codecs.replies::decode);
+    Codec<R> replies(SessionLimits limits) {
+        final CborOutput scratch =
+            CborOutput.limitedTo(Math.max(limits.replyBytes(), RecordCodec.MAX_MESSAGE_BYTES), Cbor.MAX_DEPTH);
+        return Codec.of(reply -> codecs.replies.encodeExact(reply, scratch), codecs.replies::decode);
     }
 
     @Override
@@ -112,7 +131,7 @@ class EncodedMachine<C, R, S> implements StateMachine<R>, StoredValues.Source, S
         if (versions != null) {
             versions.checkReply(index, reply);
         }
-        return reply;
+        return ownReplies == null ? reply : ownReplies.of(reply);
     }
 
     /** Returns the version of the state, and throws if a wrapper has hidden the machine's declaration. */

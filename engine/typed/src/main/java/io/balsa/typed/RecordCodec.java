@@ -7,6 +7,7 @@ import java.io.PushbackInputStream;
 import java.io.UncheckedIOException;
 import java.util.List;
 import java.util.Set;
+import java.util.function.Supplier;
 import java.util.random.RandomGenerator;
 import java.util.stream.Stream;
 
@@ -21,6 +22,7 @@ import io.balsa.typed.internal.codec.CborItems;
 import io.balsa.typed.internal.codec.CborOutput;
 import io.balsa.typed.internal.codec.Differences;
 import io.balsa.typed.internal.codec.Jackson;
+import io.balsa.typed.internal.codec.LiveMaps;
 import io.balsa.typed.internal.codec.Mark;
 import io.balsa.typed.internal.codec.Mutability;
 import io.balsa.typed.internal.codec.RecordShape;
@@ -71,6 +73,9 @@ import org.jspecify.annotations.Nullable;
  * @param <T> the values
  */
 public final class RecordCodec<T> implements Codec<T> {
+    /** Exceeds the longest command that a log takes, and the longest command or reply that a client port carries. */
+    static final int MAX_MESSAGE_BYTES = 4 << 20;
+
     private static final int STREAM_BUFFER_BYTES = 8 << 10;
     private static final int SAMPLE_DEPTH = 6;
     private static final int SAMPLE_ATTEMPTS = 100;
@@ -103,7 +108,7 @@ public final class RecordCodec<T> implements Codec<T> {
             Jackson.requireForAnnotations(name);
         }
         shape = types.shape();
-        copies = new StableCopy(shape);
+        copies = new StableCopy(shape, Mutability.Use.STATE);
         formerMayLoseValues = !types.doubts().isEmpty();
     }
 
@@ -122,11 +127,21 @@ public final class RecordCodec<T> implements Codec<T> {
      * Keep them: making them is slow. A client without the state machine's class names an interface that extends
      * {@link TypedMachine} with the same commands and replies.
      *
+     * <p>The codec of commands refuses a value that nests more than 900 deep. It stops just beyond 4 MiB, so that a
+     * longer command ends as {@code TOO_LARGE} without filling the heap.
+     *
      * @throws IllegalArgumentException that names the component whose type cannot be stored
      */
     public static <C, R> MachineCodecs<C, R> ofMachine(Class<? extends TypedMachine<C, R, ?>> machine) {
         final JavaType[] types = typesOf(machine);
-        return new MachineCodecs<>(new RecordCodec<C>(types[0]).exact(), new RecordCodec<R>(types[1]).exact());
+        final RecordCodec<C> commands = new RecordCodec<>(types[0]);
+        return new MachineCodecs<>(commands.exactWithin(RecordCodec::newCommandOutput),
+            new RecordCodec<R>(types[1]).exact());
+    }
+
+    /** Returns an output with the limits of a new command. */
+    static CborOutput newCommandOutput() {
+        return CborOutput.limitedTo(MAX_MESSAGE_BYTES, Cbor.MAX_COMMAND_DEPTH);
     }
 
     /** Returns the types of a state machine's commands, replies and state, in that order. */
@@ -160,7 +175,12 @@ public final class RecordCodec<T> implements Codec<T> {
      * the former form.
      */
     public Codec<T> exact() {
-        return Codec.of(this::encodeExact, this::decode, this::decodeStrictly);
+        return exactWithin(CborOutput::new);
+    }
+
+    /** Returns a codec that encodes each value as {@link #encodeExact(Object, CborOutput)} does, in one of these. */
+    Codec<T> exactWithin(Supplier<CborOutput> outputs) {
+        return Codec.of(value -> encodeExact(value, outputs.get()), this::decode, this::decodeStrictly);
     }
 
     /**
@@ -180,11 +200,16 @@ public final class RecordCodec<T> implements Codec<T> {
      */
     @Override
     public T decodeStrictly(byte[] bytes) {
+        return decodeStrictly(bytes, new CborInput());
+    }
+
+    /** Decodes as {@link #decodeStrictly(byte[])} does. The exact form obeys the limit of {@code reader}. */
+    T decodeStrictly(byte[] bytes, CborInput reader) {
         try {
             if (!isExact(bytes)) {
                 requireOneItem(bytes);
             }
-            return decode(bytes);
+            return decode(bytes, 0, bytes.length, reader);
         } catch (StackOverflowError e) {
             throw new IllegalArgumentException(name + " cannot be read: its values are nested too deep", e);
         }
@@ -228,7 +253,12 @@ public final class RecordCodec<T> implements Codec<T> {
      * @throws IllegalArgumentException if there is none, so that the value must be walked before the next command
      */
     T stableCopy(T value) {
-        return cast(copies.of(value));
+        LiveMaps.beginSnapshot();
+        try {
+            return cast(copies.of(value));
+        } finally {
+            LiveMaps.endSnapshot();
+        }
     }
 
     Mutability mutability() {
@@ -264,15 +294,37 @@ public final class RecordCodec<T> implements Codec<T> {
         return encodeExact(value, new CborOutput());
     }
 
-    /** Encodes as {@link #encodeExact(Object)} does, using {@code scratch} as its buffer. The result is a new array. */
+    /**
+     * Encodes as {@link #encodeExact(Object)} does, using the empty {@code scratch} as its buffer, and leaves that
+     * empty. The result is a new array. For a value beyond the buffer's limit, it holds only the first bytes, one more
+     * than that limit. So each receiver refuses it for its length, as it would the whole.
+     */
     byte[] encodeExact(T value, CborOutput scratch) {
-        scratch.reset();
         try {
-            writeExact(value, scratch);
+            writeWithinLimit(value, scratch);
+            return scratch.toByteArray();
         } catch (IllegalArgumentException refusal) {
-            return fallBackToFormer(value, refusal);
+            return fallBackWithinLimits(value, refusal, scratch.withSameLimits());
+        } finally {
+            scratch.reset(); // lets go of the array of a large value
         }
-        return scratch.toByteArray();
+    }
+
+    /** Returns whether the value was written to its end. */
+    private boolean writeWithinLimit(T value, CborOutput out) {
+        try {
+            writeExact(value, out);
+            return true;
+        } catch (CborOutput.Full full) {
+            return false;
+        }
+    }
+
+    /** Jackson knows nothing of the limits, so the value must first pass them in the exact form. */
+    private byte[] fallBackWithinLimits(T value, IllegalArgumentException refusal, CborOutput trial) {
+        trial.trustConstructors();
+        return types.isAnnotated() && !writeWithinLimit(value, trial) ? trial.toByteArray()
+            : fallBackToFormer(value, refusal);
     }
 
     private byte[] fallBackToFormer(T value, IllegalArgumentException refusal) {

@@ -1,6 +1,8 @@
 package io.balsa.typed;
 
 import io.balsa.raft.shared.CommandGuard;
+import io.balsa.typed.internal.codec.Cbor;
+import io.balsa.typed.internal.codec.CborInput;
 import io.balsa.typed.internal.codec.CborItems;
 import io.balsa.typed.internal.codec.StoredNames;
 
@@ -28,7 +30,8 @@ final class RecordGuard<C> implements CommandGuard {
     /**
      * Returns the bytes to log for a command, in a {@linkplain RecordCodec form} that all members can read.
      *
-     * @throws IllegalArgumentException if the bytes are not a command, or the conversion would lose a value
+     * @throws IllegalArgumentException if the bytes are not a command, nest too deep for a new one, or the conversion
+     *     would lose a value
      */
     @Override
     public byte[] admit(byte[] bytes) {
@@ -38,13 +41,14 @@ final class RecordGuard<C> implements CommandGuard {
         }
         // The former form may name a marked component that is unused, and the former release would stop at that name.
         final boolean hasMarks = codec.latestMark().version() > 0;
-        return hasMarks || CborItems.depthOf(bytes) > MAX_FORMER_DEPTH ? codec.encodeExact(command) : bytes;
+        return hasMarks || CborItems.depthOf(bytes) > MAX_FORMER_DEPTH
+            ? codec.encodeExact(command, RecordCodec.newCommandOutput()) : bytes;
     }
 
     private C read(byte[] bytes) {
         final C command;
         try {
-            command = codec.decodeStrictly(bytes);
+            command = codec.decodeStrictly(bytes, new CborInput(Cbor.MAX_COMMAND_DEPTH));
         } catch (RuntimeException e) {
             throw new IllegalArgumentException(refusal(String.valueOf(e.getMessage())), e);
         }

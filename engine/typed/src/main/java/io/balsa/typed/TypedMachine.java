@@ -19,27 +19,27 @@ public interface TypedMachine<C, R, S> {
      * record's constructor, and express a refusal as a reply. Those checks run again when the log is replayed, so a
      * later version must never tighten them.
      *
-     * <p>A caller in this process gets the returned object itself, while later commands are applied. So a reply must
-     * never change: copy the mutable lists, maps and arrays that it shares with the state. A remote client gets the
-     * reply as its command left it, even if it changes afterwards.
+     * <p>The reply may share lists, maps and arrays with the state. Each caller gets it as its command left it: a
+     * caller in this process gets a copy of all its mutable parts.
      */
     R apply(C command);
 
     /**
      * Applies one committed command whose log index is {@code index}. The engine calls this method, and by default it
      * calls {@link #apply(Object)}. The index is equal on all members and at each replay, and rises with gaps; a group
-     * restored from a backup continues with higher indexes. Here too, a reply must never change.
+     * restored from a backup continues with higher indexes.
      */
     default R apply(long index, C command) {
         return apply(command);
     }
 
     /**
-     * Returns the state as a value that later commands leave unchanged. Commands wait for this call, and another thread
-     * writes the value later, possibly during a further call of this method or of {@link #restore}. So keep the state
-     * in {@link StateMap}s, and return their {@link StateMap#freeze freeze()}. Persistent collections of immutable
-     * values, such as {@code TreePMap}, may be returned as they are. A small state may be copied, into a sorted or
-     * linked collection: {@code Map.copyOf} and {@code Set.copyOf} iterate in an order that differs between JVMs.
+     * Returns the state. Commands wait for this call, and for a copy of the arrays and the mutable collections of the
+     * JDK within its result. Another thread writes the value later, possibly during a further call of this method or of
+     * {@link #restore}. So keep a large state in {@link StateMap}s, and return their {@link StateMap#freeze freeze()}.
+     *
+     * <p>Persistent collections such as {@code TreePMap}, and collections of the program's own classes, are never
+     * copied. Later commands must leave them unchanged, with all that they hold.
      *
      * <p>In a group without a {@link #stateHash}, each member also calls this method at most every few seconds while
      * commands arrive, and after a restart, to compare a digest of the value with the others'.

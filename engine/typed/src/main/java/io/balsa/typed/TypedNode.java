@@ -26,7 +26,7 @@ import io.balsa.raft.spi.Codec;
 import io.balsa.raft.spi.RaftException;
 import io.balsa.raft.spi.StateMachine;
 import io.balsa.typed.internal.codec.CborOutput;
-import io.balsa.typed.internal.codec.LiveMaps;
+import io.balsa.typed.internal.codec.ReadResults;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -79,7 +79,7 @@ public final class TypedNode<C, R> implements GuardedNode<R>, AutoCloseable {
     public static <C, R, S> TypedNode<C, R> start(BalsaNode member, TypedMachine<C, R, S> machine,
                                                   SessionLimits limits) {
         final EncodedMachine<C, R, S> encoded = EncodedMachine.of(machine);
-        final StateMachine<R> withSessions = ExactlyOnce.of(encoded, encoded.replies(), limits);
+        final StateMachine<R> withSessions = ExactlyOnce.of(encoded, encoded.replies(limits), limits);
         final RaftNode<R> node =
             WarmUp.during(() -> member.start(withSessions), SampleMachine::withSessions, SampleMachine::command);
         return new TypedNode<>(member, node, encoded);
@@ -108,8 +108,8 @@ public final class TypedNode<C, R> implements GuardedNode<R>, AutoCloseable {
      * Applies a command exactly once, from any member, and waits for its outcome. See
      * {@link RaftNode#submit(byte[], Duration)}.
      *
-     * @throws IllegalArgumentException if a component of {@code command} would not decode to an equal value. The
-     *     message names the component, and nothing was sent
+     * @throws IllegalArgumentException if a component of {@code command} would not decode to an equal value, or its
+     *     values nest more than 900 deep. The message names the cause, and nothing was sent
      */
     public SubmitOutcome<R> submit(C command, Duration timeout) {
         return node.submit(encode(command), timeout);
@@ -150,9 +150,8 @@ public final class TypedNode<C, R> implements GuardedNode<R>, AutoCloseable {
     private byte[] encode(C command) {
         Objects.requireNonNull(command, "command");
         final CborOutput kept = spareBuffer.getAndSet(null);
-        final CborOutput scratch = kept == null ? new CborOutput() : kept;
+        final CborOutput scratch = kept == null ? RecordCodec.newCommandOutput() : kept;
         final byte[] bytes = commandCodec.encodeExact(command, scratch);
-        scratch.reset(); // lets go of the array of a large command
         spareBuffer.setRelease(scratch);
         return bytes;
     }
@@ -194,11 +193,12 @@ public final class TypedNode<C, R> implements GuardedNode<R>, AutoCloseable {
      * command changes. If there is no leader, the call waits for one.
      *
      * @throws RaftException as {@link RaftNode#read} does
-     * @throws IllegalArgumentException if the function returns a {@link StateMap}, or a view of one
+     * @throws IllegalArgumentException if the result is a {@link StateMap} or a view of one, or holds one within its
+     *     records, optionals, arrays or collections of the JDK
      */
     public <T extends @Nullable Object> T read(Supplier<T> function, Duration timeout) {
         final T result = node.read(function, timeout);
-        LiveMaps.refuse("the result of a read", result);
+        ReadResults.refuseLiveMaps("the result of a read", result);
         return result;
     }
 
@@ -206,12 +206,13 @@ public final class TypedNode<C, R> implements GuardedNode<R>, AutoCloseable {
      * Runs a function of the state, once the state is as fresh as {@code reading} requires, and returns the outcome.
      * See {@link RaftNode#look(Supplier, Reading, Duration)}.
      *
-     * @throws IllegalArgumentException if the function returns a {@link StateMap}, or a view of one
+     * @throws IllegalArgumentException if the result is a {@link StateMap} or a view of one, or holds one within its
+     *     records, optionals, arrays or collections of the JDK
      */
     public <T extends @Nullable Object> LookOutcome<T> look(Supplier<T> function, Reading reading, Duration timeout) {
         final LookOutcome<T> outcome = node.look(function, reading, timeout);
         if (outcome instanceof LookOutcome.Seen<T> seen) {
-            LiveMaps.refuse("the result of a look", seen.value());
+            ReadResults.refuseLiveMaps("the result of a look", seen.value());
         }
         return outcome;
     }
@@ -235,7 +236,10 @@ public final class TypedNode<C, R> implements GuardedNode<R>, AutoCloseable {
         return guarded;
     }
 
-    /** Returns the codec with which replies are sent to remote clients. */
+    /**
+     * Returns the codec with which replies are sent to remote clients. It stops just beyond 4 MiB, which is more than a
+     * port sends.
+     */
     @Override
     public Codec<R> replies() {
         return replies;

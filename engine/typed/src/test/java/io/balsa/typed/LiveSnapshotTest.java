@@ -142,7 +142,7 @@ class LiveSnapshotTest {
 
         @Override
         public int size() {
-            return 100;
+            return 300;
         }
     }
 
@@ -222,7 +222,7 @@ class LiveSnapshotTest {
 
     @Test
     void anUnmodifiableViewIsKept() throws IOException {
-        for (final int size : new int[] {1, 100}) {
+        for (final int size : new int[] {1, 300}) {
             final List<Long> list = numbers(size);
             assertKeptAfter(new Numbers(Collections.unmodifiableList(list)), () -> list.add(9L));
             assertKeptAfter(new Numbers(Collections.unmodifiableList(Collections.synchronizedList(list))),
@@ -256,7 +256,7 @@ class LiveSnapshotTest {
 
     @Test
     void frozenPersistentAndOwnCollectionsAreLeftToTheWriter() throws IOException {
-        final FrozenMap<String, Long> frozen = stateMap(100).freeze();
+        final FrozenMap<String, Long> frozen = stateMap(300).freeze();
         final OwnList own = new OwnList();
         final List<Part> stable = List.of(new Kept(frozen, TreePMap.from(frozen)), new Sums(frozen),
             new Sums(frozen.headMap("n5")), new Sums(TreePMap.from(frozen)), new Numbers(TreePVector.from(numbers(9))),
@@ -304,7 +304,7 @@ class LiveSnapshotTest {
         final Many cycle = new Many(new ArrayList<>());
         cycle.parts().add(cycle);
         assertFailsOnlyInWriting(new Parts().freeze(cycle), "nested more than");
-        for (final int size : new int[] {1, 100}) {
+        for (final int size : new int[] {1, 300}) {
             assertFailsOnlyInWriting(new Parts().freeze(new Sums(stateMap(size))), "a StateMap or a view of one");
             assertFailsOnlyInWriting(new Parts().freeze(new Sums(Collections.unmodifiableMap(stateMap(size)))),
                 "a StateMap or a view of one");

@@ -48,7 +48,8 @@ final class ReplyWriter<R extends @Nullable Object> {
                 return new Reply(index, Reply.Kind.VALUE, value == reply ? value.clone() : value);
             }
             if (hasWarnedOfLength.compareAndSet(false, true)) {
-                warn(index, "has " + value.length + " bytes, and a port sends " + MAX_REPLY_BYTES + " at most",
+                // A codec may stop beyond the limit, so the length of its bytes is a lower bound.
+                warn(index, "exceeds the " + MAX_REPLY_BYTES + " bytes that a port sends",
                     "return a shorter reply, and let clients query the rest in parts");
             }
         } catch (RuntimeException unwritable) { // the command is applied all the same

@@ -60,7 +60,7 @@ final class ReplyWriterTest {
         assertSame(Reply.LOST, write(10, -2));
         assertEquals(List.of(MAX + 1, 0, MAX + 2, 0), lengths);
         assertEquals(List.of(
-            "the reply to entry 7 of group orders has " + (MAX + 1) + " bytes, and a port sends " + MAX + " at most:"
+            "the reply to entry 7 of group orders exceeds the " + MAX + " bytes that a port sends:"
                 + " such commands are applied, and end as REPLY_GONE at remote clients; return a shorter reply, and let"
                 + " clients query the rest in parts",
             "the reply to entry 8 of group orders cannot be encoded (a negative length): such commands are applied, and"

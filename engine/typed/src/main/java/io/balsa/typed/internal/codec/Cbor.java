@@ -14,6 +14,8 @@ public final class Cbor {
      * Optionals and scalars do not count, as in the former form.
      */
     public static final int MAX_DEPTH = 1_000;
+    /** Bounds the depth of a new command, so that a state can hold its parts within further records and maps. */
+    public static final int MAX_COMMAND_DEPTH = 900;
 
     /** This and the next three are major types, shifted into the top three bits of an item's first byte. */
     static final int UNSIGNED = 0x00;
@@ -38,6 +40,10 @@ public final class Cbor {
     }
 
     static IllegalArgumentException tooDeep() {
-        return new IllegalArgumentException("its values are nested more than " + MAX_DEPTH + " deep");
+        return tooDeep(MAX_DEPTH);
+    }
+
+    static IllegalArgumentException tooDeep(int maxDepth) {
+        return new IllegalArgumentException("its values are nested more than " + maxDepth + " deep");
     }
 }

@@ -19,6 +19,7 @@ public final class CborInput {
     private static final byte[] NOTHING = {};
 
     private final @Nullable InputStream stream;
+    private final int maxDepth;
     private byte[] bytes;
     /** The offset of the next unread byte in {@code bytes}. The unread bytes end before {@code limit}. */
     private int at;
@@ -30,13 +31,20 @@ public final class CborInput {
 
     /** Reads from the arrays that {@link #wrap} names. */
     public CborInput() {
+        this(Cbor.MAX_DEPTH);
+    }
+
+    /** Reads from the arrays that {@link #wrap} names, and refuses nesting beyond {@code maxDepth}. */
+    public CborInput(int maxDepth) {
         stream = null;
+        this.maxDepth = maxDepth;
         bytes = NOTHING;
     }
 
     /** Reads ahead from {@code stream} into a buffer of {@code bufferBytes}, which grows for a longer item. */
     public CborInput(InputStream stream, int bufferBytes) {
         this.stream = stream;
+        maxDepth = Cbor.MAX_DEPTH;
         bytes = new byte[bufferBytes];
     }
 
@@ -98,8 +106,8 @@ public final class CborInput {
 
     public void begin(int kind) {
         expect(skip(kind), kind == Cbor.OPEN_MAP ? "a record or map" : "a sequence");
-        if (++depth > Cbor.MAX_DEPTH) {
-            throw new IllegalArgumentException("its values are nested more than " + Cbor.MAX_DEPTH + " deep");
+        if (++depth > maxDepth) {
+            throw Cbor.tooDeep(maxDepth);
         }
     }
 

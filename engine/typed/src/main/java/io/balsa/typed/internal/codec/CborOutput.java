@@ -14,14 +14,27 @@ import org.jspecify.annotations.Nullable;
 public final class CborOutput {
     private static final int INITIAL_BYTES = 64;
     private static final int MAX_KEPT_BYTES = 4 << 10;
+    /** Leaves room for the byte that shows the excess, within the longest array of a JVM. */
+    private static final int MAX_BYTES = Integer.MAX_VALUE - 16;
 
     private final @Nullable OutputStream stream;
+    private int maxBytes = MAX_BYTES;
+    private int maxDepth = Cbor.MAX_DEPTH;
     private byte[] bytes;
     private int length;
     private int depth;
     /** Is at least the greatest {@code depth} so far. */
     private int deepest;
     private boolean checksConstructors = true;
+
+    /** Ends the writing of a value that has exceeded the {@linkplain #limitedTo limit} of bytes. */
+    public static final class Full extends RuntimeException {
+        private static final long serialVersionUID = 1L;
+
+        private Full(int maxBytes) {
+            super("the value takes more than " + maxBytes + " bytes");
+        }
+    }
 
     /** Writes to an array that grows. */
     public CborOutput() {
@@ -44,7 +57,23 @@ public final class CborOutput {
         bytes = new byte[bufferBytes];
     }
 
-    /** Prepares for the next value. The effect of {@code trustConstructors} stays. */
+    /**
+     * Writes to an array that grows to one byte more than {@code maxBytes}, and then throws {@link Full}. Nesting
+     * beyond {@code maxDepth} throws {@code IllegalArgumentException}.
+     */
+    public static CborOutput limitedTo(long maxBytes, int maxDepth) {
+        final CborOutput out = new CborOutput();
+        out.maxBytes = Math.clamp(maxBytes, INITIAL_BYTES, MAX_BYTES);
+        out.maxDepth = maxDepth;
+        return out;
+    }
+
+    /** Returns an empty output with the limits of this one. */
+    public CborOutput withSameLimits() {
+        return limitedTo(maxBytes, maxDepth);
+    }
+
+    /** Prepares for the next value. The limits and the effect of {@code trustConstructors} stay. */
     public void reset() {
         length = 0;
         depth = 0;
@@ -64,11 +93,11 @@ public final class CborOutput {
 
     /**
      * Begins an array or a map of indefinite length, which {@link #end} closes. {@code kind} is its opening byte.
-     * Nesting beyond {@code Cbor.MAX_DEPTH} throws {@code IllegalArgumentException}.
+     * Nesting beyond the limit throws {@code IllegalArgumentException}.
      */
     public void begin(int kind) {
-        if (++depth > Cbor.MAX_DEPTH) {
-            throw Cbor.tooDeep();
+        if (++depth > maxDepth) {
+            throw Cbor.tooDeep(maxDepth);
         }
         deepest = Math.max(deepest, depth);
         put(kind);
@@ -76,7 +105,7 @@ public final class CborOutput {
 
     /** Counts the nesting of bytes that the caller will copy, and returns false instead if it exceeds the limit. */
     public boolean tryReach(int levels) {
-        if (depth + levels > Cbor.MAX_DEPTH) {
+        if (depth + levels > maxDepth) {
             return false;
         }
         deepest = Math.max(deepest, depth + levels);
@@ -114,6 +143,10 @@ public final class CborOutput {
         if (!Utf8.isWorthCopying(text) && isAscii(text)) {
             writeHead(Cbor.TEXT, text.length());
             putAscii(text);
+            return;
+        }
+        if (stream == null && text.length() - 1 > maxBytes) { // a part exceeds the limit too, and needs less heap
+            text(text.substring(0, maxBytes + 1));
             return;
         }
         final byte[] encoded = text.getBytes(UTF_8);
@@ -196,10 +229,12 @@ public final class CborOutput {
     }
 
     private void makeRoom(int wanted) {
-        if (stream == null) {
-            bytes = Arrays.copyOf(bytes, Math.addExact(length, Math.max(length, wanted + 16)));
-        } else {
+        if (stream != null) {
             flush();
+        } else if (length > maxBytes) {
+            throw new Full(maxBytes);
+        } else {
+            bytes = Arrays.copyOf(bytes, (int) Math.min(length + Math.max(length, wanted + 16L), maxBytes + 1L));
         }
     }
 

@@ -19,4 +19,7 @@ public abstract class EncodedMap<K, V> extends AbstractMap<K, V> {
     protected EncodedMap(EncodedEntries entries) {
         this.entries = entries;
     }
+
+    /** Returns this view of the present entries, as one that never changes. It takes constant time. */
+    protected abstract Object frozenView();
 }

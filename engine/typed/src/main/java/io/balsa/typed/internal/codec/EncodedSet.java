@@ -13,4 +13,7 @@ public abstract class EncodedSet<E> extends AbstractSet<E> {
     protected EncodedSet(EncodedMap<?, ?> map) {
         entries = map.entries;
     }
+
+    /** Returns this view of the present entries, as one that never changes. It takes constant time. */
+    protected abstract Object frozenView();
 }

@@ -13,4 +13,7 @@ public abstract class EncodedValues<E> extends AbstractCollection<E> {
     protected EncodedValues(EncodedMap<?, ?> map) {
         entries = map.entries;
     }
+
+    /** Returns this view of the present entries, as one that never changes. It takes constant time. */
+    protected abstract Object frozenView();
 }

@@ -10,16 +10,42 @@ import java.util.Set;
 
 import io.balsa.typed.internal.codec.JdkCollections.Kind;
 import org.jspecify.annotations.Nullable;
+import org.pcollections.PCollection;
+import org.pcollections.PMap;
 
 /** Tells which parts of one declared type, and which of its values, later commands can change. Is thread-safe. */
 public final class Mutability {
     /** A wrapper of up to so many elements is copied sooner than {@link JdkCollections#behind} looks into it. */
-    private static final int MAX_UNOPENED_SIZE = 32;
+    private static final int MAX_UNOPENED_SIZE = 256;
+    /** A program's own collection may compute its elements, so the copy of a larger one might not fit the heap. */
+    private static final int MAX_COPIED_FOREIGN_SIZE = 1 << 22;
+
+    /** Says what a value is for, which decides how far it is trusted. */
+    public enum Use {
+        /**
+         * A state may be large, and commands wait for its copy. So frozen, persistent and a program's own collections
+         * count as unchanging, with all that they hold.
+         */
+        STATE,
+        /** A reply is encoded anyway, and its caller may change it. So only what is immutable counts as unchanging. */
+        REPLY
+    }
+
+    /** Says how a map or collection becomes one that nobody else can change. */
+    enum Cure {
+        NONE,
+        /** It is immutable, so it needs a copy only if an element does. */
+        COPY_FOR_ELEMENTS,
+        COPY,
+        FREEZE
+    }
 
     /** The shapes that declare an array, or a map or collection that may be mutable, at any depth. */
     private final Set<Shape> mutable = Collections.newSetFromMap(new IdentityHashMap<>());
+    private final Use use;
 
-    public Mutability(Shape root) {
+    Mutability(Shape root, Use use) {
+        this.use = use;
         final Map<Shape, List<Shape>> all = new IdentityHashMap<>();
         collect(root, all);
         int known;
@@ -64,8 +90,8 @@ public final class Mutability {
 
     /**
      * Returns whether {@code value} is or holds an array, or a mutable map or collection of the JDK, also behind an
-     * unmodifiable view. It looks into records, optionals and the JDK's immutable collections. Frozen, persistent and
-     * a program's own collections count as unchanging, with all that they hold.
+     * unmodifiable view. It looks into records, optionals and the JDK's immutable collections. {@link Use} says how
+     * other collections count.
      *
      * @param shape is the root or lies within it
      * @throws IllegalArgumentException if it meets a value that is nested too deep
@@ -88,14 +114,22 @@ public final class Mutability {
             case OptionalShape optional ->
                 !value.equals(optional.absent())
                     && canChange(optional.content(), optional.unwrap().apply(value), depth);
-            case CollectionShape all -> kindOf(value) == Kind.IMMUTABLE
-                ? hasChanging(all.element(), (Collection<?>) value, depth + 1) : kindOf(value) != Kind.FOREIGN;
-            case MapShape map -> kindOf(value) == Kind.IMMUTABLE
-                ? hasChanging(map.keys(), ((Map<?, ?>) value).keySet(), depth + 1)
-                    || hasChanging(map.values(), ((Map<?, ?>) value).values(), depth + 1)
-                : kindOf(value) != Kind.FOREIGN;
-            case PersistentShape persistent -> false;
+            case CollectionShape all -> canContainerChange(all, value, depth + 1);
+            case MapShape map -> canContainerChange(map, value, depth + 1);
+            case PersistentShape persistent ->
+                use == Use.REPLY && canContainerChange(persistent.plain(), value, depth + 1);
             default -> Array.getLength(value) > 0;
+        };
+    }
+
+    private boolean canContainerChange(Shape shape, Object container, int depth) {
+        return switch (cureOf(container)) {
+            case NONE -> false;
+            case COPY, FREEZE -> true;
+            case COPY_FOR_ELEMENTS -> shape instanceof MapShape map
+                ? hasChanging(map.keys(), ((Map<?, ?>) container).keySet(), depth)
+                    || hasChanging(map.values(), ((Map<?, ?>) container).values(), depth)
+                : hasChanging(((CollectionShape) shape).element(), (Collection<?>) container, depth);
         };
     }
 
@@ -119,10 +153,35 @@ public final class Mutability {
         return false;
     }
 
-    /** A large wrapper of a foreign collection is foreign too, since its copy might not even fit the heap. */
-    private static Kind kindOf(Object container) {
-        final Kind kind = JdkCollections.kindOf(container);
-        return kind == Kind.WRAPPER && JdkCollections.sizeOf(container) > MAX_UNOPENED_SIZE
-            && JdkCollections.kindOf(JdkCollections.behind(container)) == Kind.FOREIGN ? Kind.FOREIGN : kind;
+    /** Throws {@code IllegalArgumentException} if the container needs a copy, and is too large for one. */
+    Cure cureOf(Object container) {
+        if (JdkCollections.kindOf(container) == Kind.IMMUTABLE) {
+            return Cure.COPY_FOR_ELEMENTS;
+        }
+        final Object backing = backingOf(container);
+        if (JdkCollections.kindOf(backing) != Kind.FOREIGN) {
+            return Cure.COPY;
+        }
+        return use == Use.STATE ? Cure.NONE : cureInReply(container, backing);
+    }
+
+    private static Cure cureInReply(Object container, Object foreign) {
+        if (LiveMaps.entriesOf(foreign) != null) {
+            return LiveMaps.isLive(foreign) ? Cure.FREEZE : Cure.NONE;
+        }
+        if (foreign instanceof PMap || foreign instanceof PCollection) {
+            return Cure.COPY_FOR_ELEMENTS;
+        }
+        if (JdkCollections.sizeOf(container) > MAX_COPIED_FOREIGN_SIZE) {
+            throw new IllegalArgumentException(
+                foreign.getClass().getName() + " has more than " + MAX_COPIED_FOREIGN_SIZE + " elements");
+        }
+        return Cure.COPY;
+    }
+
+    /** Looks behind a large wrapper, since the copy of a frozen map might not even fit the heap. */
+    static Object backingOf(Object container) {
+        return JdkCollections.kindOf(container) == Kind.WRAPPER && JdkCollections.sizeOf(container) > MAX_UNOPENED_SIZE
+            ? JdkCollections.behind(container) : container;
     }
 }

@@ -189,11 +189,7 @@ public final class RecordShape implements Shape {
             final Object value = parts.get(record, place);
             values[place] = value == null ? shapes[place].absent() : viewOrCopy.apply(shapes[place], value);
         }
-        requireSameComponents(record, parts.make(values));
-    }
-
-    /** Throws {@link IllegalArgumentException} if the constructor has changed a component of {@code remade}. */
-    void requireSameComponents(Object record, Object remade) {
+        final Object remade = parts.make(values);
         for (int place = 0; place < shapes.length; place++) {
             if (Differences.first(parts.get(record, place), parts.get(remade, place), "") != null) {
                 throw new IllegalArgumentException(parts.name(place) + " would not come back equal, since the"

@@ -2,33 +2,38 @@ package io.balsa.typed.internal.codec;
 
 import java.util.ArrayList;
 import java.util.Collection;
+import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
 import java.util.SortedMap;
 import java.util.SortedSet;
+import java.util.TreeMap;
+import java.util.TreeSet;
 
+import io.balsa.typed.internal.codec.Mutability.Cure;
+import io.balsa.typed.internal.codec.Mutability.Use;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Copies the parts of a state that {@linkplain Mutability#canChange later commands can change}, so that another thread
- * may write or digest it. The copy shares all other parts, and has the bytes, the marks and the digest of the state.
+ * Copies the parts of a state or a reply that {@linkplain Mutability#canChange later commands can change}, so that
+ * another thread may use it. The copy shares all other parts, and has its origin's bytes, marks and digest.
  */
 public final class StableCopy {
     static { // commands wait for the first copy too, so it must find its code loaded and linked
         final Shape grid = new CollectionShape("", List.class,
             new ArrayShape(long.class, Objects.requireNonNull(Scalars.of(long.class))), ArrayList::new);
         final Object sample = new ArrayList<>(List.of(new long[1]));
-        Differences.first(sample, new StableCopy(grid).of(sample), "");
+        Differences.first(sample, new StableCopy(grid, Use.STATE).of(sample), "");
     }
 
     private final Shape root;
     private final Mutability mutability;
 
-    public StableCopy(Shape root) {
+    public StableCopy(Shape root, Use use) {
         this.root = root;
-        mutability = new Mutability(root);
+        mutability = new Mutability(root, use);
     }
 
     public Mutability mutability() {
@@ -38,17 +43,14 @@ public final class StableCopy {
     /**
      * Returns a copy of {@code value}, or the value itself if nothing in it can change.
      *
-     * @throws IllegalArgumentException if no equal copy can be made. The caller must then walk the value before the
-     *     next command. Such a value has only the former form, or cannot be stored
+     * @throws IllegalArgumentException if no equal copy can be made, as for a cycle, or a constructor that changes its
+     *     components. The caller must then walk the value before the next command
      */
     public @Nullable Object of(@Nullable Object value) {
-        LiveMaps.beginSnapshot();
         try {
             return copy(root, value, 0);
         } catch (RuntimeException e) { // the program's hashCode and compareTo run here too
             throw new IllegalArgumentException("it cannot be copied: " + e.getMessage(), e);
-        } finally {
-            LiveMaps.endSnapshot();
         }
     }
 
@@ -62,8 +64,11 @@ public final class StableCopy {
             case SealedShape sealed -> copyChanging(sealed.shapeOf(value), value, depth + 1);
             case OptionalShape optional ->
                 optional.wrap().apply(copyChanging(optional.content(), optional.unwrap().apply(value), depth));
-            case CollectionShape all -> copyCollection(all, (Collection<?>) value, depth + 1);
-            case MapShape map -> copyMap(map, (Map<?, ?>) value, depth + 1);
+            case PersistentShape persistent -> persistent.kind().from(copyChanging(persistent.plain(), value, depth));
+            case CollectionShape all -> mutability.cureOf(value) == Cure.FREEZE ? freeze(value)
+                : copyCollection(all, (Collection<?>) value, depth + 1);
+            case MapShape map ->
+                mutability.cureOf(value) == Cure.FREEZE ? freeze(value) : copyMap(map, (Map<?, ?>) value, depth + 1);
             case ArrayShape array when value instanceof Object[] all -> copyArray(array, all, depth + 1);
             default -> shape.copy(value);
         };
@@ -77,36 +82,48 @@ public final class StableCopy {
             values[place] = value == null ? shape.shapeAt(place).absent() : copy(shape.shapeAt(place), value, depth);
         }
         final Object remade = fields.make(values);
-        shape.requireSameComponents(record, remade);
+        for (int place = 0; place < values.length; place++) {
+            final Object kept = fields.get(remade, place);
+            // A constructor can change only a collection or an array in place, so another component needs no walk.
+            final boolean isImmutable = kept instanceof Record || LiveMaps.entriesOf(kept) != null;
+            if (!(isImmutable && kept == values[place])
+                && Differences.first(fields.get(record, place), kept, "") != null) {
+                throw new IllegalArgumentException("the constructor changes " + fields.name(place));
+            }
+        }
         return remade;
     }
 
+    private static Object freeze(Object container) {
+        return LiveMaps.freeze(Mutability.backingOf(container));
+    }
+
+    /** A sorted copy keeps the comparator, and takes linear time unless its elements need copies. */
+    @SuppressWarnings("unchecked") // the comparator gets copies of the set's own elements
     private Object copyCollection(CollectionShape shape, Collection<?> all, int depth) {
-        if (SortedSet.class.isAssignableFrom(shape.declared())) {
-            CollectionShape.requireNaturalOrder(shape.place(), ((SortedSet<?>) all).comparator());
-        }
-        if (!mutability.mayChange(shape.element())) {
-            return shape.copy(all);
-        }
         final Collection<@Nullable Object> copies =
-            shape.empty(shape.declared() == Collection.class && all instanceof Set);
-        for (final Object one : all) {
-            copies.add(copy(shape.element(), one, depth));
+            all instanceof SortedSet<?> sorted ? new TreeSet<>((Comparator<Object>) sorted.comparator())
+                : shape.empty(shape.declared() == Collection.class && all instanceof Set);
+        if (mutability.mayChange(shape.element())) {
+            for (final Object one : all) {
+                copies.add(copy(shape.element(), one, depth));
+            }
+        } else {
+            copies.addAll(all);
         }
         return copies;
     }
 
+    @SuppressWarnings("unchecked") // the comparator gets copies of the map's own keys
     private Object copyMap(MapShape shape, Map<?, ?> map, int depth) {
-        if (SortedMap.class.isAssignableFrom(shape.type().getRawClass())) {
-            CollectionShape.requireNaturalOrder(shape.place(), ((SortedMap<?, ?>) map).comparator());
-        }
-        final Map<Object, @Nullable Object> copies = shape.factory().get();
+        final Map<Object, @Nullable Object> copies = map instanceof SortedMap<?, ?> sorted
+            ? new TreeMap<>((Comparator<Object>) sorted.comparator()) : shape.factory().get();
         if (mutability.mayChange(shape.keys())) {
             for (final Map.Entry<?, ?> entry : map.entrySet()) {
                 copies.put(copy(shape.keys(), entry.getKey(), depth), entry.getValue());
             }
         } else {
-            copies.putAll(map); // takes linear time for a sorted map too
+            copies.putAll(map);
         }
         if (mutability.mayChange(shape.values())) {
             for (final Map.Entry<Object, @Nullable Object> entry : copies.entrySet()) {

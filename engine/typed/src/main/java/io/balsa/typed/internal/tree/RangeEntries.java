@@ -35,6 +35,11 @@ final class RangeEntries<K, V> extends EncodedSet<Map.Entry<K, V>>
     }
 
     @Override
+    protected Object frozenView() {
+        return new RangeEntries<>(map.frozenView());
+    }
+
+    @Override
     public Iterator<Map.Entry<K, V>> iterator() {
         return map.iterator(Decoded::new);
     }

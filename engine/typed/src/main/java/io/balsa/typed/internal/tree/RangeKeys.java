@@ -18,6 +18,11 @@ final class RangeKeys<K> extends EncodedSet<K> implements NavigableSet<K> {
     }
 
     @Override
+    protected Object frozenView() {
+        return new RangeKeys<>(map.frozenView());
+    }
+
+    @Override
     public Iterator<K> iterator() {
         return map.iterator(map::keyAt);
     }

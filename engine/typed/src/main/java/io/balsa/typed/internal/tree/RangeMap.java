@@ -46,6 +46,11 @@ public class RangeMap<K, V> extends EncodedMap<K, V> implements NavigableMap<K, 
     }
 
     @Override
+    protected final RangeMap<K, V> frozenView() {
+        return new RangeMap<>(tree.freeze(), range, isDescending);
+    }
+
+    @Override
     public int size() {
         return Math.max(0, range.to(tree) - range.from(tree));
     }

@@ -18,6 +18,11 @@ final class RangeValues<V> extends EncodedValues<V> implements SequencedCollecti
     }
 
     @Override
+    protected Object frozenView() {
+        return new RangeValues<>(map.frozenView());
+    }
+
+    @Override
     public Iterator<V> iterator() {
         return map.iterator(map::valueAt);
     }

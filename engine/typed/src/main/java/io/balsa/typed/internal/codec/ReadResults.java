@@ -1,0 +1,127 @@
+package io.balsa.typed.internal.codec;
+
+import java.lang.reflect.RecordComponent;
+import java.util.ArrayDeque;
+import java.util.Collection;
+import java.util.Collections;
+import java.util.ConcurrentModificationException;
+import java.util.Deque;
+import java.util.IdentityHashMap;
+import java.util.Map;
+import java.util.NoSuchElementException;
+import java.util.Optional;
+import java.util.Set;
+
+import io.balsa.typed.StateMap;
+import io.balsa.typed.internal.codec.JdkCollections.Kind;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Searches the result of a read for a {@link StateMap}. A result has no declared type, so the search follows its
+ * records, optionals, arrays, entries and collections of the JDK. It leaves other classes alone, since a sound one may
+ * refer to its state machine, as an inner class does.
+ */
+public final class ReadResults {
+    /** Holds false for a class that the search ends at, such as a record of numbers and texts. */
+    private static final ClassValue<Boolean> MAY_HOLD_MAP = new ClassValue<>() {
+        @Override
+        protected Boolean computeValue(Class<?> type) {
+            return mayHoldMap(type);
+        }
+    };
+
+    private final String place;
+    private final Deque<Object> open = new ArrayDeque<>();
+    private final Set<Object> seen = Collections.newSetFromMap(new IdentityHashMap<>());
+
+    private ReadResults(String place) {
+        this.place = place;
+    }
+
+    /** Throws {@code IllegalArgumentException} if {@code result} is or holds a {@link StateMap}, or a view of one. */
+    public static void refuseLiveMaps(String place, @Nullable Object result) {
+        if (result != null && MAY_HOLD_MAP.get(result.getClass())) {
+            LiveMaps.refuse(place, result);
+            LiveMaps.refuseDuring(place, () -> new ReadResults(place).search(result));
+        }
+    }
+
+    private static boolean mayHoldMap(Class<?> type) {
+        if (type.isRecord()) {
+            return hasOpenComponent(type);
+        }
+        return type == Optional.class || Object[].class.isAssignableFrom(type) || Map.class.isAssignableFrom(type)
+            || Collection.class.isAssignableFrom(type) || Map.Entry.class.isAssignableFrom(type);
+    }
+
+    private static boolean hasOpenComponent(Class<?> record) {
+        try {
+            RecordParts.of(record);
+        } catch (RuntimeException inaccessible) { // a module need not open the records that it never stores
+            return false;
+        }
+        for (final RecordComponent component : record.getRecordComponents()) {
+            if (!component.getType().isEnum() && Scalars.of(component.getType()) == null) {
+                return true;
+            }
+        }
+        return false;
+    }
+
+    private void search(Object result) {
+        for (Object value = result; value != null; value = open.poll()) {
+            try {
+                visitPartsOf(value);
+            } catch (ConcurrentModificationException | NoSuchElementException changed) {
+                // The search runs beside later commands, and can say nothing about a collection that they change.
+            }
+        }
+    }
+
+    private void visitPartsOf(Object value) {
+        if (value instanceof Record) {
+            final RecordParts parts = RecordParts.of(value.getClass());
+            for (int at = 0; at < parts.count(); at++) {
+                visit(parts.get(value, at));
+            }
+        } else if (value instanceof Optional<?> optional) {
+            visit(optional.orElse(null));
+        } else if (value instanceof Object[] all) {
+            for (final Object one : all) {
+                visit(one);
+            }
+        } else if (JdkCollections.kindOf(value) != Kind.FOREIGN) {
+            visitJdkContainer(value);
+        }
+    }
+
+    private void visitJdkContainer(Object container) {
+        if (container instanceof Map.Entry<?, ?> entry) {
+            visit(entry.getKey());
+            visit(entry.getValue());
+            return;
+        }
+        final Object backing = Mutability.backingOf(container);
+        if (JdkCollections.kindOf(backing) == Kind.FOREIGN) {
+            visit(backing);
+        } else if (container instanceof Map<?, ?> map) {
+            for (final Map.Entry<?, ?> entry : map.entrySet()) {
+                visit(entry.getKey());
+                visit(entry.getValue());
+            }
+        } else {
+            for (final Object one : (Collection<?>) container) {
+                visit(one);
+            }
+        }
+    }
+
+    private void visit(@Nullable Object value) {
+        if (value != null && MAY_HOLD_MAP.get(value.getClass()) && seen.add(value)) {
+            if (LiveMaps.isLive(value)) {
+                throw LiveMaps.refusal(place + " holds");
+            }
+            open.add(value);
+        }
+    }
+}
