@@ -2,6 +2,7 @@ package io.balsa.typed.internal.former;
 
 import java.io.IOException;
 import java.lang.reflect.RecordComponent;
+import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
@@ -16,16 +17,18 @@ import com.fasterxml.jackson.databind.BeanDescription;
 import com.fasterxml.jackson.databind.DeserializationConfig;
 import com.fasterxml.jackson.databind.DeserializationContext;
 import com.fasterxml.jackson.databind.JavaType;
+import com.fasterxml.jackson.databind.JsonDeserializer;
 import com.fasterxml.jackson.databind.KeyDeserializer;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import com.fasterxml.jackson.databind.SerializationConfig;
 import com.fasterxml.jackson.databind.deser.BeanDeserializerBuilder;
 import com.fasterxml.jackson.databind.deser.BeanDeserializerModifier;
-import com.fasterxml.jackson.databind.deser.DeserializationProblemHandler;
+import com.fasterxml.jackson.databind.deser.std.DelegatingDeserializer;
 import com.fasterxml.jackson.databind.introspect.BeanPropertyDefinition;
 import com.fasterxml.jackson.databind.module.SimpleModule;
 import com.fasterxml.jackson.databind.ser.BeanPropertyWriter;
 import com.fasterxml.jackson.databind.ser.BeanSerializerModifier;
+import com.fasterxml.jackson.databind.type.CollectionType;
 import io.balsa.typed.FrozenMap;
 import io.balsa.typed.internal.codec.MapShape;
 import io.balsa.typed.internal.tree.FrozenShape;
@@ -35,7 +38,7 @@ import org.jspecify.annotations.Nullable;
  * Lets Jackson read stored bytes of the former form that it would otherwise refuse. These are bytes with a computed
  * property, such as {@code @JsonProperty boolean overdrawn()}, and those of a record that has since gained a persistent
  * collection, a {@link FrozenMap}, or a map with keys that Jackson cannot read. Computed properties are skipped when
- * reading, and left out when writing. A {@code List<Character>} reads the text that a {@code char[]} has left.
+ * reading, and left out when writing.
  */
 final class FormerGaps extends SimpleModule {
     private static final long serialVersionUID = 1L;
@@ -53,21 +56,19 @@ final class FormerGaps extends SimpleModule {
         context.addDeserializers(new FormerPersistents());
         context.addDeserializers(frozenMaps);
         context.addKeyDeserializers(FormerGaps::newKeys);
-        context.addDeserializationProblemHandler(new DeserializationProblemHandler() {
-            @Override
-            public Object handleUnexpectedToken(DeserializationContext context, JavaType type, JsonToken token,
-                                                JsonParser in, String why)
-                throws IOException {
-                return token == JsonToken.VALUE_STRING && isListOfChars(type)
-                    ? in.getText().chars().mapToObj(unit -> (char) unit).collect(Collectors.toList()) : NOT_HANDLED;
-            }
-        });
         context.addBeanDeserializerModifier(new BeanDeserializerModifier() {
             @Override
             public BeanDeserializerBuilder updateBuilder(DeserializationConfig config, BeanDescription record,
                                                          BeanDeserializerBuilder builder) {
                 computed(mapper, record.getType()).forEach(builder::addIgnorable);
                 return builder;
+            }
+
+            @Override
+            public JsonDeserializer<?> modifyCollectionDeserializer(DeserializationConfig config, CollectionType type,
+                                                                    BeanDescription list, JsonDeserializer<?> plain) {
+                return type.hasRawClass(ArrayList.class) && type.getContentType().hasRawClass(Character.class)
+                    ? new Chars(plain) : plain;
             }
         });
         // Leaving them out lets an older member read what this one writes.
@@ -82,8 +83,24 @@ final class FormerGaps extends SimpleModule {
         });
     }
 
-    private static boolean isListOfChars(JavaType type) {
-        return type.isTypeOrSubTypeOf(List.class) && type.getContentType().hasRawClass(Character.class);
+    /** Lets a {@code List<Character>} read the text that Jackson writes for a {@code char[]}, which it may replace. */
+    @SuppressWarnings("serial") // the mapper is never serialized
+    private static final class Chars extends DelegatingDeserializer {
+        Chars(JsonDeserializer<?> plain) {
+            super(plain);
+        }
+
+        @Override
+        protected JsonDeserializer<?> newDelegatingInstance(JsonDeserializer<?> plain) {
+            return new Chars(plain);
+        }
+
+        @Override
+        public Object deserialize(JsonParser in, DeserializationContext context) throws IOException {
+            return in.hasToken(JsonToken.VALUE_STRING)
+                ? in.getText().chars().mapToObj(unit -> (char) unit).collect(Collectors.toCollection(ArrayList::new))
+                : super.deserialize(in, context);
+        }
     }
 
     /**

@@ -18,6 +18,7 @@ import com.fasterxml.jackson.databind.JsonDeserializer;
 import com.fasterxml.jackson.databind.deser.BeanDeserializerModifier;
 import com.fasterxml.jackson.databind.deser.DeserializationProblemHandler;
 import com.fasterxml.jackson.databind.deser.std.DelegatingDeserializer;
+import com.fasterxml.jackson.databind.deser.std.FromStringDeserializer;
 import com.fasterxml.jackson.databind.module.SimpleModule;
 import io.balsa.typed.internal.codec.Currencies;
 import io.balsa.typed.internal.codec.Zones;
@@ -34,10 +35,19 @@ final class FormerTables extends SimpleModule {
 
     FormerTables() {
         super("former-tables");
+        addDeserializer(Currency.class, new FromStringDeserializer<>(Currency.class) {
+            private static final long serialVersionUID = 1L;
+
+            @Override
+            protected Currency _deserialize(String code, DeserializationContext context) {
+                return Currencies.of(code);
+            }
+        });
     }
 
     @Override
     public void setupModule(SetupContext context) {
+        super.setupModule(context);
         context.addDeserializationProblemHandler(new UnknownNames());
         context.addBeanDeserializerModifier(new BeanDeserializerModifier() {
             @Override
@@ -66,9 +76,6 @@ final class FormerTables extends SimpleModule {
     private static final class UnknownNames extends DeserializationProblemHandler {
         @Override
         public Object handleWeirdStringValue(DeserializationContext context, Class<?> type, String text, String why) {
-            if (type == Currency.class) {
-                return Currencies.of(text);
-            }
             try {
                 final Object value =
                     type == ZoneId.class ? Zones.zone(text) : type == ZonedDateTime.class ? timeOf(text) : null;
@@ -80,7 +87,7 @@ final class FormerTables extends SimpleModule {
 
         @Override
         public Object handleWeirdKey(DeserializationContext context, Class<?> type, String text, String why) {
-            return handleWeirdStringValue(context, type, text, why);
+            return type == Currency.class ? Currencies.of(text) : handleWeirdStringValue(context, type, text, why);
         }
     }
 
