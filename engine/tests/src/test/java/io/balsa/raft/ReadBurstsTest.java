@@ -123,6 +123,27 @@ class ReadBurstsTest {
         assertEquals(Collections.nCopies(1001, 0L), sums);
     }
 
+    /** Each cycle serves stale reads, then makes a long call, and then serves the reads that are confirmed. */
+    @Test
+    void aCallBetweenTwoStepsIsNotChargedToTheReads() {
+        completionNs = 0;
+        final List<Long> confirmed = new ArrayList<>();
+        final CountReader reader = new CountReader(leaders.counts, confirmed::add);
+        for (int i = 0; i < 100; i++) {
+            assertEquals(RaftNode.ACCEPTED, group.agent(1).offerRead(Reading.LEADER, reader));
+        }
+        for (int cycles = 0; confirmed.isEmpty(); cycles++) {
+            assertTrue(cycles < 20, "no read is confirmed");
+            read(20, Reading.STALE);
+            final CompletableFuture<?> unused = group.agent(1).look(() -> {
+                group.callKeepsTheLoop(1, 2);
+                return true;
+            }, Reading.STALE);
+            group.cycle();
+        }
+        assertEquals(Collections.nCopies(100, 0L), confirmed);
+    }
+
     @Test
     void theBudgetLimitsTheTimeAndNotTheCount() {
         completionNs = 0;

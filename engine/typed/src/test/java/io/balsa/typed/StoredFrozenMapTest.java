@@ -211,8 +211,9 @@ class StoredFrozenMapTest {
         final StateMap<String, Chain> map = StateMap.of(String.class, Chain.class);
         assertRefused("nested more than", () -> map.put("deepest", chain(Cbor.MAX_DEPTH)));
         map.put("deep", chain(Cbor.MAX_DEPTH - 2));
+        map.put("flat", chain(1)); // a restore reads it last
         final byte[] fitting = within.encodeExact(new State(map.freeze()));
-        assertArrayEquals(fitting, RecordCodec.of(Plain.class).encodeExact(new Plain(new HashMap<>(map))));
+        assertArrayEquals(fitting, RecordCodec.of(Plain.class).encodeExact(new Plain(new TreeMap<>(map))));
         assertArrayEquals(fitting, within.encodeExact(within.decode(fitting)));
 
         map.put("deepest", chain(Cbor.MAX_DEPTH - 1));

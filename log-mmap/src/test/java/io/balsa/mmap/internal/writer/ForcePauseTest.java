@@ -102,6 +102,25 @@ class ForcePauseTest {
         }
     }
 
+    /** Such a tail admits no more than before, so a quarter of its capacity would never wait for a force. */
+    @Test
+    @Tag("system")
+    void aFillingTailEndsThePauseAlsoAfterABatchOfShortEntriesHasEnlargedIt() {
+        try (MmapStorage storage = open(Durability.MEMORY_QUORUM, MAX_PAUSE)) {
+            final RaftLog log = storage.log();
+            log.beginBatch();
+            for (int i = 0; i < 65_534; i++) {
+                log.append(1, RaftLog.NO_OP, new UnsafeBuffer(new byte[0]), 0, 0);
+            }
+            log.endBatch();
+            log.forceSoon();
+            awaitForced(log, log.lastIndex());
+            final long waiting = log.lastIndex() + 1;
+            Cause.FILLING_TAIL.action.accept(log);
+            awaitForced(log, waiting);
+        }
+    }
+
     @Test
     @Tag("system")
     void aBatchThatSomebodyWaitsForEndsThePauseEachTime() {
