@@ -3,6 +3,7 @@ package io.balsa.node;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.Comparator;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Objects;
@@ -15,6 +16,7 @@ import java.util.concurrent.ExecutionException;
 import java.util.concurrent.Future;
 import java.util.concurrent.FutureTask;
 import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.stream.Collectors;
 
 import io.balsa.mmap.MmapConfig;
 import io.balsa.mmap.MmapStorage;
@@ -80,11 +82,11 @@ public final class Rescue {
     }
 
     /**
-     * Skips the command in one log entry, as {@link BalsaNode#passOver} does. Name all entries that the members passed
-     * over. The restored group needs none of them.
+     * Skips the command in one log entry, as {@link BalsaNode#passOver} does. The restored group needs no such option.
      *
-     * <p>A rescue begins with the survivor's newest snapshot, or with its state on disk. An entry that this state
-     * covers is not replayed, so it cannot be skipped: the rescue logs a warning, and goes on.
+     * <p>{@link #saveTo} throws, and saves nothing, if this can have no effect. That is so where the entry is not in
+     * the survivor's log, holds no command, or repeats an applied one. It is also so where the survivor's newest
+     * snapshot or its state on disk covers the entry, since a rescue begins with that state.
      */
     public Rescue passOver(long index, long term) {
         passedOver.add(new EntryId(index, term));
@@ -102,8 +104,8 @@ public final class Rescue {
      * @throws IllegalStateException without {@link #oldMembersAreStopped}
      * @throws IllegalArgumentException when {@code file} lies in the survivor's directory
      * @throws LogCorruptException when the directory is damaged
-     * @throws RaftException when the survivor runs or holds nothing, the state machine throws, the disk fails, or the
-     *     caller is interrupted
+     * @throws RaftException when the survivor runs or holds nothing, the state machine throws, a
+     *     {@link #passOver} can have no effect, the disk fails, or the caller is interrupted
      */
     public BackupFile saveTo(Path file, StateMachine<?> machine) {
         Objects.requireNonNull(machine, "machine");
@@ -214,10 +216,10 @@ public final class Rescue {
         }
         final long mark = agent.status().appliedIndex(); // a snapshot is restored only by the first cycle
         if (mark > 0) {
-            warnOfCoveredEntries("state on disk", mark,
+            refuseCoveredEntries("state on disk", mark,
                 "rescue with an empty database, which needs the log from entry 1 or from an older snapshot");
         } else {
-            storage.snapshots().newest().ifPresent(snapshot -> warnOfCoveredEntries("snapshot", snapshot.index(),
+            storage.snapshots().newest().ifPresent(snapshot -> refuseCoveredEntries("snapshot", snapshot.index(),
                 "rescue a directory whose snapshot is older"));
         }
         while (agent.status().appliedIndex() < lastIndex) {
@@ -226,6 +228,7 @@ public final class Rescue {
             }
             runCycle(agent);
         }
+        refuseNamesWithoutEffect(MemberAccess.of(agent).passedOverInVain());
         final long commands = MemberAccess.of(agent).replayedCommands();
         LOGGER.log(System.Logger.Level.INFO, "replayed " + commands + " commands of " + survivor
             + (commands == 0 ? ": a comparison of two releases on this directory checks no command" : ""));
@@ -247,13 +250,24 @@ public final class Rescue {
         agent.doWork(0);
     }
 
-    private void warnOfCoveredEntries(String origin, long coveredIndex, String cure) {
+    private void refuseCoveredEntries(String origin, long coveredIndex, String cure) {
         final List<Long> covered =
             passedOver.stream().map(EntryId::index).filter(index -> index <= coveredIndex).distinct().sorted().toList();
         if (!covered.isEmpty()) {
-            LOGGER.log(System.Logger.Level.WARNING, "passOver has no effect on the entries " + covered + ": the "
-                + origin + " of " + survivor + " covers all up to " + coveredIndex + ". If that member applied their"
-                + " commands, the rescued state holds them; to leave them out, " + cure);
+            throw new RaftException("nothing was rescued, since passOver has no effect on the entries " + covered
+                + ": the " + origin + " of " + survivor + " covers all up to " + coveredIndex + "; if that member"
+                + " passed them over, drop the option; if it applied their commands, " + cure);
+        }
+    }
+
+    private void refuseNamesWithoutEffect(Set<EntryId> unused) {
+        if (!unused.isEmpty()) {
+            final String names = unused.stream().sorted(Comparator.comparingLong(EntryId::index))
+                .map(entry -> "passOver(" + entry.index() + ", " + entry.term() + ")")
+                .collect(Collectors.joining(", "));
+            throw new RaftException("nothing was rescued, since " + names + " has no effect: the log of " + survivor
+                + " has no such entry, or one that holds no command or repeats an applied one; take index and term from"
+                + " `balsa log dump`, or drop the option");
         }
     }
 

@@ -35,6 +35,7 @@ final class Warnings {
 
     private final NodeLog log;
     private final Wiring<?> parts;
+    private final RestoreLines restoreLines;
     private volatile LongSupplier clock;
     private volatile SlowCalls.Slow slowApply;
     private volatile String snapshotTrouble;
@@ -59,6 +60,7 @@ final class Warnings {
         this.log = log;
         this.parts = parts;
         this.clock = clock;
+        restoreLines = new RestoreLines(log);
     }
 
     /**
@@ -91,6 +93,8 @@ final class Warnings {
     }
 
     private void poll() {
+        restoreLines.poll(parts.snapshots.meters().lastRestored(), parts.state.applier.call().lastRestore(),
+            isHosted());
         logReplay();
         logSlowApply(parts.state.applier.slowCalls().warningToLog());
         logSnapshotTrouble(parts.snapshots.warningToLog());

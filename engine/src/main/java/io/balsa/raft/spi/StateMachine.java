@@ -118,7 +118,7 @@ public interface StateMachine<R extends @Nullable Object> {
      * this method under the same rules as {@link #apply}, and it may be slow. By default it throws
      * {@code UnsupportedOperationException}.
      *
-     * @param state what {@link View#writeTo} wrote, to its end; closed by the caller
+     * @param state what {@link View#writeTo} wrote; closed by the caller, which warns of unread bytes
      * @throws IOException or anything else stops this node, since its state may be incomplete
      */
     default void restore(InputStream state) throws IOException {

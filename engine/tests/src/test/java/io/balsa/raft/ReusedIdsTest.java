@@ -62,6 +62,7 @@ class ReusedIdsTest {
     void anotherCommandGetsNoReplyAndARetryStillDoes(int firstAt, int otherAt) {
         final SubmitOutcome<Long> applied = submit(firstAt, FIRST);
         assertInstanceOf(SubmitOutcome.Applied.class, applied);
+        assertApplied(1);
         assertEquals(GONE, submit(otherAt, OTHER));
         assertEquals(applied, submit(otherAt, FIRST));
         assertApplied(1);
@@ -83,6 +84,7 @@ class ReusedIdsTest {
     @Test
     void aRetryThatTheOtherCommandsEntryAnswersGetsItsReply() {
         final SubmitOutcome<Long> applied = submit(1, FIRST);
+        assertApplied(1);
         final CompletableFuture<SubmitOutcome<Long>> other = group.agent(2).submit(id, OTHER, LONG);
         assertEquals(applied, submit(2, FIRST));
         assertEquals(GONE, await(other));

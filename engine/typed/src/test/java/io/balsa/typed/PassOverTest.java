@@ -12,11 +12,8 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.UnaryOperator;
-import java.util.logging.Level;
-import java.util.logging.Logger;
 import java.util.stream.IntStream;
 
 import io.balsa.harness.Poll;
@@ -27,6 +24,7 @@ import io.balsa.node.LocalGroup;
 import io.balsa.node.Rescue;
 import io.balsa.raft.CommandId;
 import io.balsa.raft.CommandStream;
+import io.balsa.raft.EntryId;
 import io.balsa.raft.ExactlyOnce;
 import io.balsa.raft.Feed;
 import io.balsa.raft.Outcome;
@@ -113,7 +111,7 @@ class PassOverTest {
         assertTrue(assertThrows(RaftException.class, () -> TypedNode.rescue(rescue, dir.resolve("none"), new Total()))
             .getMessage().contains("passOver(" + index + ", 1)"), "the name has another term");
         final Total rescued = new Total();
-        assertEquals(index, TypedNode.rescue(rescue.passOver(index, 1), dir.resolve("saved"), rescued).index());
+        assertEquals(index, TypedNode.rescue(rescue().passOver(index, 1), dir.resolve("saved"), rescued).index());
         assertEquals(5, rescued.sum);
 
         final long term = 1;
@@ -183,7 +181,7 @@ class PassOverTest {
     }
 
     @Test
-    void aRescueWarnsOfAnEntryThatTheSnapshotCoversAndSkipsItWithoutThatSnapshot() throws IOException {
+    void aRescueRefusesAnEntryThatTheSnapshotCoversAndSkipsItWithoutThatSnapshot() throws IOException {
         final long covered;
         final long later;
         try (RaftNode<Long> node = unguarded(new Total())) {
@@ -194,36 +192,32 @@ class PassOverTest {
         }
         final Path survivor = dir.resolve("member");
         final Rescue rescue = Rescue.of(survivor).oldMembersAreStopped(true).passOver(covered, 1).passOver(later, 1);
-        final Total fromSnapshot = new Total();
-        assertEquals(List.of("passOver has no effect on the entries [" + covered + "]: the snapshot of " + survivor
-            + " covers all up to " + covered + ". If that member applied their commands, the rescued state holds them;"
-            + " to leave them out, rescue a directory whose snapshot is older"),
-            warningsOf(() -> TypedNode.rescue(rescue, dir.resolve("first"), fromSnapshot)));
-        assertEquals(21, fromSnapshot.sum);
+        assertEquals("nothing was rescued, since passOver has no effect on the entries [" + covered + "]: the snapshot"
+            + " of " + survivor + " covers all up to " + covered + "; if that member passed them over, drop the option;"
+            + " if it applied their commands, rescue a directory whose snapshot is older",
+            refusalOf(rescue, new Total()));
 
         Files.delete(SnapshotList.list(survivor).getLast().file());
         final Total fromLog = new Total();
-        assertEquals(List.of(), warningsOf(() -> TypedNode.rescue(rescue, dir.resolve("second"), fromLog)));
+        TypedNode.rescue(rescue, dir.resolve("saved"), fromLog);
         assertEquals(1, fromLog.sum);
     }
 
     @Test
-    void aRescueWarnsOfAnEntryThatTheStateOnDiskCoversAndSkipsItWithAnEmptyDatabase() {
+    void aRescueRefusesAnEntryThatTheStateOnDiskCoversAndSkipsItWithAnEmptyDatabase() {
         final long index;
         try (RaftNode<Long> node = unguarded(new Sum(database))) {
             node.submit(CODEC.encode(new Add(20)), PATIENCE).orElseThrow();
             index = indexOf(node.submit(CODEC.encode(new Add(5)), PATIENCE));
         }
         final Rescue rescue = Rescue.of(dir.resolve("member")).oldMembersAreStopped(true).passOver(index, 1);
-        final List<String> warnings =
-            warningsOf(() -> TypedNode.rescue(rescue, dir.resolve("saved"), new Sum(database)));
-        assertEquals(1, warnings.size());
-        assertTrue(warnings.getFirst().contains("[" + index + "]: the state on disk of "), warnings::toString);
-        assertTrue(warnings.getFirst().contains("rescue with an empty database"), warnings::toString);
+        final String why = refusalOf(rescue, new Sum(database));
+        assertTrue(why.contains("[" + index + "]: the state on disk of "), why);
+        assertTrue(why.contains("rescue with an empty database"), why);
         assertEquals(25, database.get().sum());
 
         database.set(Sum.Commit.EMPTY);
-        assertEquals(List.of(), warningsOf(() -> TypedNode.rescue(rescue, dir.resolve("again"), new Sum(database))));
+        TypedNode.rescue(rescue, dir.resolve("saved"), new Sum(database));
         assertEquals(20, database.get().sum());
     }
 
@@ -243,19 +237,40 @@ class PassOverTest {
         assertTrue(why.contains("the log begins with entry"), why);
     }
 
-    /** Runs a rescue, and returns what it has logged about {@code passOver}. */
-    private static List<String> warningsOf(Runnable rescue) {
-        final List<String> lines = new CopyOnWriteArrayList<>();
-        final Logger logger = Logger.getLogger(Rescue.class.getName());
-        logger.setLevel(Level.WARNING);
-        logger.setFilter(line -> !lines.add(line.getMessage()));
-        try {
-            rescue.run();
-        } finally {
-            logger.setFilter(null);
-            logger.setLevel(null);
+    private Rescue rescue() {
+        return Rescue.of(dir.resolve("member")).oldMembersAreStopped(true);
+    }
+
+    /** Returns why a rescue is refused, which must leave no file. */
+    private String refusalOf(Rescue rescue, TypedMachine<Add, Long, ?> machine) {
+        final Path file = dir.resolve("refused");
+        final String why =
+            assertThrows(RaftException.class, () -> TypedNode.rescue(rescue, file, machine)).getMessage();
+        assertEquals(List.of("member"), List.of(dir.toFile().list()));
+        return why;
+    }
+
+    @Test
+    void aRescueRefusesANameThatWithholdsNoCommand() {
+        final long opening;
+        final long index;
+        try (RaftNode<Long> node = unguarded(new Total())) {
+            final SubmitOutcome<Long> opened = node.openSession(PATIENCE);
+            opening = indexOf(opened);
+            final CommandId id = new CommandId(opened.orElseThrow(), 1);
+            index = indexOf(node.submit(id, CODEC.encode(new Add(5)), PATIENCE));
+            assertEquals(index, indexOf(node.submit(id, CODEC.encode(new Add(5)), PATIENCE)));
         }
-        return lines.stream().filter(line -> line.startsWith("passOver")).toList();
+        final long repetition = index + 1;
+        for (final EntryId name : List.of(new EntryId(index, 2), new EntryId(opening, 1), new EntryId(repetition, 1),
+            new EntryId(index + 100, 1))) {
+            final String why = refusalOf(rescue().passOver(name.index(), name.term()), new Total());
+            assertTrue(why.startsWith("nothing was rescued, since passOver(" + name.index() + ", " + name.term()
+                + ") has no effect"), why);
+        }
+        final Total rescued = new Total();
+        TypedNode.rescue(rescue().passOver(index, 1), dir.resolve("saved"), rescued);
+        assertEquals(0, rescued.sum, "nor is the repetition applied");
     }
 
     @Test

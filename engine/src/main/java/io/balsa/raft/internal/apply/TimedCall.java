@@ -9,6 +9,7 @@ import io.balsa.raft.spi.Timed;
 /** Extends the calls of a {@link Timed} state machine: applies time entries, and caches its times for the loop. */
 public final class TimedCall<R> extends ApplyCall<R> {
     private final Timed timed;
+    private final StuckTimer stuckTimer = new StuckTimer();
     final boolean countsLifetimes;
     final boolean countsGaps;
     /** The state machine's time after the last entry or restore; {@code date} and {@code wakeAt} are read with it. */
@@ -24,6 +25,8 @@ public final class TimedCall<R> extends ApplyCall<R> {
     long changes;
     /** The last value passed to {@link Timed#onLag}. It belongs to the loop. */
     private boolean lags;
+    /** Whether the next {@link #cacheTimes} follows a new time entry. */
+    private boolean isAfterTime;
 
     TimedCall(StateMachine<R> stateMachine, SnapshotStore snapshots) {
         super(stateMachine, snapshots);
@@ -57,6 +60,7 @@ public final class TimedCall<R> extends ApplyCall<R> {
         if (entries.kind() == RaftLog.TIME) {
             TimeEntry.apply(timed, index, entries.buffer(), entries.offset(), entries.length());
             timeTerm = entries.term();
+            isAfterTime = index > replay().lastIndex(); // a replay shows what is over, or goes on after it
         }
     }
 
@@ -68,6 +72,12 @@ public final class TimedCall<R> extends ApplyCall<R> {
         wakeAt = timed.wakeAt();
         if (countsGaps) {
             latestDate = ((CountsGaps) timed).latestDate();
+        }
+        if (isAfterTime) {
+            isAfterTime = false;
+            if (stuckTimer.onTime(now, wakeAt)) {
+                warn(StuckTimer.describe(now, wakeAt));
+            }
         }
     }
 }

@@ -19,6 +19,7 @@ public final class StateStreams {
     private StateStreams() {
     }
 
+    /** Returns the stream for a restore. Closing it leaves {@code file} open, so that the rest can be counted. */
     public static InputStream reading(InputStream file) {
         return new Reading(file);
     }
@@ -80,6 +81,11 @@ public final class StateStreams {
             } finally {
                 NodeThread.enterUserCode();
             }
+        }
+
+        @Override
+        public void close() {
+            // The file belongs to the caller of the restore.
         }
     }
 

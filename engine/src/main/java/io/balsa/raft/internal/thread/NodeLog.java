@@ -21,6 +21,11 @@ public final class NodeLog {
         logger.log(System.Logger.Level.DEBUG, nodeName + ": " + message);
     }
 
+    /** Returns whether the backend takes the lines of {@link #debug}. */
+    public boolean showsDebug() {
+        return logger.isLoggable(System.Logger.Level.DEBUG);
+    }
+
     /** Logs that a trouble is over. */
     public void info(String message) {
         logger.log(System.Logger.Level.INFO, nodeName + ": " + message);

@@ -6,12 +6,14 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Supplier;
 
 import io.balsa.raft.Change;
 import io.balsa.raft.ChangeOutcome;
 import io.balsa.raft.CommandId;
+import io.balsa.raft.EntryId;
 import io.balsa.raft.OpenSnapshot;
 import io.balsa.raft.RaftAgent;
 import io.balsa.raft.RaftConfig;
@@ -173,6 +175,11 @@ public class MemberAccess<R extends @Nullable Object> {
     /** Returns how many commands the member has applied from the log that it started with. The loop calls it. */
     public long replayedCommands() {
         return parts.replay.commands();
+    }
+
+    /** Returns the entries of {@code RaftConfig.passedOver} that have had no effect so far. The loop calls it. */
+    public Set<EntryId> passedOverInVain() {
+        return parts.replay.namedInVain();
     }
 
     /**

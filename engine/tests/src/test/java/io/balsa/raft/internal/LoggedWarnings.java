@@ -13,8 +13,12 @@ public final class LoggedWarnings {
         warnings = new Warnings(new NodeLog(lines, "node " + parts.config.nodeId()), parts, () -> 0);
     }
 
-    /** Returns the lines that have arisen since the last call. */
+    /** Returns the lines that have arisen since the last call, except the two that each restore has. */
     public List<String> poll() {
+        return pollAll().stream().filter(line -> !line.matches(".*: (restores|has restored) the snapshot .*")).toList();
+    }
+
+    public List<String> pollAll() {
         lines.all.clear();
         warnings.logPending();
         return List.copyOf(lines.all);
