@@ -116,7 +116,11 @@ class EncodedMachine<C, R, S> implements StateMachine<R>, StoredValues.Source, S
     Codec<R> replies(SessionLimits limits) {
         final CborOutput scratch =
             CborOutput.limitedTo(Math.max(limits.replyBytes(), RecordCodec.MAX_MESSAGE_BYTES), Cbor.MAX_DEPTH);
-        return Codec.of(reply -> codecs.replies.encodeExact(reply, scratch), codecs.replies::decode);
+        final OwnReplies<R> own = ownReplies;
+        return Codec.of(own == null ? reply -> codecs.replies.encodeExact(reply, scratch) : reply -> {
+            own.requireCopied();
+            return codecs.replies.encodeExact(reply, scratch);
+        }, codecs.replies::decode);
     }
 
     @Override

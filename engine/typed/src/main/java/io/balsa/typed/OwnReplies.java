@@ -1,8 +1,10 @@
 package io.balsa.typed;
 
+import io.balsa.raft.shared.MutableReplyException;
 import io.balsa.typed.internal.codec.Cbor;
 import io.balsa.typed.internal.codec.CborOutput;
 import io.balsa.typed.internal.codec.StableCopy;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Gives the caller of a command a reply of its own, which shares nothing mutable with the state. It belongs to the
@@ -11,6 +13,8 @@ import io.balsa.typed.internal.codec.StableCopy;
 final class OwnReplies<R> {
     private final RecordCodec<R> codec;
     private final StableCopy copies;
+    /** Says why the last reply has no copy, and is null if it has one, or needs none. */
+    private @Nullable MutableReplyException failure;
 
     OwnReplies(RecordCodec<R> codec, StableCopy copies) {
         this.codec = codec;
@@ -20,21 +24,33 @@ final class OwnReplies<R> {
     /** Returns a copy of {@code reply}, or the reply itself if it is immutable, or if no equal copy can be made. */
     @SuppressWarnings({"unchecked", "NullAway"}) // a copy has the declared type, and is null only for null
     R of(R reply) {
+        failure = null;
         try {
             return (R) copies.of(reply);
         } catch (IllegalArgumentException noEqualCopy) {
-            return decodedCopyOf(reply);
+            return decodedCopyOf(reply, noEqualCopy);
         }
     }
 
     /** Serves a value that only its Jackson annotations preserve. */
-    private R decodedCopyOf(R reply) {
+    private R decodedCopyOf(R reply, IllegalArgumentException noEqualCopy) {
         try {
             final byte[] bytes =
                 codec.encodeExact(reply, CborOutput.limitedTo(RecordCodec.MAX_MESSAGE_BYTES, Cbor.MAX_DEPTH));
-            return bytes.length > RecordCodec.MAX_MESSAGE_BYTES ? reply : codec.decode(bytes);
+            if (bytes.length <= RecordCodec.MAX_MESSAGE_BYTES) {
+                return codec.decode(bytes);
+            }
+            failure = new MutableReplyException(noEqualCopy);
         } catch (RuntimeException unstorable) {
-            return reply;
+            failure = new MutableReplyException(unstorable);
+        }
+        return reply;
+    }
+
+    /** Throws {@link MutableReplyException} if the last result of {@link #of} is the state machine's mutable object. */
+    void requireCopied() {
+        if (failure != null) {
+            throw failure;
         }
     }
 }

@@ -23,6 +23,7 @@ import io.balsa.node.BalsaNode;
 import io.balsa.raft.CommandId;
 import io.balsa.raft.CommandStream;
 import io.balsa.raft.Outcome;
+import io.balsa.raft.SubmitOutcome;
 import io.balsa.raft.spi.Codec;
 import io.balsa.typed.LiveSnapshotTest.Bag;
 import io.balsa.typed.LiveSnapshotTest.Grid;
@@ -208,6 +209,34 @@ class OwnRepliesTest {
                 reply.clear();
             }
             assertEquals(replies.size(), node.read(items::size, PATIENCE));
+        }
+    }
+
+    @Test
+    @Tag("system")
+    void aMutableReplyWithoutACopyIsWithheld(@TempDir Path dir) {
+        final Many cycle = new Many(new ArrayList<>());
+        cycle.parts().add(cycle);
+        final Part immutable = new Prefixed("1", List.of());
+        final List<Part> replies = List.of(new Prefixed("1", items), cycle, new Numbers(new AbstractList<>() {
+            @Override
+            public Long get(int index) {
+                return (long) index;
+            }
+
+            @Override
+            public int size() {
+                return 1_000_000_000;
+            }
+        }), immutable);
+        final Answering<Part> machine = new Answering<>(command -> replies.get((int) command)) {
+        };
+        try (TypedNode<Long, Part> node = TypedNode.start(BalsaNode.development(dir), machine)) {
+            for (long command = 0; command < 3; command++) {
+                assertEquals(new SubmitOutcome.Unknown<>(SubmitOutcome.Cause.REPLY_GONE),
+                    node.submit(command, PATIENCE));
+            }
+            assertSame(immutable, node.submit(3L, PATIENCE).orElseThrow(), "it cannot be stored, but never changes");
         }
     }
 }
