@@ -67,6 +67,9 @@ public final class Differences {
     }
 
     private static @Nullable String inMaps(Map<?, ?> these, Map<?, ?> those, String place) {
+        if (haveIdenticalEntries(these, those)) {
+            return null;
+        }
         final String inKeys = first(these.keySet(), those.keySet(), place);
         if (inKeys != null) {
             return inKeys;
@@ -82,6 +85,21 @@ public final class Differences {
             }
         }
         return null;
+    }
+
+    /** Recognizes a view or a shallow copy in one pass. */
+    private static boolean haveIdenticalEntries(Map<?, ?> these, Map<?, ?> those) {
+        final Iterator<? extends Map.Entry<?, ?>> others = those.entrySet().iterator();
+        for (final Map.Entry<?, ?> entry : these.entrySet()) {
+            if (!others.hasNext()) {
+                return false;
+            }
+            final Map.Entry<?, ?> other = others.next();
+            if (entry.getKey() != other.getKey() || entry.getValue() != other.getValue()) {
+                return false;
+            }
+        }
+        return !others.hasNext();
     }
 
     private static @Nullable String inOrder(Collection<?> these, Collection<?> those, String place) {

@@ -15,6 +15,7 @@ final class JdkCollections {
     // A JDK class retains these values, so they are of a JDK type: one of Balsa's would leak its class loader.
     private static final ClassValue<Integer> KINDS = new ClassValue<>() {
         @Override
+        @SuppressWarnings("EnumOrdinal") // it only indexes ALL_KINDS
         protected Integer computeValue(Class<?> type) {
             return classify(type).ordinal();
         }
