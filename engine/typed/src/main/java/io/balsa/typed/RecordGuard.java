@@ -5,6 +5,7 @@ import io.balsa.typed.internal.codec.Cbor;
 import io.balsa.typed.internal.codec.CborInput;
 import io.balsa.typed.internal.codec.CborItems;
 import io.balsa.typed.internal.codec.StoredNames;
+import io.balsa.typed.internal.codec.Zones;
 
 /**
  * Checks that raw bytes decode to a command of a typed state machine, and re-encodes them if some member might be
@@ -48,7 +49,7 @@ final class RecordGuard<C> implements CommandGuard {
     private C read(byte[] bytes) {
         final C command;
         try {
-            command = codec.decodeStrictly(bytes, new CborInput(Cbor.MAX_COMMAND_DEPTH));
+            command = Zones.onlyKnown(() -> codec.decodeStrictly(bytes, new CborInput(Cbor.MAX_COMMAND_DEPTH)));
         } catch (RuntimeException e) {
             throw new IllegalArgumentException(refusal(String.valueOf(e.getMessage())), e);
         }

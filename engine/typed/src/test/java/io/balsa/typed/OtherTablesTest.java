@@ -21,7 +21,6 @@ import java.util.Optional;
 import com.fasterxml.jackson.annotation.JsonFormat;
 import io.balsa.harness.Jvm;
 import io.balsa.raft.shared.MemberLacks;
-import io.balsa.typed.internal.codec.Zones;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
@@ -109,12 +108,13 @@ class OtherTablesTest {
     @Test
     void aCheckOfNewBytesRefusesOnlyAnUnknownZone() {
         final RecordCodec<Meeting> codec = RecordCodec.of(Meeting.class);
+        final RecordGuard<Meeting> guard = new RecordGuard<>(codec, OtherTablesTest.class);
         final Meeting meeting = new Meeting(NINE);
         for (final byte[] bytes : List.of(codec.encodeExact(meeting), codec.encodeFormer(meeting, true))) {
             final byte[] unknown = replace(bytes, LISBON, UNKNOWN);
-            assertRefused("lacks the time zone " + UNKNOWN, () -> Zones.onlyKnown(() -> codec.decode(unknown)));
+            assertRefused("lacks the time zone " + UNKNOWN, () -> guard.admit(unknown));
             assertEquals(9, codec.decode(unknown).start().getHour());
-            assertEquals(9, Zones.onlyKnown(() -> codec.decode(replace(bytes, LISBON, BERLIN))).start().getHour());
+            assertEquals(9, codec.decode(guard.admit(replace(bytes, LISBON, BERLIN))).start().getHour());
         }
     }
 

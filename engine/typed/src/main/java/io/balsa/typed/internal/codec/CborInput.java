@@ -155,9 +155,13 @@ public final class CborInput {
         return readBigEndian(count);
     }
 
+    boolean isAtBytes() {
+        return (peek() & MAJOR_TYPE_MASK) == Cbor.BYTES;
+    }
+
     /** Reads a UTF-8 text, or a byte string as UTF-16, which is how a text with an unpaired surrogate is written. */
     String text() {
-        if ((peek() & MAJOR_TYPE_MASK) == Cbor.BYTES) {
+        if (isAtBytes()) {
             return ByteBuffer.wrap(bytes()).asCharBuffer().toString();
         }
         final int length = consumeString(Cbor.TEXT, "a text");

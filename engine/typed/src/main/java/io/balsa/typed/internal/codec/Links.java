@@ -24,7 +24,6 @@ final class Links {
 
     /** A path that begins later follows a space in the text, which no link contains. */
     private static final int MAX_MARK = 0xFF;
-    private static final byte[][] NO_NAMES = {};
     private static final URI ROOT = URI.create("x:/");
     private static final Pattern SCHEME = Pattern.compile("[^:/?#]*:");
     private static final Pattern IPV6_HOST = Pattern.compile("(?:[^:/?#]*:)?//[^/?#\\]]*]");
@@ -67,12 +66,7 @@ final class Links {
     }
 
     private static URI read(CborInput in) {
-        try {
-            in.name(NO_NAMES);
-        } catch (IllegalArgumentException noUtf8) {
-            return ofUtf16(in.bytes());
-        }
-        return ofUnmarked(in.lastName());
+        return in.isAtBytes() ? ofUtf16(in.bytes()) : ofUnmarked(in.text());
     }
 
     private static URI ofUtf16(byte[] bytes) {
