@@ -17,6 +17,7 @@ import io.balsa.mmap.internal.directory.FoundingFile;
 import io.balsa.mmap.internal.directory.GenerationFile;
 import io.balsa.mmap.internal.directory.MembersFile;
 import io.balsa.mmap.internal.directory.NodeFolder;
+import io.balsa.mmap.internal.directory.PastFile;
 import io.balsa.mmap.internal.directory.StoreMarker;
 import io.balsa.mmap.internal.directory.VolumeMarkers;
 import io.balsa.mmap.internal.directory.VoteFile;
@@ -82,6 +83,7 @@ public final class MmapStorage implements Storage {
     private final SnapshotFiles snapshots;
     private final DirectoryLock lock;
     private final CommittedFile committed;
+    private final PastFile past;
     private final long reserveBytes;
     private boolean closed;
 
@@ -99,6 +101,7 @@ public final class MmapStorage implements Storage {
         this.snapshots = snapshots;
         this.lock = lock;
         this.committed = CommittedFile.open(dir, identity, votes.bootCounter(), disk);
+        this.past = PastFile.open(dir, identity.storeId(), votes.bootCounter(), disk);
         this.reserveBytes = reserveBytes;
     }
 
@@ -551,6 +554,16 @@ public final class MmapStorage implements Storage {
         if (!closed && log.areFilesInPlace()) {
             Threads.uninterrupted(() -> committed.keep(entry));
         }
+    }
+
+    @Override
+    public Optional<byte[]> past() {
+        return Optional.of(past.record());
+    }
+
+    @Override
+    public void keepPast(byte[] record) {
+        Threads.uninterrupted(() -> past.keep(record));
     }
 
     /**

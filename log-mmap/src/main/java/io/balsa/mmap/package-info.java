@@ -17,6 +17,7 @@
  *    .founders                       of a hosted member: the store id, the ids of the group's founders, a checksum
  *    .founding                       the store id, the founding's id, entry and digests of the first state, a checksum
  *    .committed                      how far the log was known to be committed at the last clean stop
+ *    .past                           a digest of the state after one entry, against which a start checks its replay
  *    .second-founding                the store id, where that group has turned out to exist already
  *    .named                          the store id, where this directory has replaced another one for good
  *    .generation                     generation and cluster id of a hosted group, unless its name alone tells them

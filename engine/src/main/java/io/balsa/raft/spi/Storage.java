@@ -256,6 +256,25 @@ public interface Storage extends AutoCloseable {
     default void keepCommitted(Committed entry) {
     }
 
+    /**
+     * Returns what {@link #keepPast} was given last under this store id, or no bytes. The default is empty, for a
+     * storage that keeps no such record. Its member does not notice a replay that contradicts its own past.
+     */
+    default Optional<byte[]> past() {
+        return Optional.empty();
+    }
+
+    /**
+     * Stores a digest of the member's state, of at most 1 KiB. The engine calls this from any thread, one call at a
+     * time and every few seconds, so it should force nothing: a storage may forget the record, or return to an older
+     * one. It must forget it when it is emptied, and after a run of 1.7.0.
+     *
+     * @param record no bytes to delete the record, which must be durable
+     * @throws StorageException when that has failed
+     */
+    default void keepPast(byte[] record) {
+    }
+
     /** Closes the log and unlocks the directory. */
     @Override
     void close();

@@ -18,7 +18,7 @@ import io.balsa.mmap.shared.Presence;
  */
 public final class Removal {
     private static final String OWN_FILES = "{vote,vote.new,members,members.new,damaged,.committed*,.founder*,"
-        + ".founding*,.second-founding,.named,.state-on-disk,.generation*}";
+        + ".founding*,.second-founding,.named,.past,.state-on-disk,.generation*}";
     private static final String LOG_FILES = "{run-*,damaged-log,damaged-log.new}";
     private static final String SNAPSHOT_FILES =
         "{*.snapshot,*.snapshot.damaged,*.saving,*.receiving,damaged-snapshots,damaged-snapshots.new}";

@@ -10,6 +10,7 @@ import java.util.Set;
 import io.balsa.mmap.internal.directory.DirectoryLock;
 import io.balsa.mmap.internal.directory.FoundingFile;
 import io.balsa.mmap.internal.directory.MembersFile;
+import io.balsa.mmap.internal.directory.PastFile;
 import io.balsa.mmap.internal.directory.StoreMarker;
 import io.balsa.mmap.internal.directory.VoteFile;
 import io.balsa.mmap.internal.disk.Disk;
@@ -228,6 +229,7 @@ public final class Rebuild {
         if (!DamagedFiles.areHalfMoved(dir)) { // else they are kept already, and the files left may name older ones
             members.ifPresent(found -> MembersFile.keepAddresses(dir, found, disk));
         }
+        PastFile.delete(dir, disk);
         damaged.moveLogAndSnapshots();
         // Last: without the note, a log that has lost its first snapshot would pass for sound.
         FoundingFile.forgetFirstState(dir, slot.identity().storeId(), disk);

@@ -71,6 +71,7 @@ public final class SimDisk implements CommittedLog.Disk {
     private Map<Long, Set<Integer>> founders = Map.of();
     /** The note of the founding, keyed in the same way. */
     private Map<Long, Storage.Founding> foundings = Map.of();
+    private Map<Long, byte[]> pasts = Map.of();
     /** Runs before the founders are stored, so that a test can fail that. */
     Runnable beforeFounders = () -> {};
     private Storage.Standing standing = Storage.Standing.VOTER;
@@ -252,6 +253,16 @@ public final class SimDisk implements CommittedLog.Disk {
         @Override
         public void keepFounding(Founding founding) {
             disk.foundings = Map.of(identity.storeId(), founding);
+        }
+
+        @Override
+        public Optional<byte[]> past() {
+            return Optional.of(disk.pasts.getOrDefault(identity.storeId(), new byte[0]));
+        }
+
+        @Override
+        public void keepPast(byte[] record) {
+            disk.pasts = Map.of(identity.storeId(), record);
         }
 
         @Override
@@ -464,6 +475,7 @@ public final class SimDisk implements CommittedLog.Disk {
         other.namedStoreId = namedStoreId;
         other.founders = founders;
         other.foundings = foundings;
+        other.pasts = pasts;
         return other;
     }
 
@@ -498,6 +510,7 @@ public final class SimDisk implements CommittedLog.Disk {
 
     private void loseLog() {
         committed = Optional.empty();
+        pasts = Map.of();
         if (isVoter()) {
             lost = surviving().copy();
         }
