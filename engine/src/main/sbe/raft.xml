@@ -82,7 +82,7 @@
       <validValue name="DIGESTED">0</validValue>
       <validValue name="NO_DIGEST" description="none was asked for, or the sender has passed the entry">1</validValue>
       <validValue name="HAS_LEFT" description="the sender gives no digest until its next start">2</validValue>
-      <validValue name="HAS_HASH" description="the same, since its state machine has a hash">3</validValue>
+      <validValue name="HAS_HASH" description="the same, since its state machine has a hash; only from 1.7.0">3</validValue>
       <validValue name="WANTS_ROUND" description="answers no question: the sender has started">4</validValue>
     </enum>
   </types>
@@ -329,6 +329,7 @@
       <field name="side" id="13" type="int32" description="the lowest id among the members that agreed with it, or -1 if it missed the round"/>
     </group>
     <data name="place" id="12" type="varAsciiEncoding"/>
+    <data name="ruling" id="14" type="varDataEncoding" sinceVersion="4" description="what binds the receiver, see Ruling"/>
   </sbe:message>
 
   <sbe:message name="DigestAnswer" id="27" description="To a leader whose handshake has COMPARES_STATES">
@@ -342,5 +343,6 @@
       <field name="digest" id="8" type="int64"/>
       <data name="name" id="9" type="varAsciiEncoding"/>
     </group>
+    <data name="fingerprint" id="10" type="varDataEncoding" sinceVersion="4" description="the digests that may bind, see Fingerprint"/>
   </sbe:message>
 </sbe:messageSchema>

@@ -43,8 +43,8 @@ import org.jspecify.annotations.NullMarked;
  *                          budget of their own. Where the default can stretch, that is always the upper limit, even
  *                          without a backlog; on a host, in an agent, or with any other value it is this value
  * @param stateHashEvery    the members compare {@link StateMachine#stateHash() digests} of their states every so many
- *                          entries, and one that differs from a majority stops; equal on all members; 0: never,
- *                          and typed state machines without a hash are not compared either; 1,024 by default
+ *                          entries, and one that differs from a majority stops; equal on all members; 1,024 by default.
+ *                          0 ends all comparisons, also those of rounds and of a replay with the member's own past
  * @param snapshotEveryBytes a snapshot is taken when the entries applied since the last one have this many bytes, as
  *                          they travel; 0: only when asked for; 256 MiB by default; a restart replays that much.
  *                          A state machine on disk takes a checkpoint instead, after this much or 16 MiB, whichever
@@ -78,6 +78,8 @@ import org.jspecify.annotations.NullMarked;
  *                          that its port is closed; true by default
  * @param foundingVersion   the highest {@linkplain io.balsa.raft.spi.Versioned version} at which a new group may begin;
  *                          65,535 by default, which gives the newest that all founders know
+ * @param acceptedReplays   the entries after which a replay may give another state than this member has recorded, as a
+ *                          repair by replay does. {@code BalsaNode.acceptReplay} adds one
  */
 @NullMarked
 public record RaftConfig(int nodeId, SortedSet<Integer> members, Duration electionTimeout, Duration heartbeatInterval,
@@ -86,10 +88,12 @@ public record RaftConfig(int nodeId, SortedSet<Integer> members, Duration electi
                          long snapshotEveryBytes, long keepLogBytes, long snapshotBytesPerSecond,
                          Duration diskStallTimeout, String advertise, boolean unsafeRecovery,
                          boolean thrifty, Set<EntryId> passedOver, Duration batchInterval, boolean rebuild,
-                         boolean handOverWhenStalled, boolean crashHints, int foundingVersion) {
+                         boolean handOverWhenStalled, boolean crashHints, int foundingVersion,
+                         Set<Long> acceptedReplays) {
     /** Checks each value against its bounds. It keeps unmodifiable copies of {@code members} and {@code passedOver}. */
     public RaftConfig {
         passedOver = Set.copyOf(passedOver);
+        acceptedReplays = Set.copyOf(acceptedReplays);
         members = Collections.unmodifiableSortedSet(new TreeSet<>(members));
         require(members.size() <= 63, "members: at most 63, not " + members.size());
         require(members.contains(nodeId), "nodeId " + nodeId + " is not among the members " + members);
@@ -137,7 +141,7 @@ public record RaftConfig(int nodeId, SortedSet<Integer> members, Duration electi
             .snapshotBytesPerSecond(snapshotBytesPerSecond).diskStallTimeout(diskStallTimeout).advertise(advertise)
             .unsafeRecovery(unsafeRecovery).thrifty(thrifty).passedOver(passedOver).batchInterval(batchInterval)
             .rebuild(rebuild).handOverWhenStalled(handOverWhenStalled).crashHints(crashHints)
-            .foundingVersion(foundingVersion);
+            .foundingVersion(foundingVersion).acceptedReplays(acceptedReplays);
     }
 
     /** Returns the defaults for member {@code nodeId} of {@code members}. */
@@ -185,6 +189,7 @@ public record RaftConfig(int nodeId, SortedSet<Integer> members, Duration electi
         private boolean handOverWhenStalled = true;
         private boolean crashHints = true;
         private int foundingVersion = 0xFFFF;
+        private Set<Long> acceptedReplays = Set.of();
 
         private Builder() {
         }
@@ -362,6 +367,12 @@ public record RaftConfig(int nodeId, SortedSet<Integer> members, Duration electi
             return this;
         }
 
+        /** Sets the entries after which a replay may contradict this member's past; none by default. */
+        public Builder acceptedReplays(Set<Long> acceptedReplays) {
+            this.acceptedReplays = acceptedReplays;
+            return this;
+        }
+
         /** Sets the minimum time between a leader's batches, for disks with an IOPS limit; zero by default. */
         public Builder batchInterval(Duration batchInterval) {
             this.batchInterval = batchInterval;
@@ -383,7 +394,8 @@ public record RaftConfig(int nodeId, SortedSet<Integer> members, Duration electi
             return new RaftConfig(nodeId, members, electionTimeout, heartbeatInterval, preVote, checkQuorum,
                 noOpPerTerm, maxCommandBytes, windowBytes, proposalBytes, maxPending, applyBudget, stateHashEvery,
                 snapshotEveryBytes, keepLogBytes, snapshotBytesPerSecond, diskStallTimeout, advertise, unsafeRecovery,
-                thrifty, passedOver, batchInterval, rebuild, handOverWhenStalled, crashHints, foundingVersion);
+                thrifty, passedOver, batchInterval, rebuild, handOverWhenStalled, crashHints, foundingVersion,
+                acceptedReplays);
         }
     }
 }

@@ -18,12 +18,12 @@ class RaftConfigTest {
     private static final RaftConfig DEFAULTS = new RaftConfig(0, new TreeSet<>(MEMBERS), Duration.ofMillis(300),
         Duration.ofMillis(50), true, true, true, RaftLog.MAX_COMMAND_BYTES, 4 << 20, 16 << 20, 1 << 16,
         Duration.ofNanos(500_000), 1024, 256 << 20, 64 << 20, 128 << 20, Duration.ofSeconds(5), "", false, false,
-        Set.of(), Duration.ZERO, false, true, true, 0xFFFF);
+        Set.of(), Duration.ZERO, false, true, true, 0xFFFF, Set.of());
     /** Differs from the defaults in every component, and each of them alone fits the other defaults. */
     private static final RaftConfig OTHER = new RaftConfig(1, new TreeSet<>(List.of(0, 1, 2, 3, 4)),
         Duration.ofMillis(600), Duration.ofMillis(60), false, false, false, 1 << 10, 1 << 20, 32 << 20, 1 << 8,
         Duration.ofMillis(1), 64, 128 << 20, 32 << 20, 16 << 20, Duration.ofSeconds(2), "10.0.0.1:7000", true, true,
-        Set.of(new EntryId(8, 1)), Duration.ofMillis(2), true, false, false, 3);
+        Set.of(new EntryId(8, 1)), Duration.ofMillis(2), true, false, false, 3, Set.of(9L));
 
     @Test
     void theDefaults() {

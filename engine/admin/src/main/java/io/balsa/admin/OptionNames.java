@@ -29,6 +29,7 @@ public final class OptionNames {
             .replace(BindRule.ADVICE, "make a key with 'keygen' and give it to all processes with --cluster-key-file, "
                 + "or give --insecure to trust the network")
             .replace("AeronConfig.Builder.udpOffload(false)", "--no-udp-offload")
+            .replaceFirst("with BalsaNode\\.acceptReplay\\(\\d+\\)", "without the file .past in its directory")
             .replaceFirst("Make the state machine faster(, or the commands smaller)?",
                 "This host may be busy; if that repeats, give this process more processor time or memory");
     }

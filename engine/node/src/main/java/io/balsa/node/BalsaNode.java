@@ -65,6 +65,7 @@ public final class BalsaNode {
     private final Path dir;
     /** The entries whose commands are skipped. */
     private final Set<EntryId> passedOver = new HashSet<>();
+    private final Set<Long> acceptedReplays = new HashSet<>();
     private ClusterIds clusterIds = ClusterIds.NONE;
     private String groupName = Storage.DEFAULT_GROUP_NAME;
     private long generation;
@@ -272,6 +273,24 @@ public final class BalsaNode {
      */
     public BalsaNode passOver(long index, long term) {
         passedOver.add(new EntryId(index, term));
+        return this;
+    }
+
+    /**
+     * Lets this start's replay change acknowledged history, as a repair by replay must. Without it, a member stops if
+     * its replay gives another state than it had before the restart. That message names the {@code index}, which may
+     * differ between members. Each call adds an index, so that all members can share one program.
+     *
+     * <p>The call waives only the member's record of that entry. So it is harmless if it stays in the program: the
+     * member records its state anew, and checks the next release against that.
+     *
+     * @throws IllegalArgumentException when the index is below 1
+     */
+    public BalsaNode acceptReplay(long index) {
+        if (index < 1) {
+            throw new IllegalArgumentException("acceptReplay: give the index from the member's message, not " + index);
+        }
+        acceptedReplays.add(index);
         return this;
     }
 
@@ -651,7 +670,9 @@ public final class BalsaNode {
     private RaftConfig raftConfig(RaftConfig.Builder builder, Set<Integer> ids) {
         final Set<EntryId> named = new HashSet<>(builder.build().passedOver());
         named.addAll(passedOver);
-        final RaftConfig raft = builder.passedOver(named).build();
+        final Set<Long> accepted = new HashSet<>(builder.build().acceptedReplays());
+        accepted.addAll(acceptedReplays);
+        final RaftConfig raft = builder.passedOver(named).acceptedReplays(accepted).build();
         if (raft.nodeId() != id || !raft.members().equals(ids)) {
             throw new IllegalArgumentException("raft: node " + raft.nodeId() + " of " + raft.members() + " is not node "
                 + id + " of " + ids + "; name the member in BalsaNode.of only");

@@ -74,6 +74,7 @@ public final class HostRunner {
     private final PooledNodeRunner.Host shared;
     private final WriteSlots snapshotWrites = new WriteSlots(this::nowNs);
     private final RoundBudget rounds = new RoundBudget(this::nowNs);
+    private final RoundBudget records = RoundBudget.ofRecords(this::nowNs);
     private final SilentHosts silentHosts;
     private final Thread watcher;
     private final WatcherSleep watcherSleep = new WatcherSleep();
@@ -193,7 +194,7 @@ public final class HostRunner {
                 new PooledNodeRunner<>(shared, config, storage, visits, share, stateMachine);
             member.parts.snapshots.shareDisk(snapshotWrites.new Slot(visits::wake), followsSnapshotLength);
             if (member.parts.comparisons != null) {
-                member.parts.comparisons.shareBudget(rounds);
+                member.parts.comparisons.shareBudgets(rounds, records);
             }
             member.parts.attendance.deferTo(silentHosts);
             synchronized (this) {

@@ -276,6 +276,7 @@ public abstract class NodeRunner<R extends @Nullable Object> {
             parts.transport::close,
             this::beforeStorageCloses,
             cycle::keepCommitted,
+            cycle::keepPast,
             cycle::closeState,
             parts.storage::close,
             () -> awaitBeside(answers),

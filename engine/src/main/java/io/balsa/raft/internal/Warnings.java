@@ -42,6 +42,7 @@ final class Warnings {
     private volatile String quorumTrouble;
     private volatile String stateTrouble;
     private volatile Notice comparison;
+    private volatile Notice uncompared;
     private volatile boolean leavingIsLogged;
     private volatile String clockTrouble;
     private volatile Submissions.Refusal refusal;
@@ -257,6 +258,11 @@ final class Warnings {
             } else {
                 log.info(notice.text());
             }
+        }
+        final Notice named = comparisons.uncomparedToLog();
+        if (named != null && named != uncompared) {
+            uncompared = named;
+            log.info(named.text());
         }
         if (!leavingIsLogged && comparisons.hasLeft()) {
             final String line = comparisons.describeLeaving(); // first, since a full heap may be the cause

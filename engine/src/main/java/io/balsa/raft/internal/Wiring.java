@@ -29,6 +29,7 @@ import io.balsa.raft.internal.call.Proposals;
 import io.balsa.raft.internal.call.Reads;
 import io.balsa.raft.internal.call.VersionGate;
 import io.balsa.raft.internal.compare.Comparisons;
+import io.balsa.raft.internal.compare.PastStore;
 import io.balsa.raft.internal.peer.Attendance;
 import io.balsa.raft.internal.peer.PublishedLeadership;
 import io.balsa.raft.internal.session.OrderedStream;
@@ -36,6 +37,7 @@ import io.balsa.raft.internal.session.SessionMachine;
 import io.balsa.raft.internal.session.Submissions;
 import io.balsa.raft.internal.snapshot.SnapshotReceiver;
 import io.balsa.raft.internal.snapshot.Snapshots;
+import io.balsa.raft.internal.status.HashVersions;
 import io.balsa.raft.internal.status.Members;
 import io.balsa.raft.internal.status.NodeEvents;
 import io.balsa.raft.internal.status.Stages;
@@ -93,7 +95,7 @@ public final class Wiring<R> {
     final SnapshotReceiver receiver;
     final StartCheck startCheck;
     public final FreshCheck freshCheck;
-    /** Null unless {@link Comparisons#areWanted}. */
+    /** Null with {@code stateHashEvery(0)}. */
     public final Comparisons comparisons;
     public final LoopOwner loopOwner = new LoopOwner();
     public final NodeEvents events = new NodeEvents();
@@ -161,14 +163,17 @@ public final class Wiring<R> {
         replayNotices = new ReplayNotices(core, state, () -> isCaughtUp() && !peers.checks.statesDiffer(), nowNs);
         receiver = new SnapshotReceiver(core, peers.outbox, peers.links, storage.snapshots(), state.snapshots,
             firstState::onInstalled, firstState::isLost, state.offLoop.new Lane(), Members.founding(config.members()));
-        comparisons = Comparisons.areWanted(config, stateMachine)
-            ? new Comparisons(config, stateMachine, core, configurations, state.applier, state.snapshots, peers.links,
-                peers.credentials, peers.outbox, peers.checks, this::hasCaughtUpSinceStart, nowNs)
+        final PastStore past =
+            new PastStore(config, storage, startup.note, HashVersions.of(stateMachine), state.offLoop.new Lane());
+        comparisons = config.stateHashEvery() > 0
+            ? new Comparisons(config, stateMachine, core, configurations, state.applier, state.snapshots, past,
+                peers.links, peers.credentials, peers.outbox, peers.checks, this::hasCaughtUpSinceStart, nowNs)
             : null;
         inbox = new Inbox(core, storage, peers, state, calls, sessions, identity.receiver, receiver, leadership,
             comparisons);
         startCheck = new StartCheck(config, core, state.applier, peers.checks, inbox.meters()::leaderCommitIndex,
             this::isAlone, nowNs);
+        calls.reads.holdWhile(startCheck::isAwaited);
         freshCheck = new FreshCheck(config, core, log, peers.links, peers.checks);
 
         proposals = calls.proposals;

@@ -44,7 +44,18 @@ public interface StateContents {
      *     stored name. Each digest covers its name. Any other state has one component with an empty name
      * @param values the size of the state. Each scalar, record and collection counts as one, and so does each further
      *     64 bytes of a text or an array of bytes
+     * @param orderless the components that are neither absent nor empty, as they may bind a member
      */
-    record Digest(int rules, SortedMap<String, Long> components, long values) {
+    record Digest(int rules, SortedMap<String, Long> components, long values, SortedMap<String, Component> orderless) {
+    }
+
+    /**
+     * Describes one component of a state.
+     *
+     * @param digest leaves out the order of lists and arrays, and the empty collections of records, unless they lie in
+     *     a frozen map. Members store it, so {@code rules} must change with the way in which it is made
+     * @param isCollection whether the component is a map, a collection or an array
+     */
+    record Component(long digest, boolean isCollection, boolean holdsFrozenMap) {
     }
 }

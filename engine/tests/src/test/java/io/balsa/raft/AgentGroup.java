@@ -209,6 +209,10 @@ final class AgentGroup {
         return offLoop.get(id - 1);
     }
 
+    MemoryStorage storage(int id) {
+        return storages.get(id - 1);
+    }
+
     SimSnapshots snapshots(int id) {
         return storages.get(id - 1).snapshots;
     }

@@ -26,11 +26,16 @@ final class ComparedGroup {
 
     /** Founds a group at the newest level, which node 1 leads. Its state is empty, so no round has begun. */
     ComparedGroup(int members, UnaryOperator<RaftConfig.Builder> settings, Consumer<Fees> each) {
+        this(members, settings, each, MemoryStorage::foundedToday);
+    }
+
+    ComparedGroup(int members, UnaryOperator<RaftConfig.Builder> settings, Consumer<Fees> each,
+                  UnaryOperator<MemoryStorage> directory) {
         nodes = new AgentGroup(members, 1 << 15, 64, 1 << 20, id -> new Fees(), settings);
         for (int id = 1; id <= members; id++) {
             final Fees machine = new Fees();
             each.accept(machine);
-            restart(id, machine, MemoryStorage::foundedToday);
+            restart(id, machine, directory);
         }
         nodes.cyclesTake(1);
         elect(1);
@@ -58,8 +63,10 @@ final class ComparedGroup {
         restart(id, machine, MemoryStorage::reopened);
     }
 
-    private void restart(int id, Fees machine, UnaryOperator<MemoryStorage> directory) {
+    void restart(int id, Fees machine, UnaryOperator<MemoryStorage> directory) {
         nodes.restarts(id, machine, directory);
+        machine.taken = 0; // The start has taken the state before any command.
+        machine.walked = 0;
         machines.put(id, machine);
         logs.put(id, new LoggedWarnings(nodes.parts(id)));
     }

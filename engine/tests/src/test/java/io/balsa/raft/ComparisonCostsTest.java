@@ -109,7 +109,8 @@ class ComparisonCostsTest {
             new ComparedGroup(machine -> machine.values = 100_000));
         final long[] nowNs = new long[1];
         final RoundBudget budget = new RoundBudget(() -> nowNs[0]);
-        groups.forEach(one -> one.nodes.parts(1).comparisons.shareBudget(budget));
+        groups
+            .forEach(one -> one.nodes.parts(1).comparisons.shareBudgets(budget, RoundBudget.ofRecords(() -> nowNs[0])));
         for (int second = 0; second < 105; second++) {
             nowNs[0] += 1_000_000_000;
             groups.forEach(one -> one.work(1));

@@ -60,7 +60,9 @@ final class FedNode implements Transport {
 
     /** Returns such a follower without a state hash, which compares its state with that of node 2. */
     static FedNode comparing(Fees machine) {
-        return new FedNode(CONFIG.toBuilder().checkQuorum(false).build(), machine, COMPARING_HELLO_2);
+        final FedNode node = new FedNode(CONFIG.toBuilder().checkQuorum(false).build(), machine, COMPARING_HELLO_2);
+        machine.walked = 0; // The start has walked the state before any command.
+        return node;
     }
 
     /** Returns the leader of term 1. Node 2 lacks its last two entries, node 3 needs its snapshot. */

@@ -6,7 +6,9 @@ import java.io.IOException;
 import java.io.InputStream;
 import java.util.Map;
 import java.util.Optional;
+import java.util.SortedMap;
 import java.util.TreeMap;
+import java.util.function.LongSupplier;
 
 import io.balsa.raft.shared.StateContents;
 import io.balsa.raft.spi.StateMachine;
@@ -16,15 +18,21 @@ import org.agrona.DirectBuffer;
 final class Fees implements StateMachine<Long>, StateContents.Source {
     long fee;
     long values = 3;
+    /** Whether {@code fee} is a result of commands, in which members must agree. Otherwise it only causes warnings. */
+    boolean binds;
+    /** Is a further binding component unless it gives 0. */
+    LongSupplier stamp = () -> 0;
     boolean hasHash;
     boolean hasContents = true;
     int hashVersion;
+    Runnable whileApplying = () -> {};
     Runnable whileTaking = () -> {};
     Runnable whileWalking = () -> {};
     /** How often the state was taken for a digest, and how many of those walks reached their end. */
     int taken;
     int walked;
     private long count;
+    private long fees;
 
     static Fees of(long fee) {
         final Fees machine = new Fees();
@@ -32,15 +40,25 @@ final class Fees implements StateMachine<Long>, StateContents.Source {
         return machine;
     }
 
+    /** Returns a machine whose fees add up to a component that binds, or to its hash. */
+    static Fees binding(long fee, boolean hasHash) {
+        final Fees machine = of(fee);
+        machine.binds = true;
+        machine.hasHash = hasHash;
+        return machine;
+    }
+
     @Override
     public Long apply(long index, long term, DirectBuffer command, int offset, int length) {
+        whileApplying.run();
         count++;
-        return count;
+        fees += 1 + fee;
+        return binds ? fees : count;
     }
 
     @Override
     public long stateHash() {
-        return hasHash ? count + 1 : NO_HASH;
+        return hasHash ? (binds ? fees : count) + 1 : NO_HASH;
     }
 
     @Override
@@ -51,12 +69,17 @@ final class Fees implements StateMachine<Long>, StateContents.Source {
     @Override
     public Optional<View> freeze() {
         final long frozen = count;
-        return Optional.of(out -> new DataOutputStream(out).writeLong(frozen));
+        final long frozenFees = fees;
+        return Optional.of(out -> {
+            new DataOutputStream(out).writeLong(frozen);
+            new DataOutputStream(out).writeLong(frozenFees);
+        });
     }
 
     @Override
     public void restore(InputStream state) throws IOException {
         count = new DataInputStream(state).readLong();
+        fees = new DataInputStream(state).readLong();
     }
 
     @Override
@@ -67,8 +90,15 @@ final class Fees implements StateMachine<Long>, StateContents.Source {
     private StateContents.Frozen take() {
         taken++;
         whileTaking.run();
-        final StateContents.Digest digest =
-            new StateContents.Digest(1, new TreeMap<>(Map.of("count", count, "fees", fee << 32)), values);
+        final SortedMap<String, Long> components =
+            new TreeMap<>(Map.of("count", count, "fees", (binds ? fees : fee) << 32, "stamp", stamp.getAsLong()));
+        final SortedMap<String, StateContents.Component> binding = new TreeMap<>();
+        components.forEach((name, value) -> {
+            if (binds && value != 0) {
+                binding.put(name, new StateContents.Component(value << 1, false, false));
+            }
+        });
+        final StateContents.Digest digest = new StateContents.Digest(1, components, values, binding);
         return onProgress -> {
             whileWalking.run();
             onProgress.run();

@@ -125,7 +125,7 @@ class GapsTest {
             assertTrue(!machines[2].isGapCounted() || machines[2].now() > until);
             group.runsFor(20);
         }
-        group.runsFor(ABOUT_MS);
+        group.runsUntil(() -> looks.stream().allMatch(CompletableFuture::isDone), "the checks of the starts end");
         for (final CompletableFuture<LookOutcome<Boolean>> look : looks) {
             assertEquals(true, assertInstanceOf(LookOutcome.Seen.class, look.getNow(null)).value());
         }

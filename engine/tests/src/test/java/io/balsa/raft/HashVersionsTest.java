@@ -28,30 +28,24 @@ import org.junit.jupiter.params.provider.ValueSource;
 class HashVersionsTest {
     private static final int EVERY = 8;
     private static final int NONE = 0;
+    private static final int SUM_OF_ZERO = -1;
 
     private final AgentGroup group = new AgentGroup(3, 1024, 1024, 64 << 10, id -> counter(NONE, 0),
         config -> config.stateHashEvery(EVERY).snapshotEveryBytes(0).keepLogBytes(0));
     private int leader;
 
-    /** Counts commands. Each formula gives another digest, and {@link #NONE} gives none. */
-    private static final class Counter implements StateMachine<Long> {
-        private final int formula;
+    /** Counts commands, and has no hash. */
+    private static class Counter implements StateMachine<Long> {
+        long count;
         private final int version;
-        private long count;
 
-        Counter(int formula, int version) {
-            this.formula = formula;
+        Counter(int version) {
             this.version = version;
         }
 
         @Override
         public Long apply(long index, long term, DirectBuffer command, int offset, int length) {
             return ++count;
-        }
-
-        @Override
-        public long stateHash() {
-            return formula == NONE ? NO_HASH : StateHash.of(formula, count);
         }
 
         @Override
@@ -71,8 +65,14 @@ class HashVersionsTest {
         }
     }
 
+    /** Each other formula gives another digest. */
     private static StateMachine<Long> counter(int formula, int version) {
-        return ExactlyOnce.of(new Counter(formula, version), Codec.LONG);
+        return ExactlyOnce.of(formula == NONE ? new Counter(version) : new Counter(version) {
+            @Override
+            public long stateHash() {
+                return formula == SUM_OF_ZERO ? NO_HASH : StateHash.of(formula, count);
+            }
+        }, Codec.LONG);
     }
 
     private <T> T await(CompletableFuture<T> future) {
@@ -184,9 +184,23 @@ class HashVersionsTest {
             catchUpBySnapshot();
         });
         assertEquals(List.of("balsa-3: the state after entry " + index + " was stored with a hash and has none now, so"
-            + " this node goes on with it unchecked; that is harmless if stateHash was removed; if stateHash is a sum"
-            + " of 0, the state may be lost: restart no other member, check the state, and return 1 in place of 0"),
-            lines);
+            + " this node goes on with it unchecked; that is harmless if stateHash was removed"),
+            lines.stream().filter(line -> line.contains("hash")).toList());
+        assertEquals("", group.failureOf(3));
+    }
+
+    @ParameterizedTest
+    @ValueSource(ints = {0, 5})
+    void aHashThatARestoreMakesZeroStopsTheMemberUnlessItsVersionIsRaised(int version) {
+        found(Levels.HASH_VERSIONS);
+        for (int id = 1; id <= 3; id++) {
+            restart(id, 1, version);
+        }
+        await(group.agent(3).takeSnapshot());
+        restart(3, SUM_OF_ZERO, version);
+        assertTrue(group.failureOf(3).contains("it was stored with a hash, and stateHash is 0 now"),
+            group.failureOf(3));
+        restart(3, SUM_OF_ZERO, version + 1);
         assertEquals("", group.failureOf(3));
     }
 

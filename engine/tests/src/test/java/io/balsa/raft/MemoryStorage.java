@@ -242,6 +242,23 @@ final class MemoryStorage implements Storage, StartsEmpty {
         votes.founding = founding;
     }
 
+    /** Makes this directory keep the record of its member's past, from now on. */
+    MemoryStorage keepingPast() {
+        votes.past = votes.past.or(() -> Optional.of(new byte[0]));
+        return this;
+    }
+
+    @Override
+    public Optional<byte[]> past() {
+        return votes.past;
+    }
+
+    @Override
+    public void keepPast(byte[] record) {
+        votes.past = Optional.of(record);
+        votes.pastWrites++;
+    }
+
     @Override
     public Optional<Committed> committed() {
         return committed;
@@ -268,6 +285,8 @@ final class MemoryStorage implements Storage, StartsEmpty {
         volatile long demotedFrom;
         private boolean storesNoFirstState;
         private volatile Founding founding = Founding.UNKNOWN;
+        volatile Optional<byte[]> past = Optional.empty();
+        int pastWrites;
         private boolean isOfSecondFounding;
         private boolean isNamingKept;
 

@@ -34,6 +34,9 @@ import org.junit.jupiter.api.Test;
 /** Feeds whole nodes with changed messages of their peers. */
 @Tag("fuzz")
 class MessagesFuzzTest {
+    /** A ruling with one binding key, and a fingerprint with one part. */
+    private static final byte[] RULING = new byte[33];
+    private static final byte[] ONE_PART = new byte[25];
     private static final Membership MEMBERS = Membership.of(2, List.of(new Member(1, true, false, false, 1_001, "a", 0),
         new Member(2, true, false, false, 1_002, "b", 0), new Member(4, false, false, false, 1_004, "ö", 0)));
 
@@ -134,7 +137,7 @@ class MessagesFuzzTest {
             out.digestQuestion(0, question -> {
                 question.term(1).serial(2).index(1).stateValues(3).comparedIndex(1).equalIndex(0).differedIndex(1)
                     .warnedIndex(1).nodesCount(2).next().nodeId(1).next().nodeId(2);
-                question.place(", in fees: nodes [1] against [2]");
+                question.place(", in fees: nodes [1] against [2]").putRuling(RULING, 0, RULING.length);
             });
         });
         final Fees machine = new Fees();
@@ -148,10 +151,16 @@ class MessagesFuzzTest {
     void digestAnswers() {
         final ScriptedPeer peer = new ScriptedPeer(2);
         final List<byte[]> digest = peer.says(out -> out.digestAnswer(0, 1, 2,
-            answer -> answer.stateValues(3).rules(1 << 16).outcome(DigestOutcome.DIGESTED).componentsCount(2)
-                .next().digest(4).name("count").next().digest(1).name("fees")));
+            answer -> {
+                answer.stateValues(3).rules(1 << 16).outcome(DigestOutcome.DIGESTED).componentsCount(2)
+                    .next().digest(4).name("count").next().digest(1).name("fees");
+                answer.putFingerprint(ONE_PART, 0, ONE_PART.length);
+            }));
         final List<byte[]> request = peer.says(out -> out.digestAnswer(0, 1, 0,
-            answer -> answer.stateValues(0).rules(0).outcome(DigestOutcome.WANTS_ROUND).componentsCount(0)));
+            answer -> {
+                answer.stateValues(0).rules(0).outcome(DigestOutcome.WANTS_ROUND).componentsCount(0);
+                answer.putFingerprint(ONE_PART, 0, ONE_PART.length);
+            }));
         final FedNode leader = FedNode.leaderInARound();
         assertTrue(leader.takes(digest));
         assertTrue(leader.findsADifference());

@@ -297,16 +297,15 @@ class OnDiskTest {
     }
 
     @Test
-    void aStateThatHasLostTheHashOfItsMarkIsWarnedOf() {
+    void aStateThatHasLostTheHashOfItsMarkIsRefused() {
         start(1);
         commits(10);
         kills(1);
         assertEquals(List.of(), LoggedLines.of(StateMachine.class, () -> restarts(1)));
         kills(1);
         database(1).committed = new Commit(database(1).committed.mark(), -1); // whose hash is 0
-        final List<String> lines = LoggedLines.of(StateMachine.class, () -> restarts(1));
-        assertEquals(1, lines.size(), lines::toString);
-        assertTrue(lines.getFirst().contains("was stored with a hash and has none now"), lines::toString);
+        final String said = assertThrows(LogCorruptException.class, () -> restarts(1)).getMessage();
+        assertTrue(said.contains("its digest is 0"), said);
     }
 
     @Test

@@ -261,13 +261,13 @@ final class SentMessages {
         address(question.envelope());
         question.term(101).serial(102).index(103).stateValues(104).comparedIndex(105).equalIndex(106)
             .differedIndex(107).warnedIndex(108).nodesCount(2).next().nodeId(109).side(110).next().nodeId(111).side(-1);
-        add("digest-question", question.place("größe").limit());
+        add("digest-question", question.place("größe").putRuling(COMMAND, 0, COMMAND.length).limit());
         for (final DigestOutcome outcome : EnumSet.range(DigestOutcome.DIGESTED, DigestOutcome.WANTS_ROUND)) {
             final DigestAnswerEncoder answer = new DigestAnswerEncoder().wrapAndApplyHeader(frame, 0, header);
             address(answer.envelope());
             answer.term(201).serial(202).stateValues(203).rules(204).outcome(outcome).componentsCount(2)
                 .next().digest(205).name("größe").next().digest(206).name("");
-            add("digest-answer-" + outcome, answer.limit());
+            add("digest-answer-" + outcome, answer.putFingerprint(COMMAND, 0, COMMAND.length).limit());
         }
     }
 

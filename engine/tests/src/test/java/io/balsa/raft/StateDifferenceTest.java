@@ -157,12 +157,18 @@ class StateDifferenceTest {
     }
 
     @Test
-    void aMachineWithAHashIsNeverTakenAndItsGroupFallsSilent() {
+    void aMachineWithAHashIsNeverTaken() {
         group = new ComparedGroup(machine -> machine.hasHash = true);
         group.machine(3).fee = 1;
-        group.work(10);
-        assertNoMessagesDuringWork();
+        group.work(20);
+        assertNothingFound();
         assertEquals(List.of(0, 0, 0), group.taken());
+    }
+
+    @Test
+    void aMachineOfBytesWithoutAHashHasNoRounds() {
+        group = new ComparedGroup(machine -> machine.hasContents = false);
+        assertNoMessagesDuringWork();
     }
 
     @Test
@@ -185,17 +191,20 @@ class StateDifferenceTest {
     }
 
     @Test
-    void aLoneMemberTakesNoState() {
+    void aLoneMemberTakesItsStateAtThePaceOfRoundsAndRestsWhenIdle() {
         group = new ComparedGroup(1, settings -> settings, machine -> {});
         group.work(20);
-        assertEquals(List.of(0), group.taken());
+        group.rest(6);
+        final int taken = group.machine(1).taken;
+        assertTrue(taken >= 4 && taken <= 7, taken + " times");
+        group.rest(30);
+        assertEquals(List.of(taken), group.taken());
     }
 
     @Test
     void aPeerWithoutTheFlagGetsNeitherMessage() {
-        final Fees older = new Fees();
-        older.hasContents = false;
-        group.restart(3, older);
+        group = new ComparedGroup(3, settings -> settings.stateHashEvery(settings.build().nodeId() == 3 ? 0 : 1024),
+            machine -> {});
         final List<byte[]> questions = recordDuring(1, DigestQuestionDecoder.TEMPLATE_ID, () -> group.work(12));
         assertEquals(List.of(2), questions.stream().map(StateDifferenceTest::receiverOf).distinct().toList());
         group.elect(3);
@@ -241,6 +250,7 @@ class StateDifferenceTest {
         group.restart(3, next);
         group.round();
         assertEquals(List.of(1, 1, 1), group.taken());
+        assertLinesMatch(List.of(".* nodes \\[3] are not compared .*"), group.takeLines());
         assertNothingFound();
         group.machine(2).fee = 2;
         group.round();

@@ -10,6 +10,7 @@ import java.util.Optional;
 
 import com.fasterxml.jackson.databind.JavaType;
 import io.balsa.raft.SessionLimits;
+import io.balsa.raft.shared.DeclaredHash;
 import io.balsa.raft.shared.StateContents;
 import io.balsa.raft.shared.StoredValues;
 import io.balsa.raft.shared.ThreadGuard;
@@ -33,7 +34,7 @@ import org.jspecify.annotations.Nullable;
  * Adapts a {@link TypedMachine} to the engine's {@link StateMachine}: it decodes commands, and encodes replies and
  * snapshots in the {@linkplain RecordCodec exact form}.
  */
-class EncodedMachine<C, R, S> implements StateMachine<R>, StoredValues.Source, StateContents.Source {
+class EncodedMachine<C, R, S> implements StateMachine<R>, StoredValues.Source, StateContents.Source, DeclaredHash {
     private static final ClassValue<Codecs<?, ?, ?>> CODECS = new ClassValue<>() {
         @Override
         protected Codecs<?, ?, ?> computeValue(Class<?> machine) {
@@ -161,6 +162,11 @@ class EncodedMachine<C, R, S> implements StateMachine<R>, StoredValues.Source, S
     @Override
     public long stateHash() {
         return machine.stateHash();
+    }
+
+    @Override
+    public boolean declaresHash() {
+        return DeclaredHash.overrides(machine, TypedMachine.class);
     }
 
     @Override

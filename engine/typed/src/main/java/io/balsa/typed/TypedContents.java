@@ -1,9 +1,12 @@
 package io.balsa.typed;
 
 import java.lang.invoke.MethodHandles;
+import java.util.Collection;
 import java.util.Collections;
+import java.util.Map;
 import java.util.SortedMap;
 import java.util.TreeMap;
+import java.util.function.Supplier;
 
 import io.balsa.raft.shared.StateContents;
 import io.balsa.typed.internal.codec.DigestWalk;
@@ -25,35 +28,71 @@ final class TypedContents implements StateContents {
         }
     }
 
-    private final TypedMachine<?, ?, ?> machine;
-    private final RecordCodec<?> states;
+    private final Supplier<Frozen> freezer;
 
-    TypedContents(TypedMachine<?, ?, ?> machine, RecordCodec<?> states) {
-        this.machine = machine;
-        this.states = states;
+    <S> TypedContents(TypedMachine<?, ?, S> machine, RecordCodec<S> states) {
+        freezer = () -> freeze(states, machine.snapshot());
     }
 
     @Override
     public Frozen freeze() {
-        return new FrozenState(states, machine.snapshot());
+        return freezer.get();
+    }
+
+    /** Follows the rule of snapshots: what later commands can change is copied, or else walked at once. */
+    private static <S> Frozen freeze(RecordCodec<S> states, S state) {
+        try {
+            return new FrozenState(states, states.stableCopy(state));
+        } catch (IllegalArgumentException noEqualCopy) {
+            final Digest digest = new FrozenState(states, state).digest(() -> {});
+            return onProgress -> digest;
+        }
     }
 
     private record FrozenState(RecordCodec<?> codec, @Nullable Object state) implements Frozen {
+        /**
+         * An empty map or collection is left out as null is: where a release has added one, an older snapshot gives
+         * null and a replay gives it empty.
+         */
         @Override
         public Digest digest(Runnable onProgress) {
             final DigestWalk walk = new DigestWalk(onProgress);
             final SortedMap<String, Long> components = new TreeMap<>();
+            final SortedMap<String, Component> orderless = new TreeMap<>();
+            walk(walk, (name, value, digest) -> {
+                if (name.isEmpty() || !RecordShape.isEmpty(value)) {
+                    components.merge(name, digest, Long::sum);
+                }
+                describe(name, value, digest, walk, orderless);
+            });
+            if (walk.hasMetOrder()) {
+                final DigestWalk second = DigestWalk.orderless(onProgress);
+                walk(second, (name, value, digest) -> describe(name, value, digest, second, orderless));
+            }
+            return new Digest(rules(), Collections.unmodifiableSortedMap(components), walk.values(),
+                Collections.unmodifiableSortedMap(orderless));
+        }
+
+        private void walk(DigestWalk walk, RecordShape.ComponentDigests digests) {
             LiveMaps.beginSnapshot();
             try {
                 if (state != null && codec.shape() instanceof RecordShape record) {
-                    record.digestComponents(state, walk, components);
+                    record.digestComponents(state, walk, digests);
                 } else {
-                    components.put("", codec.shape().digest(state, walk));
+                    digests.accept("", state, codec.shape().digest(state, walk));
                 }
             } finally {
                 LiveMaps.endSnapshot();
             }
-            return new Digest(rules(), Collections.unmodifiableSortedMap(components), walk.values());
+        }
+
+        private static void describe(String name, @Nullable Object value, long digest, DigestWalk walk,
+                                     Map<String, Component> components) {
+            final boolean holdsFrozenMap = walk.takeFrozenMapFlag();
+            if (value != null && !RecordShape.isEmpty(value)) {
+                components.put(name, new Component(digest,
+                    value instanceof Map || value instanceof Collection || value.getClass().isArray(), holdsFrozenMap));
+            }
         }
 
         /**

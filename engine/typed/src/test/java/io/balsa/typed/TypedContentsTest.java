@@ -25,8 +25,10 @@ import java.util.Optional;
 import java.util.OptionalInt;
 import java.util.Set;
 import java.util.SplittableRandom;
+import java.util.TreeMap;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicReference;
+import java.util.function.Function;
 import java.util.random.RandomGenerator;
 
 import com.fasterxml.jackson.annotation.JsonAlias;
@@ -36,6 +38,7 @@ import com.fasterxml.jackson.annotation.JsonValue;
 import io.balsa.raft.shared.StateContents;
 import io.balsa.raft.shared.StateContents.Digest;
 import io.balsa.typed.internal.codec.Cbor;
+import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 import org.pcollections.TreePMap;
 
@@ -252,6 +255,47 @@ class TypedContentsTest {
     }
 
     @Test
+    void theBindingDigestsIgnoreOrderAndEmptyCollectionsOutsideAFrozenMap() {
+        record Cart(List<String> items, int[] counts, @Nullable List<String> added) {}
+        record Shop(Map<String, Cart> carts, long total, List<String> none) {}
+        final RecordCodec<Shop> codec = RecordCodec.of(Shop.class);
+        final Function<Cart, StateContents.Digest> digestOf =
+            cart -> freeze(codec, new Shop(Map.of("ada", cart), 3, List.of())).digest(() -> {});
+        final StateContents.Digest one = digestOf.apply(new Cart(List.of("a", "b"), new int[] {1, 2}, null));
+        final StateContents.Digest turned = digestOf.apply(new Cart(List.of("b", "a"), new int[] {2, 1}, List.of()));
+
+        assertNotEquals(one.components(), turned.components());
+        assertEquals(one.orderless(), turned.orderless());
+        assertEquals(List.of("carts", "total"), List.copyOf(one.orderless().keySet()));
+        assertEquals(List.of(true, false),
+            one.orderless().values().stream().map(StateContents.Component::isCollection).toList());
+        assertNotEquals(one.orderless(),
+            digestOf.apply(new Cart(List.of("a", "b", "b"), new int[] {1, 2}, null)).orderless());
+    }
+
+    /** Members store these digests, and the next release compares its replay with them. */
+    @Test
+    void theBindingDigestsAreFixedAndTellAFrozenMap() {
+        record Books(Map<String, Long> sums, List<Long> last) {}
+        final StateMap<String, Long> sums = StateMap.of(String.class, Long.class);
+        sums.put("ada", 5L);
+        assertEquals(Map.of("sums", new StateContents.Component(1804088201547558166L, true, true),
+            "last", new StateContents.Component(-8000074033806864433L, true, false)),
+            freeze(RecordCodec.of(Books.class), new Books(sums.freeze(), List.of(1L, 2L))).digest(() -> {})
+                .orderless());
+    }
+
+    @Test
+    void aRoundDigestsAMutableCollectionAsItWasWhenItWasTaken() {
+        record Live(Map<String, Long> sums) {}
+        final Map<String, Long> sums = new TreeMap<>(Map.of("ada", 1L));
+        final StateContents.Frozen frozen = freeze(RecordCodec.of(Live.class), new Live(sums));
+        sums.put("bob", 2L);
+        assertEquals(freeze(RecordCodec.of(Live.class), new Live(Map.of("ada", 1L))).digest(() -> {}),
+            frozen.digest(() -> {}));
+    }
+
+    @Test
     void aWalkCountsValuesAndReportsProgressUntilTheReportThrows() {
         record Sized(long[] numbers, List<String> gaps, String text, byte[] bytes) {}
         final StateContents.Frozen frozen = freeze(RecordCodec.of(Sized.class),
@@ -259,7 +303,7 @@ class TypedContentsTest {
         final AtomicInteger reports = new AtomicInteger();
 
         assertEquals(1 + 5_121 + 5_121 + 11 + 2, frozen.digest(reports::incrementAndGet).values());
-        assertEquals(20, reports.get());
+        assertEquals(2 * 20, reports.get(), "lists and arrays are walked once more, without their order");
         final IllegalStateException stop = new IllegalStateException();
         assertSame(stop, assertThrows(IllegalStateException.class, () -> frozen.digest(() -> {
             throw stop;

@@ -64,7 +64,7 @@ public final class FreshCheck implements Rows.Table {
     public void poll(long nowNs) {
         final long askedIndex = checks.takeRequest();
         final boolean leads = core.role() == Role.LEADER;
-        if (leads && checks.statesDiffer()) {
+        if (leads && checks.statesDiffer() && !checks.awaitsRound()) {
             settle(nowNs);
         } else {
             if (!leads || isSettling) {

@@ -150,7 +150,7 @@ public final class MarkedState {
             throw contradiction(mark, "its date is " + date() + ", not " + mark.date(),
                 "commit the date with the data");
         }
-        digests.warnIfLost(hash, mark.stateHash(), mark.index(), log);
+        digests.warnIfUnchecked(hash, mark.stateHash(), mark.index(), log);
         // After kill -9 the mark may be in the page cache alone, and the log is about to rely on it.
         disk.checkpoint(withKeptReplies(mark).encode()).run();
     }

@@ -10,7 +10,8 @@ import io.balsa.raft.internal.status.HashVersions;
 import io.balsa.raft.internal.status.StateChecks;
 
 /**
- * Has this member's state compared once after its start, and keeps the member unready until then.
+ * Has this member's state compared once after its start, and until then keeps the member unready and holds its
+ * linearizable reads.
  *
  * <p>The check must follow the last change of the state that the member has caught up with. Where the log has no such
  * check, the member asks its leader for a {@link FreshCheck}. Only the member knows of its start, so the request
@@ -28,6 +29,7 @@ public final class StartCheck {
     private final Supplier<OptionalLong> leaderCommitIndex;
     private final BooleanSupplier isAlone;
     private final long timeoutNs;
+    private final long heartbeatNs;
     private final boolean isWanted;
 
     private Step step;
@@ -47,6 +49,7 @@ public final class StartCheck {
         this.leaderCommitIndex = leaderCommitIndex;
         this.isAlone = isAlone;
         timeoutNs = config.electionTimeout().toNanos();
+        heartbeatNs = config.heartbeatInterval().toNanos();
         final boolean founds = core.lastIndex() == 0 && core.isVoter() && core.isNamedVoter();
         isWanted = config.stateHashEvery() > 0 && config.noOpPerTerm() && !founds;
         isAwaited = isWanted;
@@ -54,7 +57,7 @@ public final class StartCheck {
         caughtUpNs = nowNs;
     }
 
-    /** Returns whether the check keeps this member unready. Once that is false, it stays so. */
+    /** Returns whether the check keeps this member unready, and holds its reads. Once that is false, it stays so. */
     public boolean isAwaited() {
         return isAwaited;
     }
@@ -64,11 +67,20 @@ public final class StartCheck {
         return step != Step.FIND_LEADER && step != Step.CATCH_UP;
     }
 
-    /** Takes the steps that are due. Returns 1 if it has given the applier work, and otherwise 0. */
-    public int poll(long nowNs) {
+    /**
+     * Takes the steps that are due. Returns 1 if it has given the applier work or released reads, and otherwise 0.
+     *
+     * @param isTick whether this is the cycle of a tick. Only then does the wait run out, so it needs no wake-up
+     */
+    public int poll(long nowNs, boolean isTick) {
         if (step == Step.DONE) {
             return 0;
         }
+        final boolean wasAwaited = isAwaited;
+        return advance(nowNs, isTick) > 0 || wasAwaited != isAwaited ? 1 : 0;
+    }
+
+    private int advance(long nowNs, boolean isTick) {
         if (step == Step.FIND_LEADER) {
             findLeader(nowNs);
         }
@@ -85,7 +97,7 @@ public final class StartCheck {
                 awaitNextCheck();
             }
         }
-        if (nowNs - caughtUpNs >= MAX_TIMEOUTS * timeoutNs) {
+        if (isTick && nowNs - caughtUpNs >= MAX_TIMEOUTS * timeoutNs - heartbeatNs) {
             isAwaited = false;
         }
         if (step == Step.COMPARE) {

@@ -3,6 +3,7 @@ package io.balsa.raft.internal.apply;
 import io.balsa.raft.internal.session.SessionMachine;
 import io.balsa.raft.internal.status.HashVersions;
 import io.balsa.raft.internal.thread.NodeLog;
+import io.balsa.raft.shared.DeclaredHash;
 import io.balsa.raft.shared.StateContents;
 import io.balsa.raft.spi.Levels;
 import io.balsa.raft.spi.StateMachine;
@@ -12,7 +13,7 @@ import org.jspecify.annotations.Nullable;
  * Asks the state machine for its digest, in the forms that peers and snapshots get. It is used only at the start, by
  * {@link MarkedState}, and within an {@link ApplyCall}.
  */
-final class StateDigests {
+public final class StateDigests {
     private final StateMachine<?> machine;
     /** The version of the state machine's hash function. Only digests of one version are comparable. */
     private final int version;
@@ -36,6 +37,11 @@ final class StateDigests {
         return hash == StateMachine.NO_HASH ? hash : HashVersions.mark(hash, version);
     }
 
+    /** Returns whether the state machine gives a hash for its present state. */
+    public static boolean hasHash(StateMachine<?> machine) {
+        return new StateDigests(machine).unmarked() != StateMachine.NO_HASH;
+    }
+
     private long unmarked() {
         return machine instanceof SessionMachine<?> sessions ? sessions.comparedHash() : machine.stateHash();
     }
@@ -53,25 +59,35 @@ final class StateDigests {
 
     /**
      * Returns whether the restored state, whose digest is {@code compared}, contradicts the header of its snapshot. It
-     * is false if a digest is missing, if their versions differ, or if {@code stored} covers the sessions alone.
+     * is false if their versions differ, if {@code stored} covers the sessions alone, or if a digest is missing and not
+     * {@linkplain #isLost lost}.
      */
     boolean contradicts(long compared, long stored) {
-        return compared != stored && HashVersions.areComparable(compared, stored) && stored != ofSessionsAlone();
+        return (compared != stored && HashVersions.areComparable(compared, stored) && stored != ofSessionsAlone())
+            || isLost(compared, stored);
     }
 
     /**
-     * Warns, the first time, if the state after entry {@code index} was stored with a digest and has come back without
-     * one. The member goes on, since a release may remove its hash. But a running sum over a lost state looks the same.
+     * Returns whether the state was stored with a hash of this version and has come back with 0, although the program's
+     * class has {@code stateHash}. A running sum over a lost state looks so.
      */
-    void warnIfLost(long compared, long stored, long index, NodeLog log) {
-        final boolean hadHash = stored != StateMachine.NO_HASH && stored != ofSessionsAlone();
-        // At a low level, compared also lacks a digest that the state machine has.
-        if (hadHash && !hasWarned && compared == StateMachine.NO_HASH && unmarked() == StateMachine.NO_HASH) {
+    private boolean isLost(long compared, long stored) {
+        return hasVanished(compared, stored) && HashVersions.versionIn(stored) == version && DeclaredHash.isIn(machine);
+    }
+
+    /** Warns, the first time, if the state after entry {@code index} has come back without its hash. */
+    void warnIfUnchecked(long compared, long stored, long index, NodeLog log) {
+        if (!hasWarned && hasVanished(compared, stored) && !isLost(compared, stored)) {
             hasWarned = true;
             log.warn("the state after entry " + index + " was stored with a hash and has none now, so this node goes on"
-                + " with it unchecked; that is harmless if stateHash was removed; if stateHash is a sum of 0, the state"
-                + " may be lost: restart no other member, check the state, and return 1 in place of 0");
+                + " with it unchecked; that is harmless if stateHash was removed");
         }
+    }
+
+    /** At a low level, {@code compared} also lacks a digest that the state machine has. */
+    private boolean hasVanished(long compared, long stored) {
+        return stored != StateMachine.NO_HASH && stored != ofSessionsAlone() && compared == StateMachine.NO_HASH
+            && unmarked() == StateMachine.NO_HASH;
     }
 
     /**

@@ -39,6 +39,7 @@ public final class Reads {
     private final IntArrayQueue early = new IntArrayQueue();
     private LongSupplier leastIndex = () -> 0;
     private BooleanSupplier lacksRoom = () -> false;
+    private BooleanSupplier isUnchecked = () -> false;
     private long count;
     private long confirmedRound;
     private long nowNs;
@@ -85,6 +86,16 @@ public final class Reads {
         lacksRoom = isDiskFull;
     }
 
+    /** Makes linearizable reads wait while {@code awaitsCheck} holds. It is called before the first cycle. */
+    public void holdWhile(BooleanSupplier awaitsCheck) {
+        isUnchecked = awaitsCheck;
+    }
+
+    /** Returns the index of the state that linearizable reads may see. */
+    private long checked(long anAppliedIndex) {
+        return isUnchecked.getAsBoolean() ? -1 : anAppliedIndex;
+    }
+
     private long leastIndex() {
         return leastIndex.getAsLong();
     }
@@ -104,7 +115,7 @@ public final class Reads {
         appliedIndex = anAppliedIndex;
         callers.readBudget().beginCycle();
         aged.poll(nowNs, appliedIndex, requests);
-        leased.poll(nowNs, appliedIndex, atLeader);
+        leased.poll(nowNs, checked(appliedIndex), atLeader);
         callers.readBudget().beginStep();
     }
 
@@ -225,8 +236,9 @@ public final class Reads {
         for (; anAppliedIndex >= recoveredIndex && !early.isEmpty(); served++) {
             callers.readable(early.pollInt(), anAppliedIndex);
         }
-        served += leased.serve(anAppliedIndex);
-        served += atLeader.serve(anAppliedIndex) + requests.serve(anAppliedIndex);
+        final long checkedIndex = checked(anAppliedIndex);
+        served += leased.serve(checkedIndex);
+        served += atLeader.serve(checkedIndex) + requests.serve(checkedIndex);
         return callers.areReadsDue() ? served + 1 : served;
     }
 

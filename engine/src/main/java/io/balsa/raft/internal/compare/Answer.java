@@ -5,6 +5,7 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 
 import io.balsa.raft.shared.StateContents;
+import io.balsa.raft.spi.StateMachine;
 import io.balsa.raft.wire.DigestAnswerDecoder;
 import io.balsa.raft.wire.DigestAnswerEncoder;
 import io.balsa.raft.wire.DigestOutcome;
@@ -15,34 +16,46 @@ import org.jspecify.annotations.Nullable;
  *
  * @see StateContents.Digest
  */
-record Answer(DigestOutcome outcome, int rules, SortedMap<String, Long> components, long values) {
+record Answer(DigestOutcome outcome, int rules, SortedMap<String, Long> components, long values,
+              Fingerprint fingerprint) {
     static final Answer NO_DIGEST = of(DigestOutcome.NO_DIGEST);
     static final Answer HAS_LEFT = of(DigestOutcome.HAS_LEFT);
-    static final Answer HAS_HASH = of(DigestOutcome.HAS_HASH);
     static final Answer WANTS_ROUND = of(DigestOutcome.WANTS_ROUND);
 
     /** With names of {@code MAX_NAME_CHARS}, this many fit the 4 KiB that every transport allows a frame. */
     private static final int MAX_COMPONENTS = 24;
     private static final int MAX_NAME_CHARS = 40;
     private static final String FURTHER = "a further component";
+    private static final int HASH_RULES = 0x4A5B_0000;
 
     private static Answer of(DigestOutcome outcome) {
-        return new Answer(outcome, 0, new TreeMap<>(), 0);
+        return new Answer(outcome, 0, new TreeMap<>(), 0, Fingerprint.NONE);
     }
 
-    /**
-     * Adds up the components that do not fit a frame, which leaves the {@link #sum} as it is. The state machine's
-     * {@code hashVersion} joins the rules, so that a release can declare that its snapshot has another shape.
-     */
-    static Answer of(StateContents.Digest digest, int hashVersion) {
+    /** Returns the answer of a member that gives its hash. Without one it has rules of its own, and no component. */
+    static Answer ofHash(long hash, int hashVersion) {
+        if (hash == StateMachine.NO_HASH) {
+            return of(DigestOutcome.DIGESTED);
+        }
+        return new Answer(DigestOutcome.DIGESTED, HASH_RULES ^ hashVersion, new TreeMap<>(Map.of("", hash)), 1,
+            Fingerprint.ofHash(hash, hashVersion));
+    }
+
+    /** Adds up the components that do not fit a frame, which leaves the {@link #sum} as it is. */
+    static Answer of(StateContents.Digest digest, int hashVersion, Origins origins) {
         final SortedMap<String, Long> components = new TreeMap<>();
         for (final Map.Entry<String, Long> component : digest.components().entrySet()) {
             final String name = component.getKey();
             components.merge(components.size() >= MAX_COMPONENTS - 1 ? FURTHER
                 : name.substring(0, Math.min(name.length(), MAX_NAME_CHARS)), component.getValue(), Long::sum);
         }
-        return new Answer(DigestOutcome.DIGESTED, Integer.rotateLeft(digest.rules(), Short.SIZE) ^ hashVersion,
-            components, digest.values());
+        return new Answer(DigestOutcome.DIGESTED, rulesOf(digest, hashVersion), components, digest.values(),
+            origins.fingerprintOf(digest, hashVersion));
+    }
+
+    /** Joins {@code hashVersion} to the rules, so that a release can declare that its snapshot has another shape. */
+    static int rulesOf(StateContents.Digest digest, int hashVersion) {
+        return Integer.rotateLeft(digest.rules(), Short.SIZE) ^ hashVersion;
     }
 
     boolean hasDigest() {
@@ -64,6 +77,8 @@ record Answer(DigestOutcome outcome, int rules, SortedMap<String, Long> componen
         for (final Map.Entry<String, Long> component : components.entrySet()) {
             group.next().digest(component.getValue()).name(component.getKey());
         }
+        final byte[] digests = fingerprint.encode();
+        message.putFingerprint(digests, 0, digests.length);
     }
 
     /** Reads a message that ends at the offset {@code end}, or returns null if it is malformed. */
@@ -91,6 +106,9 @@ record Answer(DigestOutcome outcome, int rules, SortedMap<String, Long> componen
             }
             components.merge(name, digest, Long::sum);
         }
-        return new Answer(message.outcome(), message.rules(), components, message.stateValues());
+        final Fingerprint fingerprint = message.actingVersion() < DigestAnswerDecoder.fingerprintSinceVersion()
+            ? Fingerprint.NONE : LastField.read(message.buffer(), message.limit(), end, Fingerprint::decode);
+        return fingerprint == null ? null
+            : new Answer(message.outcome(), message.rules(), components, message.stateValues(), fingerprint);
     }
 }

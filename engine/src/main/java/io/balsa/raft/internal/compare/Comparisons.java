@@ -7,6 +7,7 @@ import io.balsa.raft.RaftConfig;
 import io.balsa.raft.core.Configurations;
 import io.balsa.raft.core.RaftCore;
 import io.balsa.raft.core.Role;
+import io.balsa.raft.core.Rows;
 import io.balsa.raft.internal.apply.Applier;
 import io.balsa.raft.internal.identity.Credentials;
 import io.balsa.raft.internal.peer.Links;
@@ -14,6 +15,7 @@ import io.balsa.raft.internal.peer.Outbox;
 import io.balsa.raft.internal.snapshot.Snapshots;
 import io.balsa.raft.internal.status.HashVersions;
 import io.balsa.raft.internal.status.StateChecks;
+import io.balsa.raft.shared.DeclaredHash;
 import io.balsa.raft.shared.StateContents;
 import io.balsa.raft.spi.StateMachine;
 import io.balsa.raft.wire.DigestAnswerDecoder;
@@ -21,9 +23,9 @@ import io.balsa.raft.wire.DigestQuestionDecoder;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Runs a member's part in the rounds: it answers the leader's questions, or asks them while the member leads. A full
- * heap or a class that cannot be loaded only ends this member's digests. Any other error stops the member as usual,
- * since it may come from the transport.
+ * Compares a member's state with its own past, and runs its part in the rounds: it answers the leader's questions, or
+ * asks them while the member leads. A full heap or a class that cannot be loaded only ends this member's digests. Any
+ * other error stops the member as usual, since it may come from the transport.
  */
 public final class Comparisons {
     private final RaftCore core;
@@ -37,16 +39,24 @@ public final class Comparisons {
     private final Findings findings = new Findings();
     private final RoundPace pace;
     private final FirstRound first;
+    private final Majorities majorities;
     private final DigestRounds rounds;
+    private final PastRecorder recorder;
+    /** Null if the member has no record of its past. */
+    private final @Nullable ReplayCheck replay;
 
     /** The leader's newest question, or null. */
     private @Nullable Question question;
     private boolean owesAnswer;
 
-    /** Creates the parts, and announces them in this member's handshakes. */
+    /**
+     * Creates the parts, announces them in this member's handshakes, and holds the replay for its check. It may take
+     * the state of a typed machine, so it must precede the first cycle.
+     */
     public Comparisons(RaftConfig config, StateMachine<?> machine, RaftCore core, Configurations configurations,
-                       Applier<?> applier, Snapshots snapshots, Links links, Credentials credentials, Outbox outbox,
-                       StateChecks checks, BooleanSupplier hasCaughtUp, long nowNs) {
+                       Applier<?> applier, Snapshots snapshots, PastStore pastStore, Links links,
+                       Credentials credentials, Outbox outbox, StateChecks checks, BooleanSupplier hasCaughtUp,
+                       long nowNs) {
         this.core = core;
         this.applier = applier;
         this.links = links;
@@ -54,31 +64,42 @@ public final class Comparisons {
         this.outbox = outbox;
         this.checks = checks;
         this.hasCaughtUp = hasCaughtUp;
-        own = new OwnDigest(applier, snapshots, HashVersions.of(machine));
+        final int hashVersion = HashVersions.of(machine);
+        // A program without periodic snapshots may not expect the calls.
+        final Optional<StateContents> contents =
+            config.snapshotEveryBytes() > 0 ? StateContents.of(machine) : Optional.empty();
+        own = new OwnDigest(applier, snapshots, checks, hashVersion, contents.isPresent(),
+            contents.map(found -> Origins.of(machine, found)).orElse(Origins.UNKNOWN));
         pace = new RoundPace(nowNs);
         first = new FirstRound(nowNs);
         final Participants members = new Participants(config.nodeId(), links, credentials, configurations,
             2 * config.electionTimeout().toNanos());
-        rounds = new DigestRounds(core, applier, outbox, members, own, findings, pace);
-        outbox.addHandshakeFlags(Credentials.COMPARES_STATES);
-    }
-
-    /** Returns whether a member takes part. A program without periodic snapshots may not expect the calls. */
-    public static boolean areWanted(RaftConfig config, StateMachine<?> machine) {
-        return config.stateHashEvery() > 0 && config.snapshotEveryBytes() > 0 && StateContents.of(machine).isPresent();
+        final Past past = pastStore.found().orElse(null);
+        majorities = new Majorities(core, past == null ? Binding.NONE : Binding.of(past.fingerprint()));
+        rounds = new DigestRounds(core, applier, outbox, members, own, findings, pace, majorities,
+            new Refusal(checks, findings));
+        recorder = new PastRecorder(pastStore, applier, snapshots, checks, own, hashVersion, nowNs);
+        if (past == null) {
+            replay = null;
+        } else {
+            replay = new ReplayCheck(past, applier, snapshots, own, DeclaredHash.isIn(machine), nowNs);
+            applier.holdReplay(past.index(), past.term(), replay, core::termAt);
+        }
+        outbox.addHandshakeFlags(Credentials.COMPARES_STATES | Credentials.OBEYS_RULINGS);
     }
 
     /** Makes this member take turns with the others of its host. Call it before the first cycle. */
-    public void shareBudget(RoundBudget host) {
-        rounds.shareBudget(host);
+    public void shareBudgets(RoundBudget ofRounds, RoundBudget ofRecords) {
+        rounds.shareBudget(ofRounds);
+        recorder.shareBudget(ofRecords);
     }
 
-    /** Takes the steps that are due. Call it once in a heartbeat interval. */
+    /** Takes the steps that are due, and throws if this member is outvoted. Call it once in a heartbeat interval. */
     public void poll(long nowNs) {
-        if (checks.hasHash()) {
-            own.onHash();
-        }
         own.onTick();
+        if (replay != null) {
+            replay.poll(nowNs);
+        }
         if (own.takesPart() && own.values() > pace.values()) { // a walk over a grown state may outlast its round
             pace.onSize(own.values());
         }
@@ -88,17 +109,32 @@ public final class Comparisons {
             } else {
                 follow(nowNs);
             }
+            recorder.poll(majorities.binding(), nowNs);
         } catch (OutOfMemoryError | LinkageError e) {
             own.onFailed(e);
         }
     }
 
+    private boolean hasDigests() {
+        return own.hasContents() || checks.hasHash();
+    }
+
     private void lead(long nowNs) {
-        if (!own.hasHash()) {
+        if (hasDigests()) {
             if (first.claimRequest(wantsRound(), core.currentTerm(), nowNs)) {
                 rounds.requestOwn();
             }
             rounds.poll(nowNs);
+            obey(rounds.ownOutvote());
+        }
+    }
+
+    private void obey(Ruling.@Nullable Outvote outvote) {
+        if (outvote != null) {
+            final Verdict verdict = findings.verdict();
+            final Verdict.Finding finding = verdict.finding();
+            throw checks.outvote(verdict.equalIndex(), outvote.index(), outvote.own(), outvote.agreed(),
+                "found by a round" + (finding == null ? "" : finding.place()));
         }
     }
 
@@ -122,7 +158,8 @@ public final class Comparisons {
 
     private boolean wantsRound() {
         final boolean isCompared = own.firstIndex() > 0 && findings.verdict().index() >= own.firstIndex();
-        return !isCompared && own.takesPart() && applier.changedIndex() > 0 && hasCaughtUp.getAsBoolean();
+        return !isCompared && own.takesPart() && hasDigests() && applier.changedIndex() > 0
+            && hasCaughtUp.getAsBoolean();
     }
 
     /** Takes a question from the peer in {@code row}. Returns false if the frame, which ends there, is malformed. */
@@ -146,7 +183,11 @@ public final class Comparisons {
         }
         pace.onSize(asked.values());
         findings.adopt(asked.verdict(), nowNs);
-        own.ask(asked.index());
+        majorities.adopt(asked.ruling().binding());
+        obey(asked.ruling().outvote());
+        if (question == null || question.term() != asked.term() || question.serial() != asked.serial()) {
+            own.ask(asked.index(), asked.ruling().isRepeat());
+        }
         question = asked;
         owesAnswer = true;
     }
@@ -167,12 +208,17 @@ public final class Comparisons {
 
     /** Says where the members' states differ, or returns empty if no difference is known. */
     public Optional<String> describeDifference() {
-        return own.hasHash() ? Optional.empty() : findings.describe();
+        return findings.describe();
     }
 
     /** Returns this member's newest line as a leader, or null. Any thread may call it. */
     public @Nullable Notice noticeToLog() {
         return findings.notice();
+    }
+
+    /** Returns this leader's newest line about members that it cannot compare, or null. Any thread may call it. */
+    public @Nullable Notice uncomparedToLog() {
+        return findings.uncompared();
     }
 
     /** Returns whether a slow call or a failure has ended this member's digests. Any thread may call it. */
@@ -188,5 +234,14 @@ public final class Comparisons {
     /** Ends this member's digests without a warning. Any thread may call it. */
     public void stop() {
         own.stop();
+    }
+
+    /**
+     * Settles the record of this member's past, on the thread that ends the member and before the storage closes.
+     *
+     * @param isClean false if the member has failed
+     */
+    public void close(boolean isClean) {
+        recorder.close(isClean, majorities.binding(), core.isMajority(1L << Rows.MAX));
     }
 }

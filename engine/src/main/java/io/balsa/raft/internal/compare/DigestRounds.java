@@ -1,9 +1,13 @@
 package io.balsa.raft.internal.compare;
 
+import java.util.LinkedHashMap;
+import java.util.Map;
+import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
 
 import io.balsa.raft.core.RaftCore;
+import io.balsa.raft.core.Rows;
 import io.balsa.raft.internal.apply.Applier;
 import io.balsa.raft.internal.compare.Participants.Participant;
 import io.balsa.raft.internal.compare.Verdict.Finding;
@@ -29,6 +33,8 @@ final class DigestRounds {
     private final OwnDigest own;
     private final Findings findings;
     private final RoundPace pace;
+    private final Majorities majorities;
+    private final Refusal refusal;
 
     /** Null unless the member is hosted. */
     private RoundBudget.@Nullable Share budget;
@@ -37,10 +43,14 @@ final class DigestRounds {
     /** The entry of the open round, or 0. */
     private long index;
     private long deadlineNs;
+    /** Whether the open round, or else the last, followed one that left doubts. */
+    private boolean isRepeat;
+    /** The entry of the last round of a sole voter that was alone in it, which leaves no verdict. */
+    private long aloneIndex;
     private final SortedMap<Integer, Answer> digests = new TreeMap<>();
 
     DigestRounds(RaftCore core, Applier<?> applier, Outbox outbox, Participants members, OwnDigest own,
-                 Findings findings, RoundPace pace) {
+                 Findings findings, RoundPace pace, Majorities majorities, Refusal refusal) {
         this.core = core;
         this.applier = applier;
         this.outbox = outbox;
@@ -48,6 +58,8 @@ final class DigestRounds {
         this.own = own;
         this.findings = findings;
         this.pace = pace;
+        this.majorities = majorities;
+        this.refusal = refusal;
     }
 
     void shareBudget(RoundBudget host) {
@@ -60,6 +72,8 @@ final class DigestRounds {
             term = core.currentTerm();
             // The former leader may have ruled the finding out without telling this member.
             members.self().isUncompared = findings.verdict().finding() != null;
+            majorities.reset();
+            refusal.onElected(own.takesContents());
             ask(0, nowNs);
         }
         members.self().isOut |= !own.takesPart();
@@ -68,11 +82,19 @@ final class DigestRounds {
             if (nowNs >= deadlineNs || haveAllAnswered(nowNs)) {
                 end(nowNs);
             }
-        } else if (isDue(nowNs) && (budget == null || budget.tryBegin(pace.values()))) {
+        } else if (isDue(nowNs) && (budget == null || isUrgent() || budget.tryBegin(pace.values()))) {
             begin(nowNs);
         }
         dropFindingWithoutMembers(nowNs);
+        if (refusal.isOn()) {
+            refusal.review(doRoundsBind() && core.isMajority(membersThatMayAnswer()));
+        }
         sendDue(nowNs);
+    }
+
+    /** Returns why this leader must stop, or null. */
+    Ruling.@Nullable Outvote ownOutvote() {
+        return members.self().outvote;
     }
 
     /** Lets the next round begin without the usual pause, since this leader has not been compared since its start. */
@@ -110,7 +132,8 @@ final class DigestRounds {
     private boolean isDue(long nowNs) {
         int able = 0;
         boolean isAskedFor = false;
-        boolean isNeeded = applier.changedIndex() > findings.verdict().index() || hasFindingLostMembers();
+        boolean isNeeded = applier.changedIndex() > Math.max(findings.verdict().index(), aloneIndex)
+            || hasFindingLostMembers() || majorities.hasDoubts();
         for (int place = 0; place < members.count(); place++) {
             final Participant member = members.at(place);
             if (member != null && !member.isOut && members.isPresent(member, nowNs)) {
@@ -119,13 +142,34 @@ final class DigestRounds {
                 isNeeded |= member.isUncompared;
             }
         }
-        return able > 1 && (isNeeded || isAskedFor) && pace.allowsRound(isAskedFor, nowNs);
+        // A sole voter needs the digests of its contents for its past.
+        final boolean isOfUse = able > 1 || (core.voterRows() == 0 && own.takesPart() && own.takesContents());
+        return isOfUse && (isNeeded || isAskedFor) && pace.allowsRound(isAskedFor || isUrgent(), nowNs);
+    }
+
+    /** Doubts that a repeat has left wait for the usual pause, so that a snapshot with the time cannot end it. */
+    private boolean isUrgent() {
+        return refusal.isOn() || (majorities.hasDoubts() && !isRepeat);
+    }
+
+    private boolean doRoundsBind() {
+        return members.obeyRulings(core.voterRows());
+    }
+
+    /** Returns the mask of the members that have not left the rounds, whether or not they are present. */
+    private long membersThatMayAnswer() {
+        long rows = members.self().isOut ? 0 : 1L << Rows.MAX;
+        for (int row = 0; row < members.count() - 1; row++) {
+            rows |= members.mayAnswer(row) ? 1L << row : 0;
+        }
+        return rows;
     }
 
     /** No member has applied an entry beyond the leader's last, so each can still stop there. */
     private void begin(long nowNs) {
         pace.onRound(nowNs);
         deadlineNs = nowNs + PATIENCE_NS + pace.pauseNs();
+        isRepeat = majorities.hasDoubts();
         ask(core.lastIndex(), nowNs);
     }
 
@@ -141,11 +185,15 @@ final class DigestRounds {
 
     private void end(long nowNs) {
         boolean isComplete = true;
+        final Map<Participant, Answer> round = new LinkedHashMap<>();
         for (int place = 0; place < members.count(); place++) {
             final Participant member = members.at(place);
             if (member != null) {
-                final boolean hasDigest = member.answer != null && member.answer.hasDigest();
-                if (!hasDigest) {
+                final Answer answer = member.answer;
+                final boolean hasDigest = answer != null && answer.hasDigest();
+                if (answer != null && hasDigest) {
+                    round.put(member, answer);
+                } else {
                     digests.remove(member.id); // it is of a former incarnation
                 }
                 member.wantsRound = false; // a member that has missed the round asks again, but only a few times
@@ -159,6 +207,13 @@ final class DigestRounds {
             budget.onEnded(pace.values());
         }
         findings.onRound(index, digests, isComplete, members::mayDiffer, nowNs);
+        findings.nameUncompared(round, digests);
+        aloneIndex = round.keySet().equals(Set.of(members.self())) && core.voterRows() == 0 ? index : aloneIndex;
+        if (doRoundsBind()) {
+            refusal.onRound(index, majorities.judge(index, round), majorities.areMajority(round.keySet()));
+        } else {
+            majorities.reset();
+        }
         ask(0, nowNs);
     }
 
@@ -188,7 +243,7 @@ final class DigestRounds {
         index = entry;
         serial++;
         digests.clear();
-        own.ask(entry);
+        own.ask(entry, entry > 0 && isRepeat);
         for (int place = 0; place < members.count(); place++) {
             final Participant member = members.at(place);
             if (member != null) {
@@ -207,8 +262,9 @@ final class DigestRounds {
             if (peer != null && peer.answer == null && !peer.hasHash && nowNs >= peer.askNs
                 && members.isPresent(peer, nowNs)) {
                 peer.askNs = nowNs + REPEAT_NS;
+                final Ruling ruling = new Ruling(majorities.binding(), index > 0 && isRepeat, peer.outvote);
                 outbox.digestQuestion(peer.row,
-                    new Question(term, serial, index, pace.values(), findings.verdict())::writeTo);
+                    new Question(term, serial, index, pace.values(), findings.verdict(), ruling)::writeTo);
             }
         }
     }

@@ -13,20 +13,21 @@ import java.util.TreeMap;
 import java.util.function.IntPredicate;
 import java.util.stream.Collectors;
 
+import io.balsa.raft.internal.compare.Participants.Participant;
 import io.balsa.raft.internal.compare.Verdict.Finding;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Turns the digests of a round into the {@link Verdict}, and decides what the leader logs. It blames nobody, since the
- * leader or a majority may be the wrong side.
+ * Turns the digests of a round into the {@link Verdict}, and decides what the leader logs. It blames nobody;
+ * {@link Majorities} decide what binds.
  */
 final class Findings {
     private static final long WARN_EVERY_NS = 3_600_000_000_000L;
     /** Bounds the warnings until an hour has passed without one, since a finding may change in each round. */
     private static final int MAX_WARNINGS = 8;
     private static final int MAX_NAMED_COMPONENTS = 8;
-    private static final String ADVICE = ". All go on serving, so what a caller reads may depend on the member. Look"
-        + " for a clock, chance, or a host's time zone or settings in the state machine, and follow"
+    private static final String ADVICE = ". If the difference binds, an outvoted member stops next; otherwise all go on"
+        + " serving. Look for a clock, chance, or a host's time zone or settings in the state machine, and follow"
         + " docs/faulty-release.md#a-warning-without-a-hash before you restart a member. The difference is harmless if"
         + " snapshot() puts the entries of a hash table into a list, names its member, or has another shape in a new"
         + " release. stateHashEvery(0) turns this check off";
@@ -34,7 +35,10 @@ final class Findings {
     private Verdict verdict = Verdict.NONE;
     private long warnedNs;
     private int warnings;
+    /** Whether the last round compared hashes, to which {@code ADVICE} does not apply. */
+    private boolean areHashes;
     private volatile @Nullable Notice notice;
+    private volatile @Nullable Notice uncompared;
 
     Verdict verdict() {
         return verdict;
@@ -69,6 +73,7 @@ final class Findings {
             }
             return;
         }
+        areHashes = digests.firstEntry().getValue().fingerprint().isHash();
         final Collection<List<Integer>> groups = groupsOf(digests);
         final Map<Integer, Integer> sides = new TreeMap<>();
         groups.forEach(group -> group.forEach(node -> sides.put(node, group.getFirst())));
@@ -117,8 +122,28 @@ final class Findings {
         if (warns) {
             warnedNs = nowNs;
             warnings++;
-            notice = new Notice(true, describe().orElseThrow() + ADVICE);
+            notice = new Notice(true, describe().orElseThrow() + (areHashes ? "" : ADVICE));
         }
+    }
+
+    /** Names each member once whose digest follows other rules than most of {@code answers}. */
+    void nameUncompared(Map<Participant, Answer> round, SortedMap<Integer, Answer> answers) {
+        final Set<Integer> compared = comparableOf(answers).keySet();
+        final List<Participant> news =
+            round.keySet().stream().filter(member -> !member.isNamed && !compared.contains(member.id)).toList();
+        if (!news.isEmpty()) {
+            news.forEach(member -> member.isNamed = true);
+            uncompared = new Notice(false, "the states of nodes "
+                + news.stream().map(member -> member.id).sorted().toList() + " are not compared with those of nodes "
+                + compared + ", since their releases differ in stateHash, stateHashVersion or an alias of the state:"
+                + " a changed apply would not show here; finish the rollout");
+        }
+    }
+
+    /** Returns the newest line about members that are not compared, or null. Any thread may call it. */
+    @Nullable
+    Notice uncompared() {
+        return uncompared;
     }
 
     /** Drops the finding, since too few of its members are left to differ. */

@@ -5,13 +5,14 @@ import java.util.concurrent.CancellationException;
 import io.balsa.raft.internal.apply.Applier;
 import io.balsa.raft.internal.apply.DigestTaker;
 import io.balsa.raft.internal.snapshot.Snapshots;
+import io.balsa.raft.internal.status.StateChecks;
 import io.balsa.raft.internal.thread.Stop;
 import io.balsa.raft.shared.StateContents;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Digests this member's state after the entry that a round names. The member leaves the rounds until its next start if
- * that holds up commands for long, or fails in any way.
+ * Digests this member's state after the entry that a round names, by its hash or else by its contents. The member
+ * leaves the rounds until its next start if its contents hold up commands for long, or if the digest fails in any way.
  *
  * <p>The walk runs on the lane that writes snapshots, so that the program never sees two of its views read at once.
  */
@@ -22,29 +23,47 @@ final class OwnDigest implements DigestTaker {
 
     private final Applier<?> applier;
     private final Snapshots snapshots;
+    private final StateChecks checks;
     private final int hashVersion;
+    private final boolean hasContents;
+    private final Origins origins;
 
     /** The entry of the state that was taken last, or 0. */
     private long takenIndex;
+    private long takenTerm;
     /** The digest after {@code takenIndex}; null during the walk. */
     private @Nullable Answer digest;
     private boolean isWalking;
     private long firstIndex;
     private boolean wasSlow;
-    private boolean hasHash;
+    /** Whether the round tests a difference again. Leaving then would keep the difference from being settled. */
+    private boolean isRepeat;
     private volatile long slowCallNs;
     private volatile @Nullable Throwable failure;
     private volatile boolean isSnapshotWaiting;
     private volatile boolean isStopped;
 
-    OwnDigest(Applier<?> applier, Snapshots snapshots, int hashVersion) {
+    OwnDigest(Applier<?> applier, Snapshots snapshots, StateChecks checks, int hashVersion, boolean hasContents,
+              Origins origins) {
         this.applier = applier;
         this.snapshots = snapshots;
+        this.checks = checks;
         this.hashVersion = hashVersion;
+        this.hasContents = hasContents;
+        this.origins = origins;
     }
 
-    /** Has the state digested after this entry, in place of the entry that was asked for before. 0 asks for none. */
-    void ask(long index) {
+    /**
+     * Has the state digested after this entry, in place of the entry that was asked for before. 0 asks for none.
+     *
+     * @param isFresh whether to take the state again if it was taken after that entry already
+     */
+    void ask(long index, boolean isFresh) {
+        isRepeat = isFresh;
+        if (isFresh && index == takenIndex && index == applier.appliedIndex() && !isWalking) {
+            takenIndex = 0;
+            digest = null;
+        }
         applier.digestAt(index == takenIndex ? 0 : index, this);
     }
 
@@ -52,7 +71,7 @@ final class OwnDigest implements DigestTaker {
     @Nullable
     Answer answerFor(long index) {
         if (!takesPart()) {
-            return hasHash ? Answer.HAS_HASH : Answer.HAS_LEFT;
+            return Answer.HAS_LEFT;
         }
         if (index > 0 && index == takenIndex) {
             return digest;
@@ -61,11 +80,35 @@ final class OwnDigest implements DigestTaker {
     }
 
     boolean takesPart() {
-        return !hasHash && !hasLeft() && !isStopped;
+        return !hasLeft() && !isStopped;
     }
 
-    boolean hasHash() {
-        return hasHash;
+    /** Returns whether the state can be digested without a hash. */
+    boolean hasContents() {
+        return hasContents;
+    }
+
+    Origins origins() {
+        return origins;
+    }
+
+    /** Returns the digest after {@link #takenIndex}, or null if there is none yet. */
+    @Nullable
+    Answer digest() {
+        return digest;
+    }
+
+    long takenIndex() {
+        return takenIndex;
+    }
+
+    long takenTerm() {
+        return takenTerm;
+    }
+
+    /** Returns whether a close may take the contents. A slow call is no obstacle, since no command waits any more. */
+    boolean mayTakeAtClose() {
+        return takesContents() && failure == null && !isWalking && !snapshots.holdsView();
     }
 
     /** Returns the entry of the first digest since this member's start, or 0. */
@@ -85,28 +128,37 @@ final class OwnDigest implements DigestTaker {
     /** A snapshot's view may be a copy of the state, and the heap need not have room for a second one. */
     @Override
     public boolean isReady() {
-        return takesPart() && !isWalking && !snapshots.holdsView();
+        return takesPart() && !isWalking && !(snapshots.holdsView() && takesContents());
+    }
+
+    /** A state machine that has given a hash is not walked when a running sum comes to 0. */
+    @Override
+    public boolean takesContents() {
+        return hasContents && !checks.hasHash();
     }
 
     @Override
-    public void onHash() {
-        hasHash = true;
+    public void onHash(long index, long term, long hash) {
+        takenIndex = index;
+        takenTerm = term;
+        onDigested(Answer.ofHash(hash, hashVersion));
     }
 
     @Override
-    public void onTaken(long index, StateContents.Frozen state, long tookNs) {
-        if (tookNs > MAX_CALL_NS || (wasSlow && tookNs > MAX_REPEATED_CALL_NS)) {
+    public void onTaken(long index, long term, StateContents.Frozen state, long tookNs) {
+        if (tookNs > MAX_CALL_NS || (wasSlow && !isRepeat && tookNs > MAX_REPEATED_CALL_NS)) {
             slowCallNs = tookNs;
             return;
         }
         wasSlow = tookNs > MAX_REPEATED_CALL_NS;
         takenIndex = index;
+        takenTerm = term;
         digest = null;
         isWalking = true;
         isSnapshotWaiting = false;
         try {
-            snapshots.lane().run(() -> Answer.of(state.digest(this::onProgress), hashVersion), this::onDigested,
-                this::onFailed);
+            snapshots.lane().run(() -> Answer.of(state.digest(this::onProgress), hashVersion, origins),
+                this::onDigested, this::onFailed);
         } catch (RuntimeException | Error noMemoryOrThread) {
             onFailed(noMemoryOrThread);
         }
@@ -115,12 +167,21 @@ final class OwnDigest implements DigestTaker {
     /** All members walk at the same time, and their callers should not wait for a time slice meanwhile. */
     @SuppressWarnings("ThreadPriorityCheck") // only the speed depends on the scheduler
     private void onProgress() {
-        if (isStopped) {
-            throw new CancellationException("the member stops");
-        }
+        endIfStopped();
         if (!isSnapshotWaiting) {
             Thread.yield();
         }
+    }
+
+    /** Ends the calling walk if the member stops. */
+    void endIfStopped() {
+        if (isStopped) {
+            throw new CancellationException("the member stops");
+        }
+    }
+
+    boolean isStopped() {
+        return isStopped;
     }
 
     private void onDigested(Answer result) {
@@ -131,6 +192,7 @@ final class OwnDigest implements DigestTaker {
 
     @Override
     public void onFailed(Throwable thrown) {
+        isWalking = false;
         if (takesPart()) {
             failure = thrown;
         }

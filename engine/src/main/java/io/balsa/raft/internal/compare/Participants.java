@@ -1,10 +1,13 @@
 package io.balsa.raft.internal.compare;
 
+import java.util.Objects;
+
 import io.balsa.raft.core.Configurations;
 import io.balsa.raft.core.Rows;
 import io.balsa.raft.internal.identity.Credentials;
 import io.balsa.raft.internal.peer.Links;
 import io.balsa.raft.internal.status.Members;
+import io.balsa.raft.spi.Levels;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -27,7 +30,14 @@ final class Participants implements Rows.Table {
         private final long boot;
         /** Whether it has said that it gives no more digests. */
         boolean isOut;
+        /** Whether it has said that it has a hash and gives none, as 1.7.0 does. */
         boolean hasHash;
+        /** Whether its directory counts toward a majority. */
+        boolean counts;
+        /** Whether the log has said that its digests follow other rules. */
+        boolean isNamed;
+        /** Is null unless a round has outvoted it. */
+        Ruling.@Nullable Outvote outvote;
         boolean wantsRound;
         /** Whether the last round went without its digest. */
         boolean isUncompared;
@@ -80,7 +90,19 @@ final class Participants implements Rows.Table {
         if (known == null || known.boot != links.boot(place)) {
             peers[place] = new Participant(links.id(place), place, links.boot(place));
         }
-        return peers[place];
+        final Participant member = Objects.requireNonNull(peers[place]);
+        member.counts = credentials.count(place);
+        return member;
+    }
+
+    /** Returns whether each of these voters is known to obey a {@link Ruling}. Level 10 shuts out 1.7.0. */
+    boolean obeyRulings(long voterRows) {
+        for (long rest = voterRows; rest != 0; rest &= rest - 1) {
+            if (!credentials.obeysRulings(Long.numberOfTrailingZeros(rest))) {
+                return ((Members) configurations.newest()).level() >= Levels.KEYED_LINKS;
+            }
+        }
+        return true;
     }
 
     /** Returns whether the leader hears this member, and sends it entries. */
@@ -89,7 +111,7 @@ final class Participants implements Rows.Table {
             && !links.isSilent(member.row, silenceNs, nowNs));
     }
 
-    /** Returns whether this member is listed, and has neither a hash nor a program without rounds, as far as known. */
+    /** Returns whether this member is listed, and has a program that answers rounds, as far as known. */
     boolean mayDiffer(int id) {
         final int row = links.rowOf(id);
         if (row < 0 || links.storeId(row) == Links.UNKNOWN) {
@@ -97,6 +119,12 @@ final class Participants implements Rows.Table {
         }
         final Participant member = at(row);
         return member != null && !member.hasHash;
+    }
+
+    /** Returns whether the peer in this row may yet give a digest, as far as known. */
+    boolean mayAnswer(int row) {
+        final Participant member = at(row);
+        return member == null ? !links.isFree(row) && links.storeId(row) == Links.UNKNOWN : !member.isOut;
     }
 
     private boolean isListed(int id) {

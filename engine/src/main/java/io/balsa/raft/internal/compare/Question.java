@@ -18,7 +18,7 @@ import org.jspecify.annotations.Nullable;
  * @param index the entry of the open round, or 0 if the question only brings the verdict
  * @param values the size of the state at the last round, or 0
  */
-record Question(long term, long serial, long index, long values, Verdict verdict) {
+record Question(long term, long serial, long index, long values, Verdict verdict, Ruling ruling) {
     private static final Finding NO_FINDING = new Finding(0, 0, Map.of(), "");
     /** Exceeds any place of {@link Findings}. A longer one might not fit a frame once its receiver leads. */
     private static final int MAX_PLACE_BYTES = 3 << 10;
@@ -29,7 +29,8 @@ record Question(long term, long serial, long index, long values, Verdict verdict
             .equalIndex(verdict.equalIndex()).differedIndex(finding.index()).warnedIndex(finding.warnedIndex());
         final DigestQuestionEncoder.NodesEncoder nodes = message.nodesCount(finding.sides().size());
         finding.sides().forEach((node, side) -> nodes.next().nodeId(node).side(side));
-        message.place(finding.place());
+        final byte[] binding = ruling.encode();
+        message.place(finding.place()).putRuling(binding, 0, binding.length);
     }
 
     /** Reads a message that ends at the offset {@code end}, or returns null if it is malformed. */
@@ -53,12 +54,14 @@ record Question(long term, long serial, long index, long values, Verdict verdict
             return null;
         }
         final String place = message.place();
-        if (place.getBytes(UTF_8).length > MAX_PLACE_BYTES) {
+        final Ruling ruling = message.actingVersion() < DigestQuestionDecoder.rulingSinceVersion() ? Ruling.NONE
+            : LastField.read(message.buffer(), message.limit(), end, Ruling::decode);
+        if (ruling == null || place.getBytes(UTF_8).length > MAX_PLACE_BYTES) {
             return null;
         }
         final Finding finding = message.differedIndex() == 0 ? null
             : new Finding(message.differedIndex(), message.warnedIndex(), sides, place);
         return new Question(message.term(), message.serial(), message.index(), message.stateValues(),
-            new Verdict(message.comparedIndex(), message.equalIndex(), finding));
+            new Verdict(message.comparedIndex(), message.equalIndex(), finding), ruling);
     }
 }

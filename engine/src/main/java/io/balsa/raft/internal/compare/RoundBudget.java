@@ -11,25 +11,38 @@ import java.util.function.LongSupplier;
 public final class RoundBudget {
     /** Covers the messages and wake-ups of a round over a small state. */
     private static final long MIN_COST_NS = 200_000_000;
+    /** Allows a host a hundred small writes in a second. */
+    private static final long RECORD_COST_NS = 10_000_000;
     /** A reservation lapses this long after its time, or groups that lead again would all begin at once. */
     private static final long LAPSE_NS = 5_000_000_000L;
 
     private final LongSupplier clock;
+    private final long minCostNs;
     /** By how much rounds have exceeded their reservations. The budget's time lags by it, which moves the others. */
     private long excessNs;
     private long freeNs;
 
     /** Creates a budget on a monotonic clock in nanoseconds, which is never negative. */
     public RoundBudget(LongSupplier clock) {
+        this(clock, MIN_COST_NS);
+    }
+
+    private RoundBudget(LongSupplier clock, long minCostNs) {
         this.clock = clock;
+        this.minCostNs = minCostNs;
+    }
+
+    /** Creates the budget in which all members of a host record their {@link Past}. */
+    public static RoundBudget ofRecords(LongSupplier clock) {
+        return new RoundBudget(clock, RECORD_COST_NS);
     }
 
     private long nowNs() {
         return clock.getAsLong() - excessNs;
     }
 
-    private static long costNs(long values) {
-        return Math.max(MIN_COST_NS, RoundPace.costNs(values));
+    private long costNs(long values) {
+        return Math.max(minCostNs, RoundPace.costNs(values));
     }
 
     /** Holds one member's reservation, which outlasts its term. */

@@ -40,7 +40,8 @@ public final class HashVersions {
         return one != StateMachine.NO_HASH && other != StateMachine.NO_HASH && versionIn(one) == versionIn(other);
     }
 
-    private static int versionIn(long hash) {
+    /** Returns the version with which a hash is marked. */
+    public static int versionIn(long hash) {
         return hash >>> 48 == MAGIC ? (int) (hash >>> 32) & HIGHEST : 0;
     }
 }

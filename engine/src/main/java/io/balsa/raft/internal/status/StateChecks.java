@@ -81,6 +81,9 @@ public final class StateChecks implements Rows.Table {
     private long mismatchIndex;
     /** Says why this member serves nobody: its own finding as leader, or else its last leader's word. */
     private Optional<String> mismatch = Optional.empty();
+    /** Whether {@code mismatch} is a difference of components, which only a round of this leader can end. */
+    private boolean awaitsRound;
+    private boolean isOutvoted;
     private volatile String warningToLog;
     /** The founders compare their first states by themselves. This class only reports their finding. */
     private volatile Optional<String> firstDifference = Optional.empty();
@@ -141,6 +144,7 @@ public final class StateChecks implements Rows.Table {
             return;
         }
         leading = leader;
+        awaitsRound = false;
         mismatchIndex = 0;
         if (leader) {
             Arrays.fill(reportedIndex, 0); // so that it judges the voters' next reports, although it has seen them
@@ -202,6 +206,34 @@ public final class StateChecks implements Rows.Table {
     /** Returns whether this member must refuse commands and reads. */
     public boolean statesDiffer() {
         return mismatch.isPresent();
+    }
+
+    /** Refuses calls until a check clears the group, since a round has found differing hashes after {@code index}. */
+    public void refuseUntilCheck(long index, String finding) {
+        if (index > agreedIndex && mismatchIndex == 0) {
+            refuse(index, finding);
+            mismatchIndex = nextAfter(index - 1);
+            awaitsRound = false;
+        }
+    }
+
+    /** Refuses calls until {@link #endMismatch}, since a round has found differing components. */
+    public void refuseUntilRound(long index, String finding) {
+        refuse(index, finding);
+        mismatchIndex = 0;
+        awaitsRound = true;
+    }
+
+    private void refuse(long index, String finding) {
+        if (mismatch.isEmpty()) {
+            events.diverged(verifiedIndex, index, NO_HASH, NO_HASH);
+            warningToLog = finding + WAY_OUT;
+        }
+        mismatch = Optional.of(finding + WAY_OUT);
+    }
+
+    public boolean awaitsRound() {
+        return awaitsRound;
     }
 
     /** Records whether the leader of the current term says that the states differ. */
@@ -307,7 +339,9 @@ public final class StateChecks implements Rows.Table {
         return members() & ~votersFor(slot, NO_HASH);
     }
 
-    private void endMismatch() {
+    /** Lets the group serve again. */
+    public void endMismatch() {
+        awaitsRound = false;
         mismatchIndex = 0;
         mismatch = Optional.empty();
         warningToLog = null;
@@ -370,17 +404,32 @@ public final class StateChecks implements Rows.Table {
         if (own == agreedHashAt[slot]) {
             verifiedIndex = Math.max(verifiedIndex, index);
         } else if (HashVersions.areComparable(own, agreedHashAt[slot])) {
-            events.diverged(verifiedIndex, index, own, agreedHashAt[slot]);
-            throw new RaftException("the state of this node differs from that of the majority since some entry in "
-                + range(index) + " (state hash " + Long.toHexString(own) + ", the majority has "
-                + Long.toHexString(agreedHashAt[slot]) + "): this node stops, since it would serve what the others "
-                + "never had. If the majority ran a faulty release, this node may be the only right one: keep its "
-                + "directory and any database, and follow docs/faulty-release.md#a-wrong-majority. If this node runs "
-                + "a new release that changed what apply does, start the former one, and let the new one "
-                + "declare a version; if it changed stateHash, raise stateHashVersion; otherwise look for "
-                + "nondeterminism. Once the program is right, a node that still differs needs its directory moved "
-                + "aside, and BalsaNode.rebuild(true)");
+            throw outvote(verifiedIndex, index, own, agreedHashAt[slot], "state hash " + Long.toHexString(own)
+                + ", the majority has " + Long.toHexString(agreedHashAt[slot]));
         }
+    }
+
+    /**
+     * Reports that a majority contradicts this member after {@code index}, and returns the exception that stops it.
+     *
+     * @param equalIndex an entry after which it had the majority's state, or 0
+     */
+    public RaftException outvote(long equalIndex, long index, long own, long agreed, String evidence) {
+        isOutvoted = true;
+        events.diverged(equalIndex, index, own, agreed);
+        return new RaftException("the state of this node differs from that of the majority since some entry in ("
+            + equalIndex + ", " + index + "] (" + evidence + "): this node stops, since it would serve what the others "
+            + "never had. If the majority ran a faulty release, this node may be the only right one: keep its "
+            + "directory and any database, and follow docs/faulty-release.md#a-wrong-majority. If this node runs "
+            + "a new release that changed what apply does, start the former one, and let the new one "
+            + "declare a version; if it changed stateHash, raise stateHashVersion; otherwise look for "
+            + "nondeterminism. Once the program is right, a node that still differs needs its directory moved "
+            + "aside, and BalsaNode.rebuild(true)");
+    }
+
+    /** Returns whether a majority has contradicted this member. */
+    public boolean isOutvoted() {
+        return isOutvoted;
     }
 
     /** Handles differing hashes without a majority. The voters that have yet to report may still form one. */

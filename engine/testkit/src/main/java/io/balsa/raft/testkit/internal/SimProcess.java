@@ -10,6 +10,7 @@ import java.util.random.RandomGenerator;
 import io.balsa.raft.RaftAgent;
 import io.balsa.raft.RaftStatus;
 import io.balsa.raft.core.Role;
+import io.balsa.raft.shared.DeclaredHash;
 import io.balsa.raft.shared.StartsEmpty;
 import io.balsa.raft.shared.StateContents;
 import io.balsa.raft.spi.OnDisk;
@@ -31,7 +32,7 @@ import org.agrona.concurrent.UnsafeBuffer;
  * Runs one incarnation (a <i>life</i>) of a {@link SimNode}: it connects a real {@link RaftAgent} to the simulated disk
  * and network, and schedules its duty cycles. It also wraps the state machine, so that the checks see its calls.
  */
-public final class SimProcess<R> implements StateMachine<R>, StateContents.Source, StartsEmpty {
+public final class SimProcess<R> implements StateMachine<R>, StateContents.Source, StartsEmpty, DeclaredHash {
     /** How late a thread may wake for work that is due. */
     private static final long LATE_NS = 1_000_000;
 
@@ -416,6 +417,11 @@ public final class SimProcess<R> implements StateMachine<R>, StateContents.Sourc
     @Override
     public long stateHash() {
         return machine.stateHash();
+    }
+
+    @Override
+    public boolean declaresHash() {
+        return DeclaredHash.isIn(machine);
     }
 
     @Override

@@ -5,6 +5,7 @@ import java.io.InputStream;
 import java.util.Optional;
 
 import io.balsa.raft.shared.CountsGaps;
+import io.balsa.raft.shared.DeclaredHash;
 import io.balsa.raft.shared.StartsEmpty;
 import io.balsa.raft.shared.StateContents;
 import io.balsa.raft.spi.OnDisk;
@@ -14,7 +15,8 @@ import io.balsa.raft.spi.Versioned;
 import org.agrona.DirectBuffer;
 
 /** Presents a {@link SimProcess} to its node as a {@link Timed} machine that reads the simulated wall clock. */
-final class TimedProcess<R> implements StateMachine<R>, Timed, CountsGaps, StateContents.Source, StartsEmpty {
+final class TimedProcess<R> implements StateMachine<R>, Timed, CountsGaps, StateContents.Source, StartsEmpty,
+    DeclaredHash {
     private final SimProcess<R> process;
     private final Timed machine;
     private final SimNode<R> node;
@@ -33,6 +35,11 @@ final class TimedProcess<R> implements StateMachine<R>, Timed, CountsGaps, State
     @Override
     public long stateHash() {
         return process.stateHash();
+    }
+
+    @Override
+    public boolean declaresHash() {
+        return DeclaredHash.isIn(process);
     }
 
     @Override

@@ -4,6 +4,7 @@ import java.io.IOException;
 import java.io.InputStream;
 import java.util.Optional;
 
+import io.balsa.raft.shared.DeclaredHash;
 import io.balsa.raft.shared.StartsEmpty;
 import io.balsa.raft.spi.StateMachine;
 import io.balsa.raft.spi.Versioned;
@@ -14,7 +15,7 @@ import org.agrona.DirectBuffer;
  *
  * @param <I> the result of the inner machine
  */
-abstract class WrappedMachine<I, R> implements StateMachine<R>, StartsEmpty {
+abstract class WrappedMachine<I, R> implements StateMachine<R>, StartsEmpty, DeclaredHash {
     final StateMachine<I> machine;
 
     WrappedMachine(StateMachine<I> machine) {
@@ -29,6 +30,11 @@ abstract class WrappedMachine<I, R> implements StateMachine<R>, StartsEmpty {
     @Override
     public long stateHash() {
         return machine.stateHash();
+    }
+
+    @Override
+    public boolean declaresHash() {
+        return DeclaredHash.isIn(machine);
     }
 
     @Override

@@ -9,6 +9,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.SortedMap;
 import java.util.TreeMap;
+import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 
 import io.balsa.raft.core.Rows;
@@ -29,6 +30,10 @@ import org.junit.jupiter.api.Test;
 class DigestMessagesTest {
     private static final int MAX_FRAME = 4 << 10;
     private static final int HEADER = MessageHeaderDecoder.ENCODED_LENGTH;
+
+    private static final Ruling LONGEST_RULING = new Ruling(
+        new Binding(-3, IntStream.range(-1, Fingerprint.MAX_PARTS - 1).boxed().collect(Collectors.toSet())), true,
+        new Ruling.Outvote(8, -1, -2));
 
     private static byte[] frameOf(Question question) {
         final ExpandableArrayBuffer buffer = new ExpandableArrayBuffer();
@@ -59,33 +64,35 @@ class DigestMessagesTest {
     /** Returns a state of many components, whose long names take three bytes for each character. */
     private static StateContents.Digest wideState(int components, long digest) {
         final SortedMap<String, Long> byName = new TreeMap<>();
+        final SortedMap<String, StateContents.Component> orderless = new TreeMap<>();
         for (int i = 0; i < components; i++) {
             byName.put(Character.toString('一' + i).repeat(100), digest);
+            orderless.put(byName.lastKey(), new StateContents.Component(digest, true, false));
         }
-        return new StateContents.Digest(1, byName, 7);
+        return new StateContents.Digest(1, byName, 7, orderless);
     }
 
     private static Question asking(List<Integer> nodes, String place) {
         final Map<Integer, Integer> sides = new TreeMap<>();
         nodes.forEach(node -> sides.put(node, node == 0 ? Finding.UNKNOWN_SIDE : nodes.getLast()));
-        return new Question(1, 2, 9, 4, new Verdict(8, 5, new Finding(7, 6, sides, place)));
+        return new Question(1, 2, 9, 4, new Verdict(8, 5, new Finding(7, 6, sides, place)), LONGEST_RULING);
     }
 
     @Test
     void bothMessagesArriveAsTheyWereSent() {
-        for (final Question question : List.of(new Question(1, 2, 0, 0, Verdict.NONE),
+        for (final Question question : List.of(new Question(1, 2, 0, 0, Verdict.NONE, Ruling.NONE),
             asking(List.of(0, 65_534), ", in größe: nodes [0] against [65534]"))) {
             assertEquals(question, questionIn(frameOf(question)));
         }
-        for (final Answer answer : List.of(Answer.NO_DIGEST, Answer.HAS_LEFT, Answer.HAS_HASH, Answer.WANTS_ROUND,
-            Answer.of(wideState(2, -1), 0xFFFF))) {
+        for (final Answer answer : List.of(Answer.NO_DIGEST, Answer.HAS_LEFT, Answer.ofHash(-5, 3), Answer.WANTS_ROUND,
+            Answer.of(wideState(2, -1), 0xFFFF, Origins.UNKNOWN))) {
             assertEquals(answer, answerIn(frameOf(answer)));
         }
     }
 
     @Test
     void theLongestAnswerFitsAFrameAndKeepsItsSum() {
-        final byte[] frame = frameOf(Answer.of(wideState(255, 3), 0));
+        final byte[] frame = frameOf(Answer.of(wideState(255, 3), 0, Origins.UNKNOWN));
         assertTrue(frame.length < MAX_FRAME, frame.length + " bytes");
         assertEquals(255 * 3, answerIn(frame).sum());
     }
@@ -94,11 +101,11 @@ class DigestMessagesTest {
     void theLongestQuestionFitsAFrame() {
         final SortedMap<Integer, Answer> answers = new TreeMap<>();
         for (int member = 0; member <= Rows.MAX; member++) {
-            answers.put(60_000 + member, Answer.of(wideState(22, member), 0));
+            answers.put(60_000 + member, Answer.of(wideState(22, member), 0, Origins.UNKNOWN));
         }
         final Findings findings = new Findings();
         findings.onRound(1, answers, true, node -> true, 0);
-        final Question question = new Question(1, 1, 1, 1, findings.verdict());
+        final Question question = new Question(1, 1, 1, 1, findings.verdict(), LONGEST_RULING);
         assertTrue(question.verdict().finding().place().contains(" and 14 more: "));
         assertTrue(frameOf(question).length < MAX_FRAME);
         assertEquals(question, questionIn(frameOf(question)));
@@ -110,7 +117,7 @@ class DigestMessagesTest {
         for (int end = HEADER + DigestQuestionDecoder.BLOCK_LENGTH; end < question.length; end++) {
             assertNull(questionIn(Arrays.copyOf(question, end)));
         }
-        final byte[] answer = frameOf(Answer.of(wideState(2, 1), 0));
+        final byte[] answer = frameOf(Answer.of(wideState(2, 1), 0, Origins.UNKNOWN));
         for (int end = HEADER + DigestAnswerDecoder.BLOCK_LENGTH; end < answer.length; end++) {
             assertNull(answerIn(Arrays.copyOf(answer, end)));
         }
@@ -118,13 +125,15 @@ class DigestMessagesTest {
 
     @Test
     void valuesThatNoMemberSendsAreMalformed() {
-        assertNull(questionIn(frameOf(new Question(1, 1, -1, 0, Verdict.NONE))));
-        assertNull(questionIn(frameOf(new Question(1, 1, 0, -1, Verdict.NONE))));
-        assertNull(answerIn(frameOf(new Answer(DigestOutcome.NULL_VAL, 0, new TreeMap<>(), 0))));
-        assertNull(answerIn(frameOf(new Answer(DigestOutcome.DIGESTED, 0, new TreeMap<>(), -1))));
-        assertNull(answerIn(frameOf(new Answer(DigestOutcome.DIGESTED, 0, wideState(25, 1).components(), 0))));
+        assertNull(questionIn(frameOf(new Question(1, 1, -1, 0, Verdict.NONE, Ruling.NONE))));
+        assertNull(questionIn(frameOf(new Question(1, 1, 0, -1, Verdict.NONE, Ruling.NONE))));
+        assertNull(answerIn(frameOf(new Answer(DigestOutcome.NULL_VAL, 0, new TreeMap<>(), 0, Fingerprint.NONE))));
+        assertNull(answerIn(frameOf(new Answer(DigestOutcome.DIGESTED, 0, new TreeMap<>(), -1, Fingerprint.NONE))));
+        assertNull(answerIn(
+            frameOf(new Answer(DigestOutcome.DIGESTED, 0, wideState(25, 1).components(), 0, Fingerprint.NONE))));
         assertNull(
-            answerIn(frameOf(new Answer(DigestOutcome.DIGESTED, 0, new TreeMap<>(Map.of("n".repeat(41), 1L)), 0))));
+            answerIn(frameOf(new Answer(DigestOutcome.DIGESTED, 0, new TreeMap<>(Map.of("n".repeat(41), 1L)), 0,
+                Fingerprint.NONE))));
     }
 
     @Test
@@ -132,7 +141,8 @@ class DigestMessagesTest {
         assertNull(questionIn(frameOf(asking(IntStream.range(0, 2_100).boxed().toList(), ""))));
         assertNull(questionIn(frameOf(asking(List.of(), "p".repeat(MAX_FRAME)))));
         final byte[] noUtf8 = frameOf(asking(List.of(), "p".repeat(1_500)));
-        Arrays.fill(noUtf8, noUtf8.length - 1_500, noUtf8.length, (byte) 0xFF); // each is read as three bytes
+        final int placeEnd = noUtf8.length - Integer.BYTES - LONGEST_RULING.encode().length;
+        Arrays.fill(noUtf8, placeEnd - 1_500, placeEnd, (byte) 0xFF); // each is read as three bytes
         assertNull(questionIn(noUtf8));
     }
 }

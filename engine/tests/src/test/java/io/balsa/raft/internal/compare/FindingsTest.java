@@ -25,7 +25,8 @@ class FindingsTest {
     private long nowNs;
 
     private static Answer state(Map<String, Long> components) {
-        return Answer.of(new StateContents.Digest(1, new TreeMap<>(components), 1), 0);
+        return Answer.of(new StateContents.Digest(1, new TreeMap<>(components), 1, new TreeMap<>()), 0,
+            Origins.UNKNOWN);
     }
 
     /** Ends a round among nodes 0 to 2 and any further ones that answer. Returns whether it warned. */
@@ -152,7 +153,8 @@ class FindingsTest {
 
     @Test
     void onlyTheDigestsWithTheCommonestRulesAreCompared() {
-        final Answer byOtherRules = Answer.of(new StateContents.Digest(2, B.components(), 1), 0);
+        final Answer byOtherRules =
+            Answer.of(new StateContents.Digest(2, B.components(), 1, new TreeMap<>()), 0, Origins.UNKNOWN);
         assertFalse(warns(A, A, byOtherRules));
         assertFalse(warns(A, byOtherRules));
         assertEquals(new Verdict(2, 0, null), findings.verdict());

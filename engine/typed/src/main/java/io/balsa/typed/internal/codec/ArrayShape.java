@@ -31,12 +31,14 @@ public record ArrayShape(Class<?> elementType, Shape element) implements Shape {
     @Override
     public long digestPresent(Object value, DigestWalk walk) {
         walk.enter();
-        long digest = ValueDigest.EMPTY_SEQUENCE;
+        final boolean isOrdered = walk.keepsOrder();
+        long digest = isOrdered ? ValueDigest.EMPTY_SEQUENCE : 0;
         for (int i = 0, length = Array.getLength(value); i < length; i++) {
-            digest = ValueDigest.pair(digest, digestAt(value, i, walk));
+            digest = isOrdered ? ValueDigest.pair(digest, digestAt(value, i, walk))
+                : digest + ValueDigest.pair(0, digestAt(value, i, walk));
         }
         walk.leave();
-        return walk.count(digest);
+        return walk.count(isOrdered ? digest : ValueDigest.unordered(digest));
     }
 
     /** Spares the common arrays reflection, which is slow and makes a box for each number. */

@@ -63,7 +63,8 @@ public record CollectionShape(String place, Class<?> declared, Shape element,
     @Override
     public long digestPresent(Object value, DigestWalk walk) {
         walk.enter(place, value);
-        final boolean isOrdered = List.class.isAssignableFrom(declared) || declared == Deque.class;
+        final boolean isOrdered =
+            (List.class.isAssignableFrom(declared) || declared == Deque.class) && walk.keepsOrder();
         long digest = isOrdered ? ValueDigest.EMPTY_SEQUENCE : 0;
         for (final Object one : (Collection<?>) value) {
             digest = isOrdered ? ValueDigest.pair(digest, element.digest(one, walk))

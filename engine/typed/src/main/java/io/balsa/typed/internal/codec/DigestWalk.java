@@ -11,12 +11,45 @@ public final class DigestWalk {
     private static final int BYTES_PER_VALUE = 64;
 
     private final @Nullable Runnable onProgress;
+    private final boolean isOrderless;
+    private boolean hasMetOrder;
+    private boolean hasMetFrozenMap;
     private long values;
     private long nextReport = VALUES_PER_REPORT;
     private int depth;
 
     public DigestWalk(@Nullable Runnable onProgress) {
+        this(onProgress, false);
+    }
+
+    private DigestWalk(@Nullable Runnable onProgress, boolean isOrderless) {
         this.onProgress = onProgress;
+        this.isOrderless = isOrderless;
+    }
+
+    /** Returns a walk that sums the elements of lists and arrays, and leaves out the empty collections of records. */
+    public static DigestWalk orderless(Runnable onProgress) {
+        return new DigestWalk(onProgress, true);
+    }
+
+    /** Returns whether an {@link #orderless} walk could give another digest than this one has. */
+    public boolean hasMetOrder() {
+        return hasMetOrder;
+    }
+
+    /** Returns whether the walk has met a frozen map since the last call. */
+    public boolean takeFrozenMapFlag() {
+        final boolean hasMet = hasMetFrozenMap;
+        hasMetFrozenMap = false;
+        return hasMet;
+    }
+
+    /** Notes a part that an {@link #orderless} walk treats in another way, and returns whether this is none. */
+    boolean keepsOrder() {
+        if (this != NONE) {
+            hasMetOrder = true;
+        }
+        return !isOrderless;
     }
 
     public long values() {
@@ -42,6 +75,7 @@ public final class DigestWalk {
     /** Counts entries whose digest is known. They still have a cost, since commands copy the pages of a frozen tree. */
     void countEntries(EncodedEntries entries) {
         if (this != NONE) {
+            hasMetFrozenMap = true;
             add(2L * entries.size() + entries.estimateBytes() / BYTES_PER_VALUE);
         }
     }

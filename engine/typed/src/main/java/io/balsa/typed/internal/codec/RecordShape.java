@@ -244,7 +244,8 @@ public final class RecordShape implements Shape {
         long sum = 0;
         for (int place = 0; place < shapes.length; place++) {
             final Object value = parts.get(record, place);
-            if (value != null && isStored(place, value)) {
+            if (value != null && isStored(place, value)
+                && (walk == DigestWalk.NONE || !isEmpty(value) || walk.keepsOrder())) {
                 sum += digestWithName(place, value, walk);
             }
         }
@@ -258,26 +259,26 @@ public final class RecordShape implements Shape {
         return ValueDigest.pair(names.digest(place), shapes[place].digestPresent(component, walk));
     }
 
-    /**
-     * Adds the digests of a state's components to {@code digests}, by their stored names. An empty map or collection
-     * is left out as null is: where a release has added one, an older snapshot gives null and a replay gives it empty.
-     */
-    public void digestComponents(Object record, DigestWalk walk, Map<String, Long> digests) {
+    /** Receives the digest of one component of a state, which covers its stored name. */
+    public interface ComponentDigests {
+        void accept(String name, @Nullable Object value, long digest);
+    }
+
+    /** Passes the digest of each of a state's components to {@code digests}, unless the component is absent. */
+    public void digestComponents(Object record, DigestWalk walk, ComponentDigests digests) {
         walk.enter();
         for (int place = 0; place < shapes.length; place++) {
             final Object value = parts.get(record, place);
             if (value != null && isStored(place, value)) {
-                final long digest = digestWithName(place, value, walk);
-                if (!isEmpty(value)) {
-                    digests.merge(names.stored(place), digest, Long::sum);
-                }
+                digests.accept(names.stored(place), value, digestWithName(place, value, walk));
             }
         }
         walk.leave();
         walk.count(0);
     }
 
-    private static boolean isEmpty(Object value) {
+    /** Returns whether {@code value} is an empty map or collection. */
+    public static boolean isEmpty(@Nullable Object value) {
         return value instanceof Map<?, ?> map ? map.isEmpty() : value instanceof Collection<?> all && all.isEmpty();
     }
 

@@ -30,11 +30,11 @@ class PinnedRunsTest {
 
     @ParameterizedTest(name = "{0}, seed {1}")
     @CsvSource(delimiter = '|', textBlock = """
-        plain                      | 5  | 4509933164789175348
-        sessions                   | 5  | 6134161006927051951
-        timer                      | 5  | 3016029473301972694
-        upgrade                    | 5  | -4272903415534885692
-        outsiders, sessions, timer | 21 | 8997504581083775473
+        plain                      | 5  | -3960163056933665005
+        sessions                   | 5  | 4003428741080345834
+        timer                      | 5  | -8117485047097703808
+        upgrade                    | 5  | 6546601337774244339
+        outsiders, sessions, timer | 21 | -5868999560913535845
         """)
     void aSeedKeepsItsRun(String kind, long seed, long fingerprint) {
         assertEquals(fingerprint, simulationOf(kind).run(seed).fingerprint());

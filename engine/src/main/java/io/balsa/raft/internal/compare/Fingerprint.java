@@ -1,0 +1,92 @@
+package io.balsa.raft.internal.compare;
+
+import java.nio.ByteBuffer;
+import java.util.List;
+import java.util.Map;
+import java.util.SortedMap;
+import java.util.TreeMap;
+import java.util.function.IntPredicate;
+
+import io.balsa.raft.spi.StateMachine;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Holds the digests of a state by which a member may be stopped. Members send it in a round, and store it as their
+ * {@link Past}.
+ *
+ * @param rules identifies the rules and the {@code stateHashVersion} that made the digests
+ * @param parts the state hash alone, or the components of a state without one, by their keys
+ */
+record Fingerprint(boolean isHash, int rules, SortedMap<Integer, Part> parts) {
+    static final Fingerprint NONE = new Fingerprint(false, 0, new TreeMap<>());
+    /** This many fit a frame beside the longest answer. A difference in a further component only warns. */
+    static final int MAX_PARTS = 32;
+
+    private static final int HEAD_BYTES = 1 + Integer.BYTES;
+    private static final int PART_BYTES = Integer.BYTES + 2 * Long.BYTES;
+
+    /**
+     * Holds the digest of one component.
+     *
+     * @param origin its digest in the same process before any command or restore, or {@link #ANY_ORIGIN}
+     */
+    record Part(long digest, long origin) {
+        static final long ANY_ORIGIN = 0;
+
+        /** Returns false for parts that differed before any command, as a member's id or a timestamp does. */
+        boolean isComparableTo(Part other) {
+            return origin == other.origin || origin == ANY_ORIGIN || other.origin == ANY_ORIGIN;
+        }
+
+        /** Returns whether a command has changed this component. Until then, agreement on it proves nothing. */
+        boolean hasChanged() {
+            return digest != origin;
+        }
+
+        boolean contradicts(@Nullable Part other) {
+            return other != null && digest != other.digest && isComparableTo(other);
+        }
+    }
+
+    /** Returns the fingerprint of a state hash. It has no part for {@link StateMachine#NO_HASH}. */
+    static Fingerprint ofHash(long hash, int hashVersion) {
+        return hash == StateMachine.NO_HASH ? NONE
+            : new Fingerprint(true, hashVersion, new TreeMap<>(Map.of(0, new Part(hash, Part.ANY_ORIGIN))));
+    }
+
+    boolean hasRulesOf(Fingerprint other) {
+        return isHash == other.isHash && rules == other.rules;
+    }
+
+    /** Returns the keys of the parts that both have by the same rules, and that contradict each other. */
+    List<Integer> differencesFrom(Fingerprint other) {
+        return parts.keySet().stream()
+            .filter(key -> hasRulesOf(other) && parts.get(key).contradicts(other.parts.get(key))).toList();
+    }
+
+    Fingerprint keeping(IntPredicate keys) {
+        final SortedMap<Integer, Part> kept = new TreeMap<>(parts);
+        kept.keySet().removeIf(key -> !keys.test(key));
+        return new Fingerprint(isHash, rules, kept);
+    }
+
+    byte[] encode() {
+        final ByteBuffer bytes =
+            ByteBuffer.allocate(HEAD_BYTES + parts.size() * PART_BYTES).put((byte) (isHash ? 1 : 0)).putInt(rules);
+        parts.forEach((key, part) -> bytes.putInt(key).putLong(part.digest()).putLong(part.origin()));
+        return bytes.array();
+    }
+
+    /** Reads the rest of {@code bytes}, or returns null if that is malformed. */
+    static @Nullable Fingerprint decode(ByteBuffer bytes) {
+        final int partBytes = bytes.remaining() - HEAD_BYTES;
+        if (partBytes < 0 || partBytes % PART_BYTES != 0 || partBytes / PART_BYTES > MAX_PARTS) {
+            return null;
+        }
+        final Fingerprint read = new Fingerprint(bytes.get() != 0, bytes.getInt(), new TreeMap<>());
+        while (bytes.hasRemaining()) {
+            read.parts.put(bytes.getInt(), new Part(bytes.getLong(), bytes.getLong()));
+        }
+        return read;
+    }
+}

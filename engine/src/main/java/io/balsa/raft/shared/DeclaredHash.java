@@ -1,0 +1,24 @@
+package io.balsa.raft.shared;
+
+import io.balsa.raft.spi.StateMachine;
+
+/** Marks a wrapper of Balsa's, which overrides {@code stateHash} whether or not the program's class does. */
+public interface DeclaredHash {
+    /** Returns whether the program's state machine within this wrapper overrides {@code stateHash}. */
+    boolean declaresHash();
+
+    /** Returns whether the program's own class overrides {@code stateHash}, so that it means to have a hash. */
+    static boolean isIn(StateMachine<?> machine) {
+        return machine instanceof DeclaredHash wrapper ? wrapper.declaresHash()
+            : overrides(machine, StateMachine.class);
+    }
+
+    /** Returns whether {@code machine} has another {@code stateHash} than the default of the interface {@code api}. */
+    static boolean overrides(Object machine, Class<?> api) {
+        try {
+            return machine.getClass().getMethod("stateHash").getDeclaringClass() != api;
+        } catch (NoSuchMethodException e) {
+            throw new IllegalStateException(api.getName() + " declares stateHash", e);
+        }
+    }
+}
