@@ -30,7 +30,7 @@ public final class ReusedIds {
 
     /** Returns the outcome of a pending command, which has the id of the entry that {@code answer} belongs to. */
     SubmitOutcome<?> outcomeOf(Submission<?> command, SessionMachine.Answer answer, long nowNs) {
-        if (answer.fingerprint() == Fingerprint.NONE || !command.isNamed()
+        if (answer.fingerprint() == CommandFingerprint.NONE || !command.isNamed()
             || matches(command.body, answer.fingerprint())) {
             return answer.outcome();
         }
@@ -46,13 +46,14 @@ public final class ReusedIds {
 
     private boolean matches(byte[] command, long applied) {
         return fingerprintOf(command) == applied
-            || machine.storedValues().flatMap(values -> values.inOtherForm(command, Fingerprint.firstByteOf(applied)))
+            || machine.storedValues()
+                .flatMap(values -> values.inOtherForm(command, CommandFingerprint.firstByteOf(applied)))
                 .filter(converted -> fingerprintOf(converted) == applied).isPresent();
     }
 
     private long fingerprintOf(byte[] command) {
         view.wrap(command);
-        final long fingerprint = Fingerprint.of(view, 0, command.length);
+        final long fingerprint = CommandFingerprint.of(view, 0, command.length);
         view.wrap(NO_BYTES); // or it would hold a long command
         return fingerprint;
     }

@@ -8,11 +8,11 @@ import org.agrona.DirectBuffer;
  * one member's memory, and is neither stored nor sent. Its lowest byte is the command's first, which tells the forms of
  * a typed command apart.
  */
-final class Fingerprint {
+final class CommandFingerprint {
     /** Stands for a command that this member has not applied itself, or whose id no caller has chosen. */
     static final long NONE = 0;
 
-    private Fingerprint() {
+    private CommandFingerprint() {
     }
 
     /** Returns {@link #NONE} for a command of a stream or of a member's own session, whose ids are never reused. */
