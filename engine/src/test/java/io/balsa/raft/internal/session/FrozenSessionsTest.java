@@ -57,7 +57,7 @@ class FrozenSessionsTest {
     private static void answer(SessionTable table, CommandId id, int index) {
         final SessionTable.Session session = table.use(id.session(), id.firstUnanswered(), index);
         if (session != null) {
-            table.keep(session, id.sequence(), index, new byte[] {(byte) index}, Fingerprint.NONE);
+            table.keep(session, id.sequence(), index, new byte[] {(byte) index}, CommandFingerprint.NONE);
         }
     }
 

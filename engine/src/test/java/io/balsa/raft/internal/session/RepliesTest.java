@@ -31,7 +31,7 @@ class RepliesTest {
                 if (!model.containsKey(sequence)) {
                     final byte[] bytes = anyBytes(random, round > 50);
                     model.put(sequence, describe(new Reply(sequence, round, bytes)));
-                    fingerprints.put(sequence, round > 20 && random.nextBoolean() ? sequence : Fingerprint.NONE);
+                    fingerprints.put(sequence, round > 20 && random.nextBoolean() ? sequence : CommandFingerprint.NONE);
                     assertSame(replies.add(sequence, round, bytes, fingerprints.get(sequence)),
                         replies.apartAt(replies.rankOf(sequence)));
                 }
