@@ -93,7 +93,7 @@ groups:
         expr: max by (job, group) (raft_state_differs) == 1
         labels: {severity: warning}
         annotations:
-          summary: "{{ with $labels.group }}Group {{ . }}: {{ end }}The members of {{ $labels.job }} have different states, and go on serving. Their page says where."
+          summary: "{{ with $labels.group }}Group {{ . }}: {{ end }}The members of {{ $labels.job }} have different states. Their page says where."
       - alert: BalsaSnapshotFailing
         expr: raft_snapshot_failing == 1
         for: 10m

@@ -252,7 +252,7 @@ tests:
         eval_time: 40m
         exp_alerts:
           - exp_labels: {severity: warning, job: shop, group: a}
-            exp_annotations: {summary: "Group a: The members of shop have different states, and go on serving. Their page says where."}
+            exp_annotations: {summary: "Group a: The members of shop have different states. Their page says where."}
   # A summary names a hosted group.
   - interval: 1m
     input_series:

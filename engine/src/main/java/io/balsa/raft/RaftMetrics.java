@@ -23,8 +23,8 @@ import org.jspecify.annotations.NullMarked;
  * @param pendingForce      the force for which this node waits; unlike the rest, it is current while the loop hangs
  * @param earlyElections    how many of its elections this node started before the timeout, on a crash hint
  * @param versions          the group's version, and what each member knows and has stored
- * @param stateDifference   says which members' states differ, and where, until a comparison finds them equal. It is
- *     only a warning, and only for typed state machines without a hash
+ * @param stateDifference   says which members' states differ, and where, until a round finds them equal. All of
+ *     them may still serve, if the difference does not bind
  */
 @NullMarked
 public record RaftMetrics(RaftStatus status, long clockNs, long leaderContactNs, OptionalLong leaderCommitIndex,

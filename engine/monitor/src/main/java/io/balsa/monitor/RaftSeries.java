@@ -19,7 +19,7 @@ record RaftSeries(RaftMetrics metrics, MetricSink sink) {
         sink.flag("raft_ready", "Whether the node has a leader, has caught up and can serve.", health.ready());
         sink.flag("raft_state_diverged", "Whether the node saw state hashes differ in the last five minutes.",
             diverged || status.stateCheck().mismatch().isPresent());
-        sink.flag("raft_state_differs", "Whether members without a state hash were found to have different states.",
+        sink.flag("raft_state_differs", "Whether a round has found members with different states.",
             metrics.stateDifference().isPresent());
         sink.counter("raft_frames_dropped_total", "Messages that were stale or malformed.", status.framesDropped());
         sink.counter("raft_send_failures_total", "Messages that the transport did not take.", status.sendsRefused());

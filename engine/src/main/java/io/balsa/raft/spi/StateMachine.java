@@ -59,13 +59,14 @@ public interface StateMachine<R extends @Nullable Object> {
     /**
      * Returns a digest of the whole state: equal for equal states, in every process and on every computer, and
      * different, as far as 64 bits go, for different ones. The members compare theirs now and then, at the same index,
-     * and one that differs from a majority stops, which exposes nondeterminism. The node calls this method between two
-     * commands, under the same rules as {@link #apply}. It must be cheap, so update the digest incrementally.
+     * and one that differs from a majority stops, which exposes nondeterminism. So does one whose replay gives another
+     * digest than it had before its restart. The node calls this method between two commands and when it closes, under
+     * the same rules as {@link #apply}. It must be cheap, so update the digest incrementally.
      * {@link StateHash} computes such digests. Never use {@code hashCode()}: that of an enum or array, and of a record
      * or collection that holds one, differs between processes.
      *
      * <p>A running sum is 0 for an empty state, and 0 is {@link #NO_HASH}. So return {@code sum == 0 ? 1 : sum}, or a
-     * member that has lost its whole state passes every check.
+     * member that has lost its whole state may pass. One stops whose restore or replay makes 0 of a digest.
      *
      * @return the digest, or {@link #NO_HASH}: then the states are not compared
      */

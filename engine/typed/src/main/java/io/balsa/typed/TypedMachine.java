@@ -42,7 +42,8 @@ public interface TypedMachine<C, R, S> {
      * copied. Later commands must leave them unchanged, with all that they hold.
      *
      * <p>In a group without a {@link #stateHash}, each member also calls this method at most every few seconds while
-     * commands arrive, and after a restart, to compare a digest of the value with the others'.
+     * commands arrive, after a restart and when it closes, to compare a digest of the value with the others' and with
+     * its own past. One more call precedes the first command or {@link #restore} of each start, and may throw.
      *
      * <p>Maps and sets are written in their iteration order. That order may differ between members, as long as no reply
      * or change depends on it. {@link StateMachine.View#writeTo} says what equal bytes are good for.
@@ -55,7 +56,7 @@ public interface TypedMachine<C, R, S> {
     /**
      * Returns a digest of the state, by which the members detect one that diverges. See
      * {@link StateMachine#stateHash()}. The default is {@code StateMachine.NO_HASH}, with which the members compare
-     * further {@link #snapshot}s instead, and only warn of a difference. Return {@link StateMap#hash()} where the state
+     * further {@link #snapshot}s instead, which binds them only in part. Return {@link StateMap#hash()} where the state
      * is such a map. {@code NO_HASH} is 0, as is your own running sum over an empty state, so return
      * {@code sum == 0 ? 1 : sum}. Never use {@code hashCode()}, since that of an enum or array differs between
      * processes.
