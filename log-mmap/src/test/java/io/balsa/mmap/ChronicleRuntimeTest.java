@@ -11,14 +11,10 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Map;
 import java.util.Set;
 import java.util.function.Consumer;
 
 import io.balsa.harness.Poll;
-import net.openhft.chronicle.core.Jvm;
-import net.openhft.chronicle.queue.impl.single.SingleChronicleQueueBuilder;
-import net.openhft.chronicle.threads.DiskSpaceMonitor;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -51,32 +47,6 @@ class ChronicleRuntimeTest {
     void anApplicationThatBringsBalsaIsUnloadedAfterTheStop() throws Exception {
         assertEquals(List.of("unloaded: true", "threads: []"),
             run(List.of(NO_SOFT_REFERENCES, "-Dbundled=true"), Server.class));
-    }
-
-    @Test
-    void chroniclesDiskMonitorWatchesOnlyTheEmbeddersQueues() throws Exception {
-        assertEquals(List.of("0 folders, 0 volumes", "1 folders, 1 volumes"), run(List.of(), Watched.class));
-    }
-
-    /** Prints what the monitor knows beside an open log, first without and then with a queue on the same volume. */
-    static final class Watched {
-        private Watched() {
-        }
-
-        public static void main(String[] args) {
-            final Path dir = Path.of(args[0]);
-            Directories.use(dir, storage -> print());
-            SingleChronicleQueueBuilder.binary(dir.resolveSibling("own")).testBlockSize().build().close();
-            Directories.use(dir, storage -> print());
-        }
-
-        private static void print() {
-            System.out.println(sizeOf("fileStoreCacheMap") + " folders, " + sizeOf("diskAttributesMap") + " volumes");
-        }
-
-        private static int sizeOf(String field) {
-            return Jvm.<Map<?, ?>>getValue(DiskSpaceMonitor.INSTANCE, field).size();
-        }
     }
 
     private List<String> run(List<String> options, Class<?> main) throws IOException, InterruptedException {

@@ -6,13 +6,10 @@ import java.lang.ref.Reference;
 import java.nio.ByteBuffer;
 import java.nio.MappedByteBuffer;
 import java.nio.channels.FileChannel;
-import java.nio.file.FileStore;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
 import java.util.List;
-import java.util.Map;
-import java.util.concurrent.ConcurrentMap;
 
 import jnr.ffi.LibraryLoader;
 import net.openhft.chronicle.bytes.Bytes;
@@ -136,29 +133,6 @@ public final class ChronicleLibrary {
     static void releaseSegments() {
         ChronicleStart.start();
         BackgroundResourceReleaser.releasePendingResources();
-    }
-
-    /**
-     * Takes a queue's directory out of Chronicle's disk monitor, which a new queue enters unasked and never leaves. The
-     * log allocates its space beforehand, so the monitor's alarm that the JVM may crash is false. Chronicle's only
-     * switch would silence it for the embedder's own queues too; here their volumes stay watched.
-     */
-    public static void stopWatchingDisk(Path queueDirectory) {
-        try {
-            final Map<String, FileStore> volumes = Jvm.getValue(DiskSpaceMonitor.INSTANCE, "fileStoreCacheMap");
-            final ConcurrentMap<FileStore, ?> watched = Jvm.getValue(DiskSpaceMonitor.INSTANCE, "diskAttributesMap");
-            final FileStore volume = volumes.remove(queueDirectory.toFile().getAbsolutePath());
-            if (volume != null) {
-                stopWatchingUnlessUsed(volume, volumes, watched);
-            }
-        } catch (RuntimeException | AssertionError otherVersion) {
-            // The alarm stays, and docs/logging.md names its switch.
-        }
-    }
-
-    private static <T> void stopWatchingUnlessUsed(FileStore volume, Map<String, FileStore> volumes,
-                                                   ConcurrentMap<FileStore, T> watched) {
-        watched.computeIfPresent(volume, (same, watch) -> volumes.containsValue(volume) ? watch : null);
     }
 
     /** Stops Chronicle's background threads and removes its shutdown hook. */

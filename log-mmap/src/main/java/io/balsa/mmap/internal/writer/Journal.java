@@ -80,7 +80,6 @@ public final class Journal implements AutoCloseable {
             .syncMode(SyncMode.NONE)
             .timeoutMS(2_000)
             .build();
-        ChronicleLibrary.stopWatchingDisk(runDirectory);
         // Opened on the caller's thread, so that the caller sees what fails; used on the log thread from then on.
         try {
             this.appender = queue.createAppender();
