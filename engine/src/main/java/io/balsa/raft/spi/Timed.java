@@ -40,8 +40,8 @@ public interface Timed {
 
     /**
      * Returns the deadline of the next timer, on the scale of {@link #now}, or {@link #NEVER}. The node asks after each
-     * call that may have changed it. To fire many due timers in portions, return {@code now() + 1} while some remain.
-     * A member warns once if the deadline stays in the past for ten seconds.
+     * call that may have changed it. A deadline in the past and one of {@code now() + 1} both cost a time entry each
+     * millisecond. Only the first is watched: a member warns once if it stays in the past for ten seconds.
      */
     default long wakeAt() {
         return NEVER;

@@ -12,6 +12,7 @@ import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 
 import io.balsa.raft.internal.LoggedWarnings;
+import io.balsa.raft.spi.Codec;
 import io.balsa.raft.spi.StateMachine;
 import org.agrona.DirectBuffer;
 import org.junit.jupiter.api.BeforeEach;
@@ -58,8 +59,12 @@ class RestoreNoticesTest {
     }
 
     private List<String> warningsOf(Restoring restoring) {
+        return warningsOfStart(new Reader(restoring));
+    }
+
+    private List<String> warningsOfStart(StateMachine<Long> machine) {
         return LoggedLines.of(StateMachine.class, () -> {
-            group.restarts(1, new Reader(restoring));
+            group.restarts(1, machine);
             group.runsFor(100);
             assertTrue(group.agent(1).status().appliedIndex() >= index, "the member goes on");
         });
@@ -70,6 +75,23 @@ class RestoreNoticesTest {
     void unreadBytesAreCounted(int read) {
         assertLinesMatch(List.of(".*-1: restore has left " + (BYTES - read) + " bytes of the snapshot of entry " + index
             + " unread: .*"), warningsOf(state -> state.readNBytes(read)));
+    }
+
+    /** The sessions look at the first 16 bytes of a snapshot, even of one that holds no table. */
+    @ParameterizedTest
+    @ValueSource(ints = {0, 9, 16, BYTES - 1})
+    void unreadBytesAreCountedBehindSessionsEvenIfTheStreamIsClosed(int read) {
+        assertLinesMatch(List.of(".*-1: restore has left " + (BYTES - read) + " bytes .*"),
+            warningsOfStart(ExactlyOnce.of(new Reader(state -> {
+                try (state) {
+                    state.readNBytes(read);
+                }
+            }), Codec.LONG)));
+    }
+
+    @Test
+    void aRestoreThatTakesAllBytesBehindSessionsIsSound() {
+        assertEquals(List.of(), warningsOfStart(ExactlyOnce.of(new Reader(InputStream::readAllBytes), Codec.LONG)));
     }
 
     @Test

@@ -2,6 +2,7 @@ package io.balsa.raft;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertInstanceOf;
+import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import java.time.Duration;
 import java.util.HashMap;
@@ -143,9 +144,22 @@ class ReusedIdsTest {
         assertEquals(List.of(warning(1), warning(3)), lines.stream().map(line -> line.split("-", 2)[1]).toList());
     }
 
+    @Test
+    void aSubmissionThatIsOverCausesNoWarning() {
+        assertEquals(List.of(), LoggedLines.of(CommandId.class, () -> {
+            final CompletableFuture<SubmitOutcome<Long>> first = group.agent(1).submit(id, FIRST, LONG);
+            final CompletableFuture<SubmitOutcome<Long>> other = group.agent(2).submit(id, OTHER, LONG);
+            group.cycle();
+            assertTrue(other.cancel(false));
+            assertInstanceOf(SubmitOutcome.Applied.class, await(first));
+            assertApplied(1);
+        }));
+    }
+
     private String warning(int count) {
-        return "2: a command has the id of another one that was applied before (sequence 1 of session " + id.session()
-            + "; " + count + " so far): it has no effect, and ends as Unknown(REPLY_GONE); give each command a sequence"
-            + " of its own, and each retry the bytes of its first attempt";
+        return "2: a command has other bytes than the one that was applied under its id (sequence 1 of session "
+            + id.session() + "; " + count + " so far): it ends as Unknown(REPLY_GONE); if it is a retry, it has been"
+            + " applied, and only the bytes of its first attempt get the reply; only a new command needs a new"
+            + " sequence";
     }
 }

@@ -88,7 +88,8 @@ class StuckTimerTest {
     void aDeadlineThatStaysInThePastIsNamedOnceAndStillWakes(LongBinaryOperator slip) {
         start(slip);
         assertEquals(List.of(), warningsWithin(9_000));
-        assertLinesMatch(List.of(".*-1: wakeAt has stayed in the past for 10 s .*"), warningsWithin(2_000));
+        assertLinesMatch(List.of(".*-1: wakeAt has stayed in the past for 10 s .*; let onTime clear the timers that"
+            + " it fires"), warningsWithin(2_000));
         final int before = alarm.rung;
         assertEquals(List.of(), warningsWithin(11_000));
         assertTrue(alarm.rung - before >= before * 0.9, "it rings as often as before");

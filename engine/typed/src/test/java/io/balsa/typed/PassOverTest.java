@@ -260,10 +260,18 @@ class PassOverTest {
             final CommandId id = new CommandId(opened.orElseThrow(), 1);
             index = indexOf(node.submit(id, CODEC.encode(new Add(5)), PATIENCE));
             assertEquals(index, indexOf(node.submit(id, CODEC.encode(new Add(5)), PATIENCE)));
+            node.submit(new CommandId(id.session(), 2), CODEC.encode(new Add(0)), PATIENCE).orElseThrow();
+            assertEquals(GONE, node.submit(id, CODEC.encode(new Add(5)), PATIENCE));
+            node.closeSession(id.session(), PATIENCE).orElseThrow();
+            assertEquals(new SubmitOutcome.Unknown<>(SubmitOutcome.Cause.SESSION_EXPIRED),
+                node.submit(id, CODEC.encode(new Add(5)), PATIENCE));
+            assertEquals(index + 6, indexOf(node.openSession(PATIENCE)), "each copy has an entry");
         }
         final long repetition = index + 1;
+        final long lateCopy = index + 3;
+        final long expiredCopy = index + 5;
         for (final EntryId name : List.of(new EntryId(index, 2), new EntryId(opening, 1), new EntryId(repetition, 1),
-            new EntryId(index + 100, 1))) {
+            new EntryId(lateCopy, 1), new EntryId(expiredCopy, 1), new EntryId(index + 100, 1))) {
             final String why = refusalOf(rescue().passOver(name.index(), name.term()), new Total());
             assertTrue(why.startsWith("nothing was rescued, since passOver(" + name.index() + ", " + name.term()
                 + ") has no effect"), why);

@@ -36,6 +36,6 @@ final class StuckTimer {
     static String describe(long now, long wakeAt) {
         return "wakeAt has stayed in the past for " + LIMIT_MS / 1_000 + " s (it is " + wakeAt + ", and now is " + now
             + "): the leader writes time entries without a pause, which fill the log; let onTime clear the timers that"
-            + " it fires, and return now() + 1 while due timers remain";
+            + " it fires";
     }
 }

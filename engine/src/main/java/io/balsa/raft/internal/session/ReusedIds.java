@@ -30,16 +30,16 @@ public final class ReusedIds {
 
     /** Returns the outcome of a pending command, which has the id of the entry that {@code answer} belongs to. */
     SubmitOutcome<?> outcomeOf(Submission<?> command, SessionMachine.Answer answer, long nowNs) {
-        if (answer.fingerprint() == CommandFingerprint.NONE || !command.isNamed()
+        if (answer.fingerprint() == CommandFingerprint.NONE || !command.isNamed() || command.isOver()
             || matches(command.body, answer.fingerprint())) {
             return answer.outcome();
         }
         if (++count == 1 || nowNs - warnedNs >= WARNING_INTERVAL_NS) {
             warnedNs = nowNs;
-            log.warn("a command has the id of another one that was applied before (sequence "
+            log.warn("a command has other bytes than the one that was applied under its id (sequence "
                 + answer.entry().sequence() + " of session " + answer.entry().session() + "; " + count + " so far):"
-                + " it has no effect, and ends as Unknown(REPLY_GONE); give each command a sequence of its own, and"
-                + " each retry the bytes of its first attempt");
+                + " it ends as Unknown(REPLY_GONE); if it is a retry, it has been applied, and only the bytes of its"
+                + " first attempt get the reply; only a new command needs a new sequence");
         }
         return GONE;
     }
