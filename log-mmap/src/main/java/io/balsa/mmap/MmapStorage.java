@@ -88,7 +88,7 @@ public final class MmapStorage implements Storage {
     private boolean closed;
 
     private MmapStorage(Path dir, String group, Disk disk, VoteFile votes, MmapRaftLog log, WriterChoice writerChoice,
-                        SnapshotFiles snapshots, DirectoryLock lock, long reserveBytes) {
+                        SnapshotFiles snapshots, PastFile past, DirectoryLock lock, long reserveBytes) {
         this.dir = dir;
         this.group = group;
         this.disk = disk;
@@ -101,7 +101,7 @@ public final class MmapStorage implements Storage {
         this.snapshots = snapshots;
         this.lock = lock;
         this.committed = CommittedFile.open(dir, identity, votes.bootCounter(), disk);
-        this.past = PastFile.open(dir, identity.storeId(), votes.bootCounter(), disk);
+        this.past = past;
         this.reserveBytes = reserveBytes;
     }
 
@@ -327,10 +327,11 @@ public final class MmapStorage implements Storage {
             final WriterChoice choice = WriterChoice.of(config.writer(), logDirectory, disk);
             final long reserveBytes = STATE_RESERVE_BYTES
                 + (Mounts.shareSpace(logDirectory, DataFolder.SNAPSHOTS.of(dir)) ? 2L * config.segmentBytes() : 0);
+            final PastFile past = PastFile.open(dir, votes.identity().storeId(), votes.bootCounter() + 1, disk);
             final MmapRaftLog log = LogWiring.open(dir, group, config.withWriter(choice.writer()), logThread, pools,
                 votes, snapshots, spare, timing);
             try {
-                return new MmapStorage(dir, group, disk, votes, log, choice, snapshots, lock, reserveBytes);
+                return new MmapStorage(dir, group, disk, votes, log, choice, snapshots, past, lock, reserveBytes);
             } catch (RuntimeException | Error e) {
                 log.close();
                 throw e;

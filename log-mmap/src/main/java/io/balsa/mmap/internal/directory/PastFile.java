@@ -23,8 +23,8 @@ import io.balsa.raft.spi.StorageException;
  *  | storeId 8 | boot counter 8 | length 2 | record | crc32c 4 | the rest of a longer record |
  * </pre>
  *
- * <p>The record counts only in the run after the one that wrote it, and that run writes it again. A run of 1.7.0 in
- * between may have repaired the state by a replay.
+ * <p>Each start passes the record on to its boot counter before it raises that, so a start that fails loses nothing. A
+ * run of 1.7.0 leaves the record behind, which voids it: that run may have repaired the state by a replay.
  */
 public final class PastFile {
     private static final String NAME = ".past";
@@ -45,7 +45,7 @@ public final class PastFile {
         this.disk = disk;
     }
 
-    /** Takes over the record of the run before, unless it is missing, torn or unreadable. */
+    /** Takes over the record, unless it is missing, torn or unreadable. {@code bootCounter} is the coming run's. */
     public static PastFile open(Path dir, long storeId, long bootCounter, Disk disk) {
         final PastFile file = new PastFile(dir, storeId, bootCounter, disk);
         final byte[] found = file.read();
@@ -82,7 +82,8 @@ public final class PastFile {
         }
         final int length = Math.min(found.getChar(LENGTH_AT), MAX_BYTES - HEAD_BYTES - Integer.BYTES);
         final byte[] stored = Arrays.copyOfRange(found.array(), HEAD_BYTES, HEAD_BYTES + length);
-        final ByteBuffer expected = content(bootCounter - 1, stored);
+        final boolean isPassedOn = found.getLong(Long.BYTES) == bootCounter;
+        final ByteBuffer expected = content(isPassedOn ? bootCounter : bootCounter - 1, stored);
         return found.position() >= expected.limit() && found.slice(0, expected.limit()).equals(expected) ? stored
             : new byte[0];
     }

@@ -38,6 +38,13 @@ class PastFileTest {
     }
 
     @Test
+    void aStartThatFailsBeforeItRaisesTheBootCounterLosesNothing() {
+        open(1).keep(RECORD);
+        open(2);
+        assertArrayEquals(RECORD, open(2).record());
+    }
+
+    @Test
     void aRunOfTheLastReleaseInBetweenVoidsIt() {
         open(1).keep(RECORD);
         assertArrayEquals(NOTHING, open(3).record());
