@@ -57,7 +57,8 @@ final class CallParts<R> {
         final long heartbeatNs = config.heartbeatInterval().toNanos();
         final long electionTimeoutNs = config.electionTimeout().toNanos();
         slots = new Slots(config.maxPending(), resources.firstSlots());
-        callers = new Callers(slots, new CallMeters(state.clock), core::statesDiffer, loopOwner,
+        callers = new Callers(slots, new CallMeters(state.clock),
+            () -> core.statesDiffer() || state.applier.hidesReplay(), loopOwner,
             new ReadBudget(state.clock, state.applier::maxBatchNs));
         backlog = new Backlog(() -> configurations.newest().voters().length, electionTimeoutNs);
         reads = new Reads(core, configurations, peers.links, peers.outbox, callers, heartbeatNs, electionTimeoutNs);

@@ -44,7 +44,7 @@ public interface StateContents {
      *     stored name. Each digest covers its name. Any other state has one component with an empty name
      * @param values the size of the state. Each scalar, record and collection counts as one, and so does each further
      *     64 bytes of a text or an array of bytes
-     * @param orderless the components that are neither absent nor empty, as they may bind a member
+     * @param orderless the components that may bind a member. Those that are null or a time are left out
      */
     record Digest(int rules, SortedMap<String, Long> components, long values, SortedMap<String, Component> orderless) {
     }
@@ -57,5 +57,11 @@ public interface StateContents {
      * @param isCollection whether the component is a map, a collection or an array
      */
     record Component(long digest, boolean isCollection, boolean holdsFrozenMap) {
+        /** The digest of an empty collection, and of a primitive that is 0 or false. */
+        public static final long EMPTY = 0;
+
+        public boolean isEmpty() {
+            return digest == EMPTY;
+        }
     }
 }

@@ -7,6 +7,7 @@ import static org.junit.jupiter.api.Assertions.assertLinesMatch;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import java.util.List;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Future;
 
 import io.balsa.raft.spi.Levels;
@@ -166,6 +167,32 @@ class BindingRoundsTest {
         assertEquals(List.of(), refusing());
         assertEquals(List.of(), stopped());
         assertEquals(ALL, group.alarmed());
+    }
+
+    @Test
+    void membersThatAreEqualOnlyByOneSnapshotHaveNotAgreed() {
+        group.commit();
+        final List<CompletableFuture<Long>> snapshots =
+            ALL.stream().map(id -> group.nodes.agent(id).takeSnapshot()).toList();
+        group.nodes.runsUntil(() -> snapshots.stream().allMatch(Future::isDone), "the snapshots are taken");
+        ALL.forEach(id -> group.restart(id, Fees.binding(id, false)));
+        group.elect(1);
+        group.rest(7);
+        assertEquals(List.of(1, 1, 1), group.taken());
+        group.work(20);
+        assertEquals(List.of(), refusing());
+        assertEquals(ALL, group.alarmed());
+    }
+
+    @Test
+    void twoMembersThatAreWrongInDifferentComponentsMakeTheGroupRefuse() {
+        ALL.forEach(id -> group.machine(id).stamp = () -> 7);
+        group.round();
+        group.machine(2).fee = 1;
+        group.machine(3).stamp = () -> 8;
+        group.round();
+        assertEquals(List.of(), stopped());
+        assertEquals(ALL, refusing());
     }
 
     @Test

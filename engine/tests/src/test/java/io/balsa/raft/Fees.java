@@ -94,7 +94,7 @@ final class Fees implements StateMachine<Long>, StateContents.Source {
             new TreeMap<>(Map.of("count", count, "fees", (binds ? fees : fee) << 32, "stamp", stamp.getAsLong()));
         final SortedMap<String, StateContents.Component> binding = new TreeMap<>();
         components.forEach((name, value) -> {
-            if (binds && value != 0) {
+            if (binds) {
                 binding.put(name, new StateContents.Component(value << 1, false, false));
             }
         });

@@ -36,7 +36,7 @@ import org.junit.jupiter.api.Test;
 class MessagesFuzzTest {
     /** A ruling with one binding key, and a fingerprint with one part. */
     private static final byte[] RULING = new byte[33];
-    private static final byte[] ONE_PART = new byte[25];
+    private static final byte[] ONE_PART = new byte[26];
     private static final Membership MEMBERS = Membership.of(2, List.of(new Member(1, true, false, false, 1_001, "a", 0),
         new Member(2, true, false, false, 1_002, "b", 0), new Member(4, false, false, false, 1_004, "ö", 0)));
 

@@ -6,6 +6,7 @@ import static org.junit.jupiter.api.Assertions.assertInstanceOf;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
@@ -97,6 +98,40 @@ class OwnPastTest {
         assertNoneServes();
         release(0);
         assertAllServe();
+    }
+
+    @Test
+    void aComponentThatAReplayMakesZeroContradictsThePast() {
+        found(1, false);
+        group.commit();
+        release(-1);
+        assertEquals(all, contradicted());
+    }
+
+    @Test
+    void aStaleReadThatASlowReplayHasHeldIsRefused() {
+        found(1, true);
+        group.round();
+        final Fees next = Fees.binding(1, true);
+        final List<Boolean> wereReadable = new ArrayList<>();
+        next.whileApplying = () -> {
+            group.nodes.agent(1).offerRead(Reading.STALE, new ReadCompletion() {
+                @Override
+                public void onReadable(long index) {
+                    wereReadable.add(true);
+                }
+
+                @Override
+                public void onNotReadable(Outcome.Reason reason, int leaderHint) {
+                    wereReadable.add(false);
+                }
+            });
+            group.nodes.callLasts(1, 20);
+        };
+        kill(1, next);
+        group.rest(3);
+        assertEquals(all, contradicted());
+        assertEquals(List.of(false), wereReadable);
     }
 
     @Test

@@ -1,6 +1,7 @@
 package io.balsa.typed;
 
 import java.lang.invoke.MethodHandles;
+import java.time.temporal.TemporalAccessor;
 import java.util.Collection;
 import java.util.Collections;
 import java.util.Map;
@@ -60,7 +61,7 @@ final class TypedContents implements StateContents {
             final SortedMap<String, Long> components = new TreeMap<>();
             final SortedMap<String, Component> orderless = new TreeMap<>();
             walk(walk, (name, value, digest) -> {
-                if (name.isEmpty() || !RecordShape.isEmpty(value)) {
+                if (name.isEmpty() || (digest != 0 && !RecordShape.isEmpty(value))) {
                     components.merge(name, digest, Long::sum);
                 }
                 describe(name, value, digest, walk, orderless);
@@ -89,8 +90,9 @@ final class TypedContents implements StateContents {
         private static void describe(String name, @Nullable Object value, long digest, DigestWalk walk,
                                      Map<String, Component> components) {
             final boolean holdsFrozenMap = walk.takeFrozenMapFlag();
-            if (value != null && !RecordShape.isEmpty(value)) {
-                components.put(name, new Component(digest,
+            // The date on which a snapshot was taken is equal at all members, until one has another zone.
+            if (value != null && !(value instanceof TemporalAccessor)) {
+                components.put(name, new Component(RecordShape.isEmpty(value) ? Component.EMPTY : digest,
                     value instanceof Map || value instanceof Collection || value.getClass().isArray(), holdsFrozenMap));
             }
         }

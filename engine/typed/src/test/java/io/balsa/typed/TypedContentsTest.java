@@ -11,6 +11,7 @@ import java.io.ByteArrayInputStream;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.math.BigDecimal;
+import java.time.LocalDate;
 import java.time.ZonedDateTime;
 import java.util.ArrayList;
 import java.util.Arrays;
@@ -231,7 +232,9 @@ class TypedContentsTest {
         record Next(@JsonProperty("owner") String holder, List<String> added, long unused, long cents) {}
         final Digest former = digest(new Account(7, "ann"));
 
-        assertEquals(former, digest(new Next("ann", null, 0, 7)));
+        final Digest next = digest(new Next("ann", null, 0, 7));
+        assertEquals(List.of(former.rules(), former.components()), List.of(next.rules(), next.components()));
+        assertEquals(former.orderless(), next.orderless().headMap("unused"));
         assertEquals(former.components(), digest(new Next("ann", List.of(), 0, 7)).components());
     }
 
@@ -266,11 +269,21 @@ class TypedContentsTest {
 
         assertNotEquals(one.components(), turned.components());
         assertEquals(one.orderless(), turned.orderless());
-        assertEquals(List.of("carts", "total"), List.copyOf(one.orderless().keySet()));
-        assertEquals(List.of(true, false),
+        assertEquals(List.of("carts", "none", "total"), List.copyOf(one.orderless().keySet()));
+        assertEquals(List.of(true, true, false),
             one.orderless().values().stream().map(StateContents.Component::isCollection).toList());
         assertNotEquals(one.orderless(),
             digestOf.apply(new Cart(List.of("a", "b", "b"), new int[] {1, 2}, null)).orderless());
+    }
+
+    @Test
+    void aTimeAndANullNeverBindAndAZeroIsEmpty() {
+        record Signed(LocalDate day, @Nullable String by, long total, Map<String, Long> sums) {}
+        final StateContents.Digest digest =
+            freeze(RecordCodec.of(Signed.class), new Signed(LocalDate.EPOCH, null, 0, Map.of())).digest(() -> {});
+        assertEquals(List.of("day"), List.copyOf(digest.components().keySet()));
+        assertEquals(Map.of("total", new StateContents.Component(StateContents.Component.EMPTY, false, false),
+            "sums", new StateContents.Component(StateContents.Component.EMPTY, true, false)), digest.orderless());
     }
 
     /** Members store these digests, and the next release compares its replay with them. */

@@ -36,7 +36,7 @@ public final class Callers {
 
     private final Slots slots;
     private final CallMeters meters;
-    private final BooleanSupplier statesDiffer;
+    private final BooleanSupplier isStateInDoubt;
     private final LoopOwner loopOwner;
     private final ReadBudget budget;
     private final ReadQueue held = new ReadQueue();
@@ -46,11 +46,11 @@ public final class Callers {
     private Object unanswered;
     private volatile Throwable thrown;
 
-    /** While {@code statesDiffer}, a read is refused even at the end of its wait. */
-    public Callers(Slots slots, CallMeters meters, BooleanSupplier statesDiffer, LoopOwner loopOwner,
+    /** While {@code isStateInDoubt}, a read is refused even at the end of its wait. */
+    public Callers(Slots slots, CallMeters meters, BooleanSupplier isStateInDoubt, LoopOwner loopOwner,
                    ReadBudget budget) {
         this.budget = budget;
-        this.statesDiffer = statesDiffer;
+        this.isStateInDoubt = isStateInDoubt;
         this.loopOwner = loopOwner;
         this.slots = slots;
         this.meters = meters;
@@ -101,7 +101,7 @@ public final class Callers {
     }
 
     private void completeOrHold(int slot, long readIndex) {
-        if (statesDiffer.getAsBoolean()) {
+        if (isStateInDoubt.getAsBoolean()) {
             notReadable(slot, Outcome.Reason.NOT_LEADER, Outcome.Rejected.NO_LEADER);
             budget.onRead();
             return;

@@ -42,20 +42,14 @@ record Answer(DigestOutcome outcome, int rules, SortedMap<String, Long> componen
     }
 
     /** Adds up the components that do not fit a frame, which leaves the {@link #sum} as it is. */
-    static Answer of(StateContents.Digest digest, int hashVersion, Origins origins) {
+    static Answer of(StateContents.Digest digest, Fingerprint fingerprint) {
         final SortedMap<String, Long> components = new TreeMap<>();
         for (final Map.Entry<String, Long> component : digest.components().entrySet()) {
             final String name = component.getKey();
             components.merge(components.size() >= MAX_COMPONENTS - 1 ? FURTHER
                 : name.substring(0, Math.min(name.length(), MAX_NAME_CHARS)), component.getValue(), Long::sum);
         }
-        return new Answer(DigestOutcome.DIGESTED, rulesOf(digest, hashVersion), components, digest.values(),
-            origins.fingerprintOf(digest, hashVersion));
-    }
-
-    /** Joins {@code hashVersion} to the rules, so that a release can declare that its snapshot has another shape. */
-    static int rulesOf(StateContents.Digest digest, int hashVersion) {
-        return Integer.rotateLeft(digest.rules(), Short.SIZE) ^ hashVersion;
+        return new Answer(DigestOutcome.DIGESTED, fingerprint.rules(), components, digest.values(), fingerprint);
     }
 
     boolean hasDigest() {

@@ -23,24 +23,21 @@ record Fingerprint(boolean isHash, int rules, SortedMap<Integer, Part> parts) {
     static final int MAX_PARTS = 32;
 
     private static final int HEAD_BYTES = 1 + Integer.BYTES;
-    private static final int PART_BYTES = Integer.BYTES + 2 * Long.BYTES;
+    private static final int PART_BYTES = Integer.BYTES + 2 * Long.BYTES + 1;
 
     /**
      * Holds the digest of one component.
      *
      * @param origin its digest in the same process before any command or restore, or {@link #ANY_ORIGIN}
+     * @param hasChanged whether this member has changed it by commands. Otherwise its agreement proves nothing, since
+     *     members that restore one snapshot are equal whatever their programs do
      */
-    record Part(long digest, long origin) {
+    record Part(long digest, long origin, boolean hasChanged) {
         static final long ANY_ORIGIN = 0;
 
         /** Returns false for parts that differed before any command, as a member's id or a timestamp does. */
         boolean isComparableTo(Part other) {
             return origin == other.origin || origin == ANY_ORIGIN || other.origin == ANY_ORIGIN;
-        }
-
-        /** Returns whether a command has changed this component. Until then, agreement on it proves nothing. */
-        boolean hasChanged() {
-            return digest != origin;
         }
 
         boolean contradicts(@Nullable Part other) {
@@ -51,7 +48,7 @@ record Fingerprint(boolean isHash, int rules, SortedMap<Integer, Part> parts) {
     /** Returns the fingerprint of a state hash. It has no part for {@link StateMachine#NO_HASH}. */
     static Fingerprint ofHash(long hash, int hashVersion) {
         return hash == StateMachine.NO_HASH ? NONE
-            : new Fingerprint(true, hashVersion, new TreeMap<>(Map.of(0, new Part(hash, Part.ANY_ORIGIN))));
+            : new Fingerprint(true, hashVersion, new TreeMap<>(Map.of(0, new Part(hash, Part.ANY_ORIGIN, true))));
     }
 
     boolean hasRulesOf(Fingerprint other) {
@@ -64,6 +61,16 @@ record Fingerprint(boolean isHash, int rules, SortedMap<Integer, Part> parts) {
             .filter(key -> hasRulesOf(other) && parts.get(key).contradicts(other.parts.get(key))).toList();
     }
 
+    /** Returns this fingerprint, in which only the parts that differ from {@code restored} count as changed. */
+    Fingerprint since(Fingerprint restored) {
+        final SortedMap<Integer, Part> marked = new TreeMap<>(parts);
+        marked.replaceAll((key, part) -> {
+            final Part before = restored.parts.get(key);
+            return before != null && before.digest == part.digest ? new Part(part.digest, part.origin, false) : part;
+        });
+        return new Fingerprint(isHash, rules, marked);
+    }
+
     Fingerprint keeping(IntPredicate keys) {
         final SortedMap<Integer, Part> kept = new TreeMap<>(parts);
         kept.keySet().removeIf(key -> !keys.test(key));
@@ -73,7 +80,8 @@ record Fingerprint(boolean isHash, int rules, SortedMap<Integer, Part> parts) {
     byte[] encode() {
         final ByteBuffer bytes =
             ByteBuffer.allocate(HEAD_BYTES + parts.size() * PART_BYTES).put((byte) (isHash ? 1 : 0)).putInt(rules);
-        parts.forEach((key, part) -> bytes.putInt(key).putLong(part.digest()).putLong(part.origin()));
+        parts.forEach((key, part) -> bytes.putInt(key).putLong(part.digest()).putLong(part.origin())
+            .put((byte) (part.hasChanged() ? 1 : 0)));
         return bytes.array();
     }
 
@@ -85,7 +93,7 @@ record Fingerprint(boolean isHash, int rules, SortedMap<Integer, Part> parts) {
         }
         final Fingerprint read = new Fingerprint(bytes.get() != 0, bytes.getInt(), new TreeMap<>());
         while (bytes.hasRemaining()) {
-            read.parts.put(bytes.getInt(), new Part(bytes.getLong(), bytes.getLong()));
+            read.parts.put(bytes.getInt(), new Part(bytes.getLong(), bytes.getLong(), bytes.get() != 0));
         }
         return read;
     }

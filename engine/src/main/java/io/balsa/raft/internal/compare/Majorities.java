@@ -18,7 +18,7 @@ import org.jspecify.annotations.Nullable;
  *
  * <ul>
  * <li>It is {@linkplain Binding binding} once a majority of the voters has agreed on what commands have made of it.
- * <li>A member that contradicts a majority in a binding part is <i>outvoted</i>.
+ * <li>A member that contradicts a majority in a binding part is <i>outvoted</i>, if the others are still a majority.
  * <li>A binding part is <i>undecided</i> if two voters contradict each other, and no majority agrees.
  * </ul>
  *
@@ -70,6 +70,7 @@ final class Majorities {
         final Set<Difference> former = differences;
         differences = new HashSet<>();
         hasDoubts = false;
+        final Map<Participant, Outvote> outvoted = new LinkedHashMap<>();
         Split split = Split.NONE;
         for (final Map.Entry<Participant, Answer> answer : round.entrySet()) {
             final Participant member = answer.getKey();
@@ -77,16 +78,16 @@ final class Majorities {
             for (final Map.Entry<Integer, Part> part : own.parts().entrySet()) {
                 final int key = part.getKey();
                 final Map<Participant, Part> holders = holdersOf(round, own, key);
-                final Part agreed = agreedAmong(holders);
-                if (agreed != null && agreed.hasChanged() && !own.isHash()) {
+                if (!own.isHash() && agreedAmong(holders, Part::hasChanged) != null) {
                     adopt(new Binding(own.rules(), Set.of(key)));
                 }
                 if (!binding.covers(own, key)) {
                     continue;
                 }
+                final Part agreed = agreedAmong(holders, any -> true);
                 if (agreed != null) {
                     if (agreed.contradicts(part.getValue()) && confirm(new Difference(member, key), own, former)) {
-                        member.outvote = new Outvote(index, part.getValue().digest(), agreed.digest());
+                        outvoted.put(member, new Outvote(index, part.getValue().digest(), agreed.digest()));
                     }
                 } else if ((bitOf(member) & voters()) != 0
                     && (maskOf(holders, part.getValue()::contradicts) & voters()) != 0
@@ -95,7 +96,21 @@ final class Majorities {
                 }
             }
         }
+        if (split == Split.NONE && !outvoted.isEmpty()) {
+            split = stopOrSplit(outvoted, round.keySet());
+        }
         return split == Split.NONE && hasDoubts ? Split.IN_DOUBT : split;
+    }
+
+    /** Each part may have another majority. Stops would then end the quorum, and lose the states in memory. */
+    private Split stopOrSplit(Map<Participant, Outvote> outvoted, Set<Participant> members) {
+        final Set<Participant> rest = new HashSet<>(members);
+        rest.removeAll(outvoted.keySet());
+        if (!areMajority(rest)) {
+            return Split.BY_COMPONENTS;
+        }
+        outvoted.forEach((member, outvote) -> member.outvote = outvote);
+        return Split.NONE;
     }
 
     /** Returns whether these members are a majority of the voters. */
@@ -122,9 +137,10 @@ final class Majorities {
         return holders;
     }
 
-    private @Nullable Part agreedAmong(Map<Participant, Part> holders) {
-        return holders.values().stream().filter(part -> core.isMajority(
-            maskOf(holders, other -> other.digest() == part.digest() && other.isComparableTo(part))))
+    /** Returns the part that a majority of the voters has, among the parts that {@code counts} accepts, or null. */
+    private @Nullable Part agreedAmong(Map<Participant, Part> holders, Predicate<Part> counts) {
+        return holders.values().stream().filter(part -> core.isMajority(maskOf(holders,
+            other -> counts.test(other) && other.digest() == part.digest() && other.isComparableTo(part))))
             .findFirst().orElse(null);
     }
 

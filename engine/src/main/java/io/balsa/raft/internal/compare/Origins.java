@@ -38,14 +38,35 @@ final class Origins {
         }
     }
 
+    /** Returns the parts of the components that are not empty, as many as fit a frame. */
     Fingerprint fingerprintOf(StateContents.Digest digest, int hashVersion) {
         final SortedMap<Integer, Part> parts = new TreeMap<>();
         digest.orderless().forEach((name, component) -> {
-            if (parts.size() < Fingerprint.MAX_PARTS && (atStart != null || component.isCollection())) {
-                parts.putIfAbsent(keyOf(name, component), new Part(component.digest(), originOf(name, component)));
+            if (!component.isEmpty() && parts.size() < Fingerprint.MAX_PARTS) {
+                add(name, component, parts);
             }
         });
-        return new Fingerprint(false, Answer.rulesOf(digest, hashVersion), parts);
+        return new Fingerprint(false, rulesOf(digest, hashVersion), parts);
+    }
+
+    /** Returns all parts, for a comparison with the member's own past. A value that it has had must not become 0. */
+    Fingerprint wholeFingerprintOf(StateContents.Digest digest, int hashVersion) {
+        final SortedMap<Integer, Part> parts = new TreeMap<>();
+        digest.orderless().forEach((name, component) -> add(name, component, parts));
+        return new Fingerprint(false, rulesOf(digest, hashVersion), parts);
+    }
+
+    private void add(String name, Component component, Map<Integer, Part> parts) {
+        if (atStart != null || component.isCollection()) {
+            final long origin = originOf(name, component);
+            parts.putIfAbsent(keyOf(name, component),
+                new Part(component.digest(), origin, component.digest() != origin));
+        }
+    }
+
+    /** Joins {@code hashVersion} to the rules, so that a release can declare that its snapshot has another shape. */
+    private static int rulesOf(StateContents.Digest digest, int hashVersion) {
+        return Integer.rotateLeft(digest.rules(), Short.SIZE) ^ hashVersion;
     }
 
     /** Lists count with their order within a frozen map, so a release that changes to one must get another key. */
@@ -56,7 +77,7 @@ final class Origins {
     /** Only a founder holds the data that were loaded before the start, so an empty collection fits any origin. */
     private long originOf(String name, Component component) {
         final Component first = atStart == null ? null : atStart.get(name);
-        if (first != null) {
+        if (first != null && !first.isEmpty()) {
             return first.digest();
         }
         return component.isCollection() ? Part.ANY_ORIGIN : ABSENT;

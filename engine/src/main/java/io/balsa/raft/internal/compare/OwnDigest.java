@@ -36,6 +36,10 @@ final class OwnDigest implements DigestTaker {
     private boolean isWalking;
     private long firstIndex;
     private boolean wasSlow;
+    /** How many restores preceded the state that was taken last. */
+    private long restores;
+    /** The first fingerprint after the last restore. Only the lane uses it. */
+    private Fingerprint restored = Fingerprint.NONE;
     /** Whether the round tests a difference again. Leaving then would keep the difference from being settled. */
     private boolean isRepeat;
     private volatile long slowCallNs;
@@ -156,9 +160,11 @@ final class OwnDigest implements DigestTaker {
         digest = null;
         isWalking = true;
         isSnapshotWaiting = false;
+        final boolean followsRestore = restores != applier.restoreCount();
+        restores = applier.restoreCount();
         try {
-            snapshots.lane().run(() -> Answer.of(state.digest(this::onProgress), hashVersion, origins),
-                this::onDigested, this::onFailed);
+            snapshots.lane().run(() -> answerOf(state.digest(this::onProgress), followsRestore), this::onDigested,
+                this::onFailed);
         } catch (RuntimeException | Error noMemoryOrThread) {
             onFailed(noMemoryOrThread);
         }
@@ -182,6 +188,12 @@ final class OwnDigest implements DigestTaker {
 
     boolean isStopped() {
         return isStopped;
+    }
+
+    private Answer answerOf(StateContents.Digest contents, boolean followsRestore) {
+        final Fingerprint all = origins.fingerprintOf(contents, hashVersion);
+        restored = followsRestore ? all : restored;
+        return Answer.of(contents, all.since(restored));
     }
 
     private void onDigested(Answer result) {

@@ -7,7 +7,8 @@ import java.util.Optional;
  * Holds what a member's state was after one entry. {@code Storage.keepPast} stores it, big endian:
  *
  * <pre>
- *  | founding 8 | index 8 | term 8 | stateHashVersion 4 | is a hash 1 | rules 4 | (key 4 | digest 8 | origin 8)* |
+ *  | founding 8 | index 8 | term 8 | stateHashVersion 4 | is a hash 1 | rules 4 | parts |
+ *  a part: | key 4 | digest 8 | origin 8 | has changed 1 |
  * </pre>
  */
 record Past(long founding, long index, long term, int hashVersion, Fingerprint fingerprint) {

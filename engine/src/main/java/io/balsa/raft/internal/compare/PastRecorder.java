@@ -1,5 +1,7 @@
 package io.balsa.raft.internal.compare;
 
+import java.util.concurrent.CancellationException;
+
 import io.balsa.raft.internal.apply.Applier;
 import io.balsa.raft.internal.apply.DigestTaker;
 import io.balsa.raft.internal.snapshot.Snapshots;
@@ -15,6 +17,8 @@ import org.jspecify.annotations.Nullable;
 final class PastRecorder {
     /** Bounds the history that {@code kill -9} leaves unchecked. */
     private static final long DELAY_NS = 3_000_000_000L;
+    /** Ends the walk of a close after about two million values outside frozen maps, or a quarter of a second. */
+    private static final int MAX_REPORTS_AT_CLOSE = 4096;
 
     private final PastStore store;
     private final Applier<?> applier;
@@ -119,6 +123,7 @@ final class PastRecorder {
     private final class Last implements DigestTaker {
         private final Binding binding;
         private final boolean isSoleVoter;
+        private int reports;
 
         Last(Binding binding, boolean isSoleVoter) {
             this.binding = binding;
@@ -143,11 +148,17 @@ final class PastRecorder {
         @Override
         public void onTaken(long index, long term, StateContents.Frozen state, long tookNs) {
             try {
-                final Fingerprint all = own.origins().fingerprintOf(state.digest(() -> {}), hashVersion);
+                final Fingerprint all = own.origins().fingerprintOf(state.digest(this::onProgress), hashVersion);
                 closeWith(index, term, all.keeping(
                     key -> binding.covers(all, key) || (isSoleVoter && all.parts().get(key).hasChanged())));
             } catch (RuntimeException | VirtualMachineError | LinkageError e) {
                 onFailed(e);
+            }
+        }
+
+        private void onProgress() {
+            if (++reports > MAX_REPORTS_AT_CLOSE) {
+                throw new CancellationException("the state is too large for a close");
             }
         }
 

@@ -83,7 +83,7 @@ final class ReplayCheck implements DigestTaker {
     private void onDigested(StateContents.Digest digest) {
         isWalking = false;
         final Fingerprint first = doubted;
-        final Fingerprint replayed = own.origins().fingerprintOf(digest, past.hashVersion());
+        final Fingerprint replayed = own.origins().wholeFingerprintOf(digest, past.hashVersion());
         final List<Integer> keys = past.fingerprint().differencesFrom(first == null ? replayed
             : replayed.keeping(key -> replayed.parts().get(key).equals(first.parts().get(key))));
         if (keys.isEmpty()) {

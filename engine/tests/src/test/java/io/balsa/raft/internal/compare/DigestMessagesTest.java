@@ -67,9 +67,13 @@ class DigestMessagesTest {
         final SortedMap<String, StateContents.Component> orderless = new TreeMap<>();
         for (int i = 0; i < components; i++) {
             byName.put(Character.toString('一' + i).repeat(100), digest);
-            orderless.put(byName.lastKey(), new StateContents.Component(digest, true, false));
+            orderless.put(byName.lastKey(), new StateContents.Component(digest + 2, true, false));
         }
         return new StateContents.Digest(1, byName, 7, orderless);
+    }
+
+    private static Answer answerOf(StateContents.Digest digest, int hashVersion) {
+        return Answer.of(digest, Origins.UNKNOWN.fingerprintOf(digest, hashVersion));
     }
 
     private static Question asking(List<Integer> nodes, String place) {
@@ -85,14 +89,14 @@ class DigestMessagesTest {
             assertEquals(question, questionIn(frameOf(question)));
         }
         for (final Answer answer : List.of(Answer.NO_DIGEST, Answer.HAS_LEFT, Answer.ofHash(-5, 3), Answer.WANTS_ROUND,
-            Answer.of(wideState(2, -1), 0xFFFF, Origins.UNKNOWN))) {
+            answerOf(wideState(2, -1), 0xFFFF))) {
             assertEquals(answer, answerIn(frameOf(answer)));
         }
     }
 
     @Test
     void theLongestAnswerFitsAFrameAndKeepsItsSum() {
-        final byte[] frame = frameOf(Answer.of(wideState(255, 3), 0, Origins.UNKNOWN));
+        final byte[] frame = frameOf(answerOf(wideState(255, 3), 0));
         assertTrue(frame.length < MAX_FRAME, frame.length + " bytes");
         assertEquals(255 * 3, answerIn(frame).sum());
     }
@@ -101,7 +105,7 @@ class DigestMessagesTest {
     void theLongestQuestionFitsAFrame() {
         final SortedMap<Integer, Answer> answers = new TreeMap<>();
         for (int member = 0; member <= Rows.MAX; member++) {
-            answers.put(60_000 + member, Answer.of(wideState(22, member), 0, Origins.UNKNOWN));
+            answers.put(60_000 + member, answerOf(wideState(22, member), 0));
         }
         final Findings findings = new Findings();
         findings.onRound(1, answers, true, node -> true, 0);
@@ -117,7 +121,7 @@ class DigestMessagesTest {
         for (int end = HEADER + DigestQuestionDecoder.BLOCK_LENGTH; end < question.length; end++) {
             assertNull(questionIn(Arrays.copyOf(question, end)));
         }
-        final byte[] answer = frameOf(Answer.of(wideState(2, 1), 0, Origins.UNKNOWN));
+        final byte[] answer = frameOf(answerOf(wideState(2, 1), 0));
         for (int end = HEADER + DigestAnswerDecoder.BLOCK_LENGTH; end < answer.length; end++) {
             assertNull(answerIn(Arrays.copyOf(answer, end)));
         }

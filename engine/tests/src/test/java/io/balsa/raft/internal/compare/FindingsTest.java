@@ -25,8 +25,8 @@ class FindingsTest {
     private long nowNs;
 
     private static Answer state(Map<String, Long> components) {
-        return Answer.of(new StateContents.Digest(1, new TreeMap<>(components), 1, new TreeMap<>()), 0,
-            Origins.UNKNOWN);
+        return Answer.of(new StateContents.Digest(1, new TreeMap<>(components), 1, new TreeMap<>()),
+            new Fingerprint(false, 1, new TreeMap<>()));
     }
 
     /** Ends a round among nodes 0 to 2 and any further ones that answer. Returns whether it warned. */
@@ -154,7 +154,8 @@ class FindingsTest {
     @Test
     void onlyTheDigestsWithTheCommonestRulesAreCompared() {
         final Answer byOtherRules =
-            Answer.of(new StateContents.Digest(2, B.components(), 1, new TreeMap<>()), 0, Origins.UNKNOWN);
+            Answer.of(new StateContents.Digest(2, B.components(), 1, new TreeMap<>()),
+                new Fingerprint(false, 2, new TreeMap<>()));
         assertFalse(warns(A, A, byOtherRules));
         assertFalse(warns(A, byOtherRules));
         assertEquals(new Verdict(2, 0, null), findings.verdict());

@@ -264,14 +264,13 @@ public final class RecordShape implements Shape {
         void accept(String name, @Nullable Object value, long digest);
     }
 
-    /** Passes the digest of each of a state's components to {@code digests}, unless the component is absent. */
+    /** Passes the digest of each of a state's components to {@code digests}. That of an absent one is 0. */
     public void digestComponents(Object record, DigestWalk walk, ComponentDigests digests) {
         walk.enter();
         for (int place = 0; place < shapes.length; place++) {
             final Object value = parts.get(record, place);
-            if (value != null && isStored(place, value)) {
-                digests.accept(names.stored(place), value, digestWithName(place, value, walk));
-            }
+            digests.accept(names.stored(place), value,
+                value != null && isStored(place, value) ? digestWithName(place, value, walk) : 0);
         }
         walk.leave();
         walk.count(0);
