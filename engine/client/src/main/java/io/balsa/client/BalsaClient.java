@@ -20,6 +20,7 @@ import io.balsa.aeron.shared.RequestLink;
 import io.balsa.client.internal.caller.AgentCall;
 import io.balsa.client.internal.caller.ClientLink;
 import io.balsa.client.internal.caller.ClientRunner;
+import io.balsa.client.internal.message.Oversized;
 import io.balsa.client.internal.message.PortRequest;
 import io.balsa.raft.CommandId;
 import io.balsa.raft.CommandStream;
@@ -202,7 +203,8 @@ public final class BalsaClient implements AutoCloseable {
         Objects.requireNonNull(replies, "replies");
         final long timeoutNs = TimeUnit.NANOSECONDS.convert(timeout);
         final StreamAgent<R> stream = runner.call(agent -> agent.openStream(replies, timeoutNs));
-        return stream.forCallers(commands::encode, runner::wake, runner.futures(), () -> true);
+        return stream.forCallers(command -> Oversized.encodeOrExceed(commands, command), runner::wake, runner.futures(),
+            () -> true);
     }
 
     /** Opens a stream with a pair of codecs, such as {@code RecordCodec.ofMachine} gives for a typed state machine. */
@@ -276,7 +278,8 @@ public final class BalsaClient implements AutoCloseable {
                                                                              MachineCodecs<C, R> codecs,
                                                                              Duration timeout) {
         Objects.requireNonNull(id, "id");
-        final byte[] bytes = codecs.commands().encode(Objects.requireNonNull(command, "command")).clone();
+        final byte[] bytes =
+            Oversized.encodeOrExceed(codecs.commands(), Objects.requireNonNull(command, "command")).clone();
         final long timeoutNs = TimeUnit.NANOSECONDS.convert(timeout);
         return agent -> agent.submit(id, bytes, codecs.replies(), timeoutNs);
     }

@@ -99,7 +99,7 @@ class EncodedMachine<C, R, S> implements StateMachine<R>, StoredValues.Source, S
         return new RecordGuard<>(codecs.commands, machine.getClass());
     }
 
-    /** Returns the codec of the replies that are sent to remote clients. It stops beyond what a port sends. */
+    /** Returns the codec of the replies that are sent to remote clients. It throws beyond what a port sends. */
     Codec<R> sentReplies() {
         return codecs.replies.exactWithin(() -> CborOutput.limitedTo(RecordCodec.MAX_MESSAGE_BYTES, Cbor.MAX_DEPTH));
     }
@@ -112,12 +112,16 @@ class EncodedMachine<C, R, S> implements StateMachine<R>, StoredValues.Source, S
     /**
      * Returns the codec of the replies that sessions with these limits cache for retries. It reuses a buffer, so only
      * the thread that applies commands may encode with it. It stops beyond what the sessions keep, but no sooner than
-     * a port does, since streams size their windows by the lengths.
+     * a port does, since streams size their windows by the lengths. The same number bounds the heap of a reply's
+     * copy from now on.
      */
     Codec<R> replies(SessionLimits limits) {
-        final CborOutput scratch =
-            CborOutput.limitedTo(Math.max(limits.replyBytes(), RecordCodec.MAX_MESSAGE_BYTES), Cbor.MAX_DEPTH);
+        final long maxBytes = Math.max(limits.replyBytes(), RecordCodec.MAX_MESSAGE_BYTES);
+        final CborOutput scratch = CborOutput.limitedTo(maxBytes, Cbor.MAX_DEPTH);
         final OwnReplies<R> own = ownReplies;
+        if (own != null) {
+            own.limitTo(maxBytes);
+        }
         return Codec.of(own == null ? reply -> codecs.replies.encodeExact(reply, scratch) : reply -> {
             own.requireCopied();
             return codecs.replies.encodeExact(reply, scratch);

@@ -1,5 +1,6 @@
 package io.balsa.typed;
 
+import io.balsa.raft.SessionLimits;
 import io.balsa.raft.shared.MutableReplyException;
 import io.balsa.typed.internal.codec.Cbor;
 import io.balsa.typed.internal.codec.CborOutput;
@@ -13,6 +14,7 @@ import org.jspecify.annotations.Nullable;
 final class OwnReplies<R> {
     private final RecordCodec<R> codec;
     private final StableCopy copies;
+    private long maxCopyBytes = SessionLimits.DEFAULT.replyBytes();
     /** Says why the last reply has no copy, and is null if it has one, or needs none. */
     private @Nullable MutableReplyException failure;
 
@@ -21,18 +23,23 @@ final class OwnReplies<R> {
         this.copies = copies;
     }
 
-    /** Returns a copy of {@code reply}, or the reply itself if it is immutable, or if no equal copy can be made. */
+    /** Bounds the heap of each copy. Call it before the first command. */
+    void limitTo(long maxBytes) {
+        maxCopyBytes = maxBytes;
+    }
+
+    /** Returns a copy of {@code reply}, or the reply itself if it is immutable, or has no equal copy in the bound. */
     @SuppressWarnings({"unchecked", "NullAway"}) // a copy has the declared type, and is null only for null
     R of(R reply) {
         failure = null;
         try {
-            return (R) copies.of(reply);
+            return (R) copies.of(reply, maxCopyBytes);
         } catch (IllegalArgumentException noEqualCopy) {
             return decodedCopyOf(reply, noEqualCopy);
         }
     }
 
-    /** Serves a value that only its Jackson annotations preserve. */
+    /** Serves a value that only its Jackson annotations preserve, and any other that a port can send. */
     private R decodedCopyOf(R reply, IllegalArgumentException noEqualCopy) {
         try {
             final byte[] bytes =

@@ -5,6 +5,7 @@ import java.io.InputStream;
 import java.io.OutputStream;
 import java.io.PushbackInputStream;
 import java.io.UncheckedIOException;
+import java.nio.BufferOverflowException;
 import java.util.List;
 import java.util.Set;
 import java.util.function.Supplier;
@@ -127,8 +128,8 @@ public final class RecordCodec<T> implements Codec<T> {
      * Keep them: making them is slow. A client without the state machine's class names an interface that extends
      * {@link TypedMachine} with the same commands and replies.
      *
-     * <p>The codec of commands refuses a value that nests more than 900 deep. It stops just beyond 4 MiB, so that a
-     * longer command ends as {@code TOO_LARGE} without filling the heap.
+     * <p>The codec of commands refuses a value that nests more than 900 deep. It also throws at 4 MiB, before a
+     * longer value fills the heap. A client reports such a command as {@code TOO_LARGE}.
      *
      * @throws IllegalArgumentException that names the component whose type cannot be stored
      */
@@ -178,9 +179,18 @@ public final class RecordCodec<T> implements Codec<T> {
         return exactWithin(CborOutput::new);
     }
 
-    /** Returns a codec that encodes each value as {@link #encodeExact(Object, CborOutput)} does, in one of these. */
+    /** Returns a codec that writes each value whole to one of these outputs, or throws at that output's limit. */
     Codec<T> exactWithin(Supplier<CborOutput> outputs) {
-        return Codec.of(value -> encodeExact(value, outputs.get()), this::decode, this::decodeStrictly);
+        return Codec.of(value -> encodeWhole(value, outputs.get()), this::decode, this::decodeStrictly);
+    }
+
+    private byte[] encodeWhole(T value, CborOutput out) {
+        final byte[] bytes = encodeExact(value, out);
+        if (bytes.length > out.maxBytes()) { // clients and ports know a value that is too long by this cause
+            throw new IllegalArgumentException(name + " cannot be written: it takes more than " + out.maxBytes()
+                + " bytes; send it in parts, or store it with RecordCodec.of", new BufferOverflowException());
+        }
+        return bytes;
     }
 
     /**
@@ -255,14 +265,10 @@ public final class RecordCodec<T> implements Codec<T> {
     T stableCopy(T value) {
         LiveMaps.beginSnapshot();
         try {
-            return cast(copies.of(value));
+            return cast(copies.of(value, Long.MAX_VALUE));
         } finally {
             LiveMaps.endSnapshot();
         }
-    }
-
-    Mutability mutability() {
-        return copies.mutability();
     }
 
     /** Returns the shapes of the records within the type. */
@@ -291,7 +297,7 @@ public final class RecordCodec<T> implements Codec<T> {
 
     /** Encodes {@code value} in the exact form, or in the former form if only its Jackson annotations preserve it. */
     byte[] encodeExact(T value) {
-        return encodeExact(value, new CborOutput());
+        return encodeWhole(value, new CborOutput());
     }
 
     /**

@@ -194,7 +194,7 @@ public final class TypedNode<C, R> implements GuardedNode<R>, AutoCloseable {
      *
      * @throws RaftException as {@link RaftNode#read} does
      * @throws IllegalArgumentException if the result is a {@link StateMap} or a view of one, or holds one within its
-     *     records, optionals, arrays or collections of the JDK
+     *     records, optionals, or the first elements of its arrays and collections of the JDK
      */
     public <T extends @Nullable Object> T read(Supplier<T> function, Duration timeout) {
         final T result = node.read(function, timeout);
@@ -207,7 +207,7 @@ public final class TypedNode<C, R> implements GuardedNode<R>, AutoCloseable {
      * See {@link RaftNode#look(Supplier, Reading, Duration)}.
      *
      * @throws IllegalArgumentException if the result is a {@link StateMap} or a view of one, or holds one within its
-     *     records, optionals, arrays or collections of the JDK
+     *     records, optionals, or the first elements of its arrays and collections of the JDK
      */
     public <T extends @Nullable Object> LookOutcome<T> look(Supplier<T> function, Reading reading, Duration timeout) {
         final LookOutcome<T> outcome = node.look(function, reading, timeout);
@@ -237,8 +237,8 @@ public final class TypedNode<C, R> implements GuardedNode<R>, AutoCloseable {
     }
 
     /**
-     * Returns the codec with which replies are sent to remote clients. It stops just beyond 4 MiB, which is more than a
-     * port sends.
+     * Returns the codec with which replies are sent to remote clients. It throws
+     * {@code IllegalArgumentException} for a reply beyond 4 MiB, which is more than a port sends.
      */
     @Override
     public Codec<R> replies() {

@@ -72,6 +72,15 @@ class EncodingLimitsTest {
         return doc == null ? 0 : 1 + depthOf(doc.quoted());
     }
 
+    private static Doc textOf(int length) {
+        return new Doc(null, null, "a".repeat(length), 0);
+    }
+
+    private static void assertTooLong(Executable call) {
+        final String message = assertThrows(IllegalArgumentException.class, call).getMessage();
+        assertTrue(message.contains("takes more than 4194304 bytes"), message);
+    }
+
     private static void assertTooDeep(Executable call) {
         final String message = assertThrows(IllegalArgumentException.class, call).getMessage();
         assertTrue(message.contains("nested more than 900 deep"), message);
@@ -100,7 +109,11 @@ class EncodingLimitsTest {
 
     @Test
     void aClientsCodecHasBothLimits() {
-        assertEquals(RecordCodec.MAX_MESSAGE_BYTES + 1, COMMANDS.encode(new Doc(null, BILLION, null, 0)).length);
+        assertTooLong(() -> COMMANDS.encode(new Doc(null, BILLION, null, 0)));
+        final int room = RecordCodec.MAX_MESSAGE_BYTES - COMMANDS.encode(textOf(1 << 20)).length + (1 << 20);
+        assertEquals(room, COMMANDS.decode(COMMANDS.encode(textOf(room))).text().length());
+        assertTooLong(() -> COMMANDS.encode(textOf(room + 1)));
+        assertEquals(room + 9, CODEC.decode(CODEC.exact().encode(textOf(room + 9))).text().length());
         assertEquals(900, depthOf(COMMANDS.decode(COMMANDS.encode(nested(900)))));
         assertTooDeep(() -> COMMANDS.encode(nested(901)));
     }
@@ -133,7 +146,7 @@ class EncodingLimitsTest {
     @Test
     void theEncodingOfAReplyEndsBeyondWhatItsReceiverTakes() {
         final EncodedMachine<Doc, List<Long>, ?> machine = EncodedMachine.of(new Docs());
-        assertEquals(RecordCodec.MAX_MESSAGE_BYTES + 1, machine.sentReplies().encode(BILLION).length);
+        assertTooLong(() -> machine.sentReplies().encode(BILLION));
         assertEquals((5 << 20) + 1,
             machine.replies(SessionLimits.DEFAULT.withReplyBytes(5 << 20)).encode(BILLION).length);
     }
@@ -147,7 +160,7 @@ class EncodingLimitsTest {
              CommandStream<Doc, List<Long>> stream = node.stream()) {
             assertEquals(tooLarge, node.submit(huge, PATIENCE));
             assertEquals(tooLarge, stream.submitAsync(huge, PATIENCE).join());
-            assertEquals(tooLarge, node.raft().submit(COMMANDS.encode(huge), PATIENCE));
+            assertEquals(tooLarge, node.raft().submit(CODEC.exact().encode(textOf(5 << 20)), PATIENCE));
             assertTooDeep(() -> node.submit(nested(901), PATIENCE));
             assertTooDeep(() -> node.raft().submit(CODEC.encodeExact(nested(901)), PATIENCE));
             assertInstanceOf(SubmitOutcome.Applied.class, stream.submitAsync(nested(900), PATIENCE).join());

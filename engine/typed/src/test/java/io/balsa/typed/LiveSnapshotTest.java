@@ -266,7 +266,6 @@ class LiveSnapshotTest {
         final Many copy = (Many) CODEC.stableCopy(state);
         for (int at = 0; at < stable.size(); at++) {
             assertSame(stable.get(at), copy.parts().get(at));
-            assertFalse(CODEC.mutability().canChange(CODEC.shape(), stable.get(at)));
         }
         final View view = new Parts().freeze(state);
         assertEquals(0, own.reads);

@@ -12,17 +12,22 @@ import java.util.AbstractList;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Collections;
+import java.util.Deque;
+import java.util.LinkedList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.TreeMap;
 import java.util.function.LongFunction;
 import java.util.stream.LongStream;
+import java.util.stream.Stream;
 
 import io.balsa.node.BalsaNode;
 import io.balsa.raft.CommandId;
 import io.balsa.raft.CommandStream;
 import io.balsa.raft.Outcome;
+import io.balsa.raft.SessionLimits;
 import io.balsa.raft.SubmitOutcome;
 import io.balsa.raft.spi.Codec;
 import io.balsa.typed.LiveSnapshotTest.Bag;
@@ -48,6 +53,8 @@ class OwnRepliesTest {
     private static final Codec<Long> COMMANDS = RecordCodec.of(Long.class).exact();
 
     private final List<Long> items = new ArrayList<>();
+
+    record Value(List<Long> list, Deque<Long> queue, Set<Long> set, Map<String, byte[]> blobs) {}
 
     /** Answers with whatever its function gives, and has no state of its own. */
     abstract static class Answering<R> implements TypedMachine<Long, R, Long> {
@@ -174,6 +181,61 @@ class OwnRepliesTest {
             new Sums(sums.freeze().tailMap("a")), new Kept(sums.freeze(), TreePMap.from(sums)),
             new Many(TreePVector.singleton(new Sums(Map.of()))), new Prefixed("1", List.of(1L)))) {
             assertSame(reply, handedOut(reply));
+        }
+    }
+
+    @Test
+    void aValueOfAStateMapIsCopiedOnlyForItsArrays() {
+        final StateMap<Long, Value> values = StateMap.of(Long.class, Value.class);
+        values.put(1L, new Value(List.of(1L), new LinkedList<>(List.of(2L)), Set.of(3L), Map.of("a", new byte[0])));
+        values.put(2L, new Value(List.of(1L), null, null, Map.of("a", new byte[] {4})));
+        final Value plain = values.get(1L);
+        assertSame(plain, new Answering<Value>(command -> plain) {
+        }.replyToOne());
+        final Value kept = values.get(2L);
+        final Value reply = new Answering<Value>(command -> kept) {
+        }.replyToOne();
+        reply.blobs().get("a")[0] = 9;
+        assertArrayEquals(new byte[] {4}, kept.blobs().get("a"));
+        assertSame(kept.list(), reply.list());
+    }
+
+    /** Returns a value that names {@code leaf} 2^60 times. */
+    private static Part doubled(Part leaf) {
+        Part part = leaf;
+        for (int level = 0; level < 60; level++) {
+            part = new Many(List.of(part, part));
+        }
+        return part;
+    }
+
+    @Test
+    @Tag("system")
+    void onlyTheMutablePartsOfAReplyHaveABound(@TempDir Path dir) {
+        final Part mebibyte = new Grid(null, new byte[1 << 20]);
+        final TreeMap<String, Part> named = new TreeMap<>();
+        LongStream.range(0, 72).forEach(number -> named.put("n" + number, mebibyte));
+        final Part fixed = new Numbers(List.of(1L));
+        final List<Part> withheld = List.of(new Named(named), new Many(Collections.nCopies(100_000, mebibyte)),
+            doubled(add(1)));
+        final List<Part> immutable = List.of(doubled(fixed), new Many(Collections.nCopies(Integer.MAX_VALUE, fixed)),
+            new Many(List.copyOf(Collections.nCopies(2_000_000, fixed))),
+            new Bag(Collections.unmodifiableCollection(List.copyOf(Collections.nCopies(2_000_000, 1L << 40)))));
+        final List<Part> copied = List.of(new Many(Collections.nCopies(7, mebibyte)),
+            new Numbers(new ArrayList<>(Collections.nCopies(2_000_000, 1L))));
+        final List<Part> replies = Stream.of(withheld, immutable, copied).flatMap(List::stream).toList();
+        try (TypedNode<Long, Part> node = TypedNode.start(BalsaNode.development(dir),
+            new Answering<Part>(command -> replies.get((int) command)) {
+            }, SessionLimits.DEFAULT.withReplyBytes(8 << 20))) {
+            final StringBuilder results = new StringBuilder();
+            for (int at = 0; at < replies.size(); at++) { // these values are too large for a failure's message
+                results.append(switch (node.submit((long) at, PATIENCE)) {
+                    case SubmitOutcome.Applied<Part> applied -> applied.reply() == replies.get(at) ? "same " : "copy ";
+                    case SubmitOutcome.Unknown<Part> unknown -> unknown.cause() + " ";
+                    case SubmitOutcome.Rejected<Part> rejected -> rejected.reason() + " ";
+                });
+            }
+            assertEquals("REPLY_GONE ".repeat(3) + "same ".repeat(4) + "copy ".repeat(2), results.toString());
         }
     }
 

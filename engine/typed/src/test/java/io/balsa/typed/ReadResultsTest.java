@@ -4,10 +4,12 @@ import static io.balsa.harness.Poll.PATIENCE;
 import static org.junit.jupiter.api.Assertions.assertDoesNotThrow;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
+import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Collections;
+import java.util.Iterator;
 import java.util.List;
 import java.util.Map;
 import java.util.NavigableMap;
@@ -15,6 +17,7 @@ import java.util.Optional;
 import java.util.TreeMap;
 import java.util.function.Supplier;
 import java.util.stream.LongStream;
+import java.util.stream.Stream;
 
 import io.balsa.node.BalsaNode;
 import io.balsa.raft.Reading;
@@ -23,7 +26,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Checks that a read is refused exactly if its result holds a {@link StateMap}. */
+/** Checks that a read is refused if its result holds a {@link StateMap}. */
 class ReadResultsTest {
     private static final String REFUSAL = " holds a StateMap or a view of one, which later commands change; return the"
         + " map's freeze(), a view of that, or a copy";
@@ -63,6 +66,24 @@ class ReadResultsTest {
         final Supplier<Integer> refersToTheMap = sums::size;
         final List<Object> result = List.of(cycle, chain, refersToTheMap, new long[1]);
         assertDoesNotThrow(() -> ReadResults.refuseLiveMaps("it", result));
+    }
+
+    @Test
+    void theSearchOfAHugeResultEndsAndStillFindsAMapBesideIt() {
+        final int[] reads = new int[1];
+        final List<Object> rows = new ArrayList<>();
+        for (int row = 0; row < 1000; row++) {
+            rows.add(new ArrayList<>() {
+                @Override
+                public Iterator<Object> iterator() {
+                    return Stream.<Object>generate(() -> new Report(reads[0]++, "")).limit(1000).iterator();
+                }
+            });
+        }
+        ReadResults.refuseLiveMaps("it", rows);
+        assertTrue(reads[0] > 0 && reads[0] < 2000, reads[0] + " reads");
+        assertThrows(IllegalArgumentException.class,
+            () -> ReadResults.refuseLiveMaps("it", List.of(rows, new Report(1, sums))));
     }
 
     @Test

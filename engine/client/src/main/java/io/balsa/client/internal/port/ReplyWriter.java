@@ -3,6 +3,7 @@ package io.balsa.client.internal.port;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.IntConsumer;
 
+import io.balsa.client.internal.message.Oversized;
 import io.balsa.client.internal.message.Result;
 import io.balsa.client.internal.message.StreamMessages;
 import io.balsa.client.internal.message.StreamMessages.Reply;
@@ -41,7 +42,7 @@ final class ReplyWriter<R extends @Nullable Object> {
             return new Reply(index, Reply.Kind.NULL, Reply.LOST.value());
         }
         try {
-            final byte[] value = codec.encode(reply);
+            final byte[] value = Oversized.encodeOrExceed(codec, reply);
             onReplyBytes.accept(value.length);
             if (value.length <= MAX_REPLY_BYTES) {
                 // The state machine may reuse an array that is its own encoding.

@@ -68,6 +68,11 @@ public final class CborOutput {
         return out;
     }
 
+    /** Returns the length of the longest value that is written to its end. */
+    public int maxBytes() {
+        return maxBytes;
+    }
+
     /** Returns an empty output with the limits of this one. */
     public CborOutput withSameLimits() {
         return limitedTo(maxBytes, maxDepth);

@@ -1,6 +1,8 @@
 package io.balsa.typed.internal.codec;
 
+import java.lang.reflect.InvocationHandler;
 import java.lang.reflect.InvocationTargetException;
+import java.lang.reflect.Method;
 import java.lang.reflect.Proxy;
 import java.util.ArrayList;
 import java.util.Collection;
@@ -9,6 +11,7 @@ import java.util.List;
 import java.util.Set;
 
 import io.balsa.typed.StateMap;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Makes the collections of one decoded copy unmodifiable, since the {@link StateMap} that hands it out would never see
@@ -40,16 +43,31 @@ public final class CopyGuard {
         if (all instanceof List<?> list) {
             return new GuardedList<>(list, this);
         }
-        // One proxy serves eight interfaces of sets and maps. The JDK's view guards their iterators and own views.
-        final Object view = shape.view(all);
         final Class<?>[] contract = {declared == Collection.class ? Set.class : declared};
-        return Proxy.newProxyInstance(CopyGuard.class.getClassLoader(), contract, (proxy, method, arguments) -> {
+        return Proxy.newProxyInstance(CopyGuard.class.getClassLoader(), contract,
+            new Guarded(this, all, shape.view(all)));
+    }
+
+    /** Returns whether {@code container} is a result of {@link #around} whose guard is closed. */
+    static boolean hasClosed(Object container) {
+        if (container instanceof GuardedList<?> list) {
+            return list.guard.isClosed;
+        }
+        return Proxy.isProxyClass(container.getClass())
+            && Proxy.getInvocationHandler(container) instanceof Guarded guarded && guarded.guard.isClosed;
+    }
+
+    /** Serves eight interfaces of sets and maps. The JDK's {@code view} guards their iterators and own views. */
+    private record Guarded(CopyGuard guard, Object all, Object view) implements InvocationHandler {
+        @Override
+        public @Nullable Object invoke(Object proxy, Method method, Object @Nullable [] arguments) throws Throwable {
             try {
-                return method.invoke(isClosed ? view : all, arguments);
+                return method.invoke(guard.isClosed ? view : all, arguments);
             } catch (InvocationTargetException e) {
-                throw isClosed && e.getCause() instanceof UnsupportedOperationException ? refusal() : e.getCause();
+                throw guard.isClosed && e.getCause() instanceof UnsupportedOperationException ? refusal()
+                    : e.getCause();
             }
-        });
+        }
     }
 
     private static UnsupportedOperationException refusal() {

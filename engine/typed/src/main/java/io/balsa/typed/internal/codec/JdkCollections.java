@@ -5,6 +5,7 @@ import java.io.ObjectOutputStream;
 import java.io.OutputStream;
 import java.lang.reflect.Modifier;
 import java.util.Collection;
+import java.util.Collections;
 import java.util.Map;
 import java.util.stream.Stream;
 
@@ -21,9 +22,10 @@ final class JdkCollections {
         }
     };
     private static final Kind[] ALL_KINDS = Kind.values();
+    private static final Class<?> COPIES = Collections.nCopies(2, "").getClass();
 
     enum Kind {
-        /** Is made by {@code List.of} or the like. Only its elements can change. */
+        /** Is made by {@code List.of} or the like, or is its serial proxy. Only its elements can change. */
         IMMUTABLE,
         /** Wraps another one, as the result of {@code Collections.unmodifiableList} does. */
         WRAPPER,
@@ -42,7 +44,7 @@ final class JdkCollections {
 
     private static Kind classify(Class<?> type) {
         final String name = type.getName();
-        if (name.startsWith("java.util.ImmutableCollections$")
+        if (name.startsWith("java.util.ImmutableCollections$") || name.equals("java.util.CollSer")
             || isOfCollections(name, "Empty", "Singleton", "Copies")) {
             return Kind.IMMUTABLE;
         }
@@ -59,6 +61,11 @@ final class JdkCollections {
 
     private static boolean isOfCollections(String name, String... beginnings) {
         return Stream.of(beginnings).anyMatch(beginning -> name.startsWith("java.util.Collections$" + beginning));
+    }
+
+    /** Returns whether {@code Collections.nCopies} has made it, so that its size says nothing about its heap. */
+    static boolean repeatsOneElement(Object container) {
+        return COPIES.isInstance(container);
     }
 
     static int sizeOf(Object container) {

@@ -17,8 +17,8 @@ import org.pcollections.PMap;
 public final class Mutability {
     /** A wrapper of up to so many elements is copied sooner than {@link JdkCollections#behind} looks into it. */
     private static final int MAX_UNOPENED_SIZE = 256;
-    /** A program's own collection may compute its elements, so the copy of a larger one might not fit the heap. */
-    private static final int MAX_COPIED_FOREIGN_SIZE = 1 << 22;
+    /** A part with more values than these is searched only once. */
+    private static final int MAX_REPEATED_STEPS = 64;
 
     /** Says what a value is for, which decides how far it is trusted. */
     public enum Use {
@@ -88,95 +88,101 @@ public final class Mutability {
         return mutable.contains(shape);
     }
 
-    /**
-     * Returns whether {@code value} is or holds an array, or a mutable map or collection of the JDK, also behind an
-     * unmodifiable view. It looks into records, optionals and the JDK's immutable collections. {@link Use} says how
-     * other collections count.
-     *
-     * @param shape is the root or lies within it
-     * @throws IllegalArgumentException if it meets a value that is nested too deep
-     */
-    public boolean canChange(Shape shape, @Nullable Object value) {
-        return canChange(shape, value, 0);
-    }
+    /** Looks into one value. It remembers large unchanging parts, since a value may name one part very often. */
+    final class Search {
+        private @Nullable Map<Object, Shape> unchanging;
+        /** Counts the visited values. A remembered part counts as one, which keeps {@code unchanging} small. */
+        private long steps;
 
-    /** {@code depth} counts the records and containers around {@code value}. */
-    boolean canChange(Shape shape, @Nullable Object value, int depth) {
-        if (value == null || !mayChange(shape)) {
-            return false;
-        }
-        if (depth > Cbor.MAX_DEPTH) {
-            throw Cbor.tooDeep();
-        }
-        return switch (shape) {
-            case RecordShape record -> hasChangingComponent(record, value, depth + 1);
-            case SealedShape sealed -> canChange(sealed.shapeOf(value), value, depth + 1);
-            case OptionalShape optional ->
-                !value.equals(optional.absent())
-                    && canChange(optional.content(), optional.unwrap().apply(value), depth);
-            case CollectionShape all -> canContainerChange(all, value, depth + 1);
-            case MapShape map -> canContainerChange(map, value, depth + 1);
-            case PersistentShape persistent ->
-                use == Use.REPLY && canContainerChange(persistent.plain(), value, depth + 1);
-            default -> Array.getLength(value) > 0;
-        };
-    }
-
-    private boolean canContainerChange(Shape shape, Object container, int depth) {
-        return switch (cureOf(container)) {
-            case NONE -> false;
-            case COPY, FREEZE -> true;
-            case COPY_FOR_ELEMENTS -> shape instanceof MapShape map
-                ? hasChanging(map.keys(), ((Map<?, ?>) container).keySet(), depth)
-                    || hasChanging(map.values(), ((Map<?, ?>) container).values(), depth)
-                : hasChanging(((CollectionShape) shape).element(), (Collection<?>) container, depth);
-        };
-    }
-
-    private boolean hasChangingComponent(RecordShape shape, Object record, int depth) {
-        for (int place = 0; place < shape.fields().count(); place++) {
-            if (canChange(shape.shapeAt(place), shape.fields().get(record, place), depth)) {
-                return true;
+        /**
+         * Returns whether {@code value} is or holds an array, or a mutable map or collection of the JDK, also behind an
+         * unmodifiable view. It looks into records, optionals and the JDK's immutable collections. {@link Use} says how
+         * other collections count.
+         *
+         * @param shape is the root or lies within it
+         * @param depth counts the records and containers around {@code value}
+         * @throws IllegalArgumentException if it meets a value that is nested too deep
+         */
+        @SuppressWarnings("ReferenceEquality") // a shape may be recursive, so its equals need not end
+        boolean canChange(Shape shape, @Nullable Object value, int depth) {
+            final long before = ++steps;
+            if (value == null || !mayChange(shape) || (unchanging != null && unchanging.get(value) == shape)) {
+                return false;
             }
+            if (depth > Cbor.MAX_DEPTH) {
+                throw Cbor.tooDeep();
+            }
+            final boolean isChanging = switch (shape) {
+                case RecordShape record -> hasChangingComponent(record, value, depth + 1);
+                case SealedShape sealed -> canChange(sealed.shapeOf(value), value, depth + 1);
+                case OptionalShape optional ->
+                    !value.equals(optional.absent())
+                        && canChange(optional.content(), optional.unwrap().apply(value), depth);
+                case CollectionShape all -> canContainerChange(all, value, depth + 1);
+                case MapShape map -> canContainerChange(map, value, depth + 1);
+                case PersistentShape persistent ->
+                    use == Use.REPLY && canContainerChange(persistent.plain(), value, depth + 1);
+                default -> Array.getLength(value) > 0;
+            };
+            if (!isChanging && steps - before > MAX_REPEATED_STEPS) {
+                if (unchanging == null) {
+                    unchanging = new IdentityHashMap<>();
+                }
+                unchanging.put(value, shape);
+                steps = before;
+            }
+            return isChanging;
         }
-        return false;
-    }
 
-    private boolean hasChanging(Shape element, Collection<?> all, int depth) {
-        if (mayChange(element)) {
-            for (final Object one : all) {
-                if (canChange(element, one, depth)) {
+        private boolean canContainerChange(Shape shape, Object container, int depth) {
+            return switch (cureOf(container)) {
+                case NONE -> false;
+                case COPY, FREEZE -> true;
+                case COPY_FOR_ELEMENTS -> shape instanceof MapShape map
+                    ? hasChanging(map.keys(), ((Map<?, ?>) container).keySet(), depth)
+                        || hasChanging(map.values(), ((Map<?, ?>) container).values(), depth)
+                    : hasChanging(((CollectionShape) shape).element(), (Collection<?>) container, depth);
+            };
+        }
+
+        private boolean hasChangingComponent(RecordShape shape, Object record, int depth) {
+            for (int place = 0; place < shape.fields().count(); place++) {
+                if (canChange(shape.shapeAt(place), shape.fields().get(record, place), depth)) {
                     return true;
                 }
             }
+            return false;
         }
-        return false;
+
+        private boolean hasChanging(Shape element, Collection<?> all, int depth) {
+            if (mayChange(element)) {
+                final boolean repeatsOne = JdkCollections.repeatsOneElement(backingOf(all));
+                for (final Object one : all) {
+                    final boolean isChanging = canChange(element, one, depth);
+                    if (isChanging || repeatsOne) {
+                        return isChanging;
+                    }
+                }
+            }
+            return false;
+        }
     }
 
-    /** Throws {@code IllegalArgumentException} if the container needs a copy, and is too large for one. */
     Cure cureOf(Object container) {
-        if (JdkCollections.kindOf(container) == Kind.IMMUTABLE) {
-            return Cure.COPY_FOR_ELEMENTS;
-        }
         final Object backing = backingOf(container);
-        if (JdkCollections.kindOf(backing) != Kind.FOREIGN) {
-            return Cure.COPY;
-        }
-        return use == Use.STATE ? Cure.NONE : cureInReply(container, backing);
+        return switch (JdkCollections.kindOf(backing)) {
+            case IMMUTABLE -> Cure.COPY_FOR_ELEMENTS;
+            case WRAPPER, MUTABLE -> Cure.COPY;
+            case FOREIGN -> use == Use.STATE ? Cure.NONE : cureInReply(backing);
+        };
     }
 
-    private static Cure cureInReply(Object container, Object foreign) {
+    private static Cure cureInReply(Object foreign) {
         if (LiveMaps.entriesOf(foreign) != null) {
             return LiveMaps.isLive(foreign) ? Cure.FREEZE : Cure.NONE;
         }
-        if (foreign instanceof PMap || foreign instanceof PCollection) {
-            return Cure.COPY_FOR_ELEMENTS;
-        }
-        if (JdkCollections.sizeOf(container) > MAX_COPIED_FOREIGN_SIZE) {
-            throw new IllegalArgumentException(
-                foreign.getClass().getName() + " has more than " + MAX_COPIED_FOREIGN_SIZE + " elements");
-        }
-        return Cure.COPY;
+        return foreign instanceof PMap || foreign instanceof PCollection || CopyGuard.hasClosed(foreign)
+            ? Cure.COPY_FOR_ELEMENTS : Cure.COPY;
     }
 
     /** Looks behind a large wrapper, since the copy of a frozen map might not even fit the heap. */

@@ -2,15 +2,18 @@ package io.balsa.typed.internal.codec;
 
 import java.lang.reflect.RecordComponent;
 import java.util.ArrayDeque;
+import java.util.Arrays;
 import java.util.Collection;
 import java.util.Collections;
 import java.util.ConcurrentModificationException;
 import java.util.Deque;
 import java.util.IdentityHashMap;
+import java.util.Iterator;
 import java.util.Map;
 import java.util.NoSuchElementException;
 import java.util.Optional;
 import java.util.Set;
+import java.util.function.Consumer;
 
 import io.balsa.typed.StateMap;
 import io.balsa.typed.internal.codec.JdkCollections.Kind;
@@ -19,9 +22,12 @@ import org.jspecify.annotations.Nullable;
 /**
  * Searches the result of a read for a {@link StateMap}. A result has no declared type, so the search follows its
  * records, optionals, arrays, entries and collections of the JDK. It leaves other classes alone, since a sound one may
- * refer to its state machine, as an inner class does.
+ * refer to its state machine, as an inner class does. It takes bounded time, so it sees only the first elements of a
+ * container, and the values that lie nearest to the result.
  */
 public final class ReadResults {
+    private static final int MAX_ELEMENTS = 64;
+    private static final int MAX_VISITS = 1024;
     /** Holds false for a class that the search ends at, such as a record of numbers and texts. */
     private static final ClassValue<Boolean> MAY_HOLD_MAP = new ClassValue<>() {
         @Override
@@ -33,6 +39,7 @@ public final class ReadResults {
     private final String place;
     private final Deque<Object> open = new ArrayDeque<>();
     private final Set<Object> seen = Collections.newSetFromMap(new IdentityHashMap<>());
+    private int visits;
 
     private ReadResults(String place) {
         this.place = place;
@@ -69,7 +76,7 @@ public final class ReadResults {
     }
 
     private void search(Object result) {
-        for (Object value = result; value != null; value = open.poll()) {
+        for (Object value = result; value != null && visits < MAX_VISITS; value = open.poll()) {
             try {
                 visitPartsOf(value);
             } catch (ConcurrentModificationException | NoSuchElementException changed) {
@@ -87,9 +94,7 @@ public final class ReadResults {
         } else if (value instanceof Optional<?> optional) {
             visit(optional.orElse(null));
         } else if (value instanceof Object[] all) {
-            for (final Object one : all) {
-                visit(one);
-            }
+            visitFirst(Arrays.asList(all), this::visit);
         } else if (JdkCollections.kindOf(value) != Kind.FOREIGN) {
             visitJdkContainer(value);
         }
@@ -97,26 +102,33 @@ public final class ReadResults {
 
     private void visitJdkContainer(Object container) {
         if (container instanceof Map.Entry<?, ?> entry) {
-            visit(entry.getKey());
-            visit(entry.getValue());
+            visitEntry(entry);
             return;
         }
         final Object backing = Mutability.backingOf(container);
         if (JdkCollections.kindOf(backing) == Kind.FOREIGN) {
             visit(backing);
         } else if (container instanceof Map<?, ?> map) {
-            for (final Map.Entry<?, ?> entry : map.entrySet()) {
-                visit(entry.getKey());
-                visit(entry.getValue());
-            }
+            visitFirst(map.entrySet(), this::visitEntry);
         } else {
-            for (final Object one : (Collection<?>) container) {
-                visit(one);
-            }
+            visitFirst((Collection<?>) container, this::visit);
         }
     }
 
+    private static <E extends @Nullable Object> void visitFirst(Collection<E> all, Consumer<? super E> visitor) {
+        final Iterator<E> elements = all.iterator();
+        for (int count = 0; count < MAX_ELEMENTS && elements.hasNext(); count++) {
+            visitor.accept(elements.next());
+        }
+    }
+
+    private void visitEntry(Map.Entry<?, ?> entry) {
+        visit(entry.getKey());
+        visit(entry.getValue());
+    }
+
     private void visit(@Nullable Object value) {
+        visits++;
         if (value != null && MAY_HOLD_MAP.get(value.getClass()) && seen.add(value)) {
             if (LiveMaps.isLive(value)) {
                 throw LiveMaps.refusal(place + " holds");

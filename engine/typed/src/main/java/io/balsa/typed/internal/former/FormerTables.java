@@ -25,8 +25,8 @@ import io.balsa.typed.internal.codec.Zones;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Lets Jackson read zones and currencies as the exact form does, where this JVM's tables differ from the writer's. A
- * group writes its first commands in the former form, so new groups need this too.
+ * Lets Jackson read zones and currencies as the exact form does, where this JVM's tables differ from the writer's. Old
+ * logs and snapshots have the former form, and so do most values that {@code RecordCodec.encode} writes.
  */
 final class FormerTables extends SimpleModule {
     private static final long serialVersionUID = 1L;
