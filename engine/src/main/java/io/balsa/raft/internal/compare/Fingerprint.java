@@ -5,7 +5,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.SortedMap;
 import java.util.TreeMap;
-import java.util.function.IntPredicate;
+import java.util.function.BiPredicate;
 
 import io.balsa.raft.spi.StateMachine;
 import org.jspecify.annotations.Nullable;
@@ -57,8 +57,9 @@ record Fingerprint(boolean isHash, int rules, SortedMap<Integer, Part> parts) {
 
     /** Returns the keys of the parts that both have by the same rules, and that contradict each other. */
     List<Integer> differencesFrom(Fingerprint other) {
-        return parts.keySet().stream()
-            .filter(key -> hasRulesOf(other) && parts.get(key).contradicts(other.parts.get(key))).toList();
+        return parts.entrySet().stream()
+            .filter(part -> hasRulesOf(other) && part.getValue().contradicts(other.parts.get(part.getKey())))
+            .map(Map.Entry::getKey).toList();
     }
 
     /** Returns this fingerprint, in which only the parts that differ from {@code restored} count as changed. */
@@ -71,9 +72,9 @@ record Fingerprint(boolean isHash, int rules, SortedMap<Integer, Part> parts) {
         return new Fingerprint(isHash, rules, marked);
     }
 
-    Fingerprint keeping(IntPredicate keys) {
+    Fingerprint keeping(BiPredicate<Integer, Part> isKept) {
         final SortedMap<Integer, Part> kept = new TreeMap<>(parts);
-        kept.keySet().removeIf(key -> !keys.test(key));
+        kept.entrySet().removeIf(part -> !isKept.test(part.getKey(), part.getValue()));
         return new Fingerprint(isHash, rules, kept);
     }
 

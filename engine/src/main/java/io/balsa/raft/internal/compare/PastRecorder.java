@@ -66,7 +66,7 @@ final class PastRecorder {
             recordedDigest = digest;
             recordedBinding = binding;
             final Fingerprint all = digest.fingerprint();
-            write(own.takenIndex(), own.takenTerm(), all.keeping(key -> binding.covers(all, key)));
+            write(own.takenIndex(), own.takenTerm(), all.keeping((key, part) -> binding.covers(all, key)));
         }
     }
 
@@ -150,7 +150,7 @@ final class PastRecorder {
             try {
                 final Fingerprint all = own.origins().fingerprintOf(state.digest(this::onProgress), hashVersion);
                 closeWith(index, term, all.keeping(
-                    key -> binding.covers(all, key) || (isSoleVoter && all.parts().get(key).hasChanged())));
+                    (key, part) -> binding.covers(all, key) || (isSoleVoter && part.hasChanged())));
             } catch (RuntimeException | VirtualMachineError | LinkageError e) {
                 onFailed(e);
             }

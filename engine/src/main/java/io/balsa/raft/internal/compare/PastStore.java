@@ -99,8 +99,11 @@ public final class PastStore {
     /** Waits for a running write of the lane, and lets no other begin. */
     void close() {
         file.lock();
-        isClosed = true;
-        file.unlock();
+        try {
+            isClosed = true;
+        } finally {
+            file.unlock();
+        }
     }
 
     private byte[] encode(long index, long term, Fingerprint fingerprint) {

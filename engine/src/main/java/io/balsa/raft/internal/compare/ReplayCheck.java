@@ -85,7 +85,7 @@ final class ReplayCheck implements DigestTaker {
         final Fingerprint first = doubted;
         final Fingerprint replayed = own.origins().wholeFingerprintOf(digest, past.hashVersion());
         final List<Integer> keys = past.fingerprint().differencesFrom(first == null ? replayed
-            : replayed.keeping(key -> replayed.parts().get(key).equals(first.parts().get(key))));
+            : replayed.keeping((key, part) -> part.equals(first.parts().get(key))));
         if (keys.isEmpty()) {
             doubted = null;
             applier.releaseReplay();
