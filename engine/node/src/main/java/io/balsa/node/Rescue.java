@@ -231,7 +231,7 @@ public final class Rescue {
         refuseNamesWithoutEffect(MemberAccess.of(agent).passedOverInVain());
         final long commands = MemberAccess.of(agent).replayedCommands();
         LOGGER.log(System.Logger.Level.INFO, "replayed " + commands + " commands of " + survivor
-            + (commands == 0 ? ": a comparison of two releases on this directory checks no command" : ""));
+            + (commands == 0 ? ": its snapshot or state on disk covers them all" : ""));
         final CompletableFuture<Long> snapshot = agent.takeSnapshot();
         while (!snapshot.isDone()) {
             runCycle(agent);

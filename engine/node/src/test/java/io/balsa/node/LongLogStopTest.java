@@ -131,7 +131,7 @@ class LongLogStopTest {
             node.stop(PATIENCE);
         }
         assertRun(1, COMMANDS, 0);
-        assertRescueSays("checks no command");
+        assertRescueSays("covers them all");
     }
 
     @Test

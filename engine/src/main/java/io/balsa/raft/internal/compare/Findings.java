@@ -26,8 +26,9 @@ final class Findings {
     /** Bounds the warnings until an hour has passed without one, since a finding may change in each round. */
     private static final int MAX_WARNINGS = 8;
     private static final int MAX_NAMED_COMPONENTS = 8;
-    private static final String ADVICE = ". If the difference binds, an outvoted member stops next; otherwise all go on"
-        + " serving. Look for a clock, chance, or a host's time zone or settings in the state machine, and follow"
+    private static final String ADVICE = ". If the difference binds, an outvoted member stops or the group refuses"
+        + " within seconds; otherwise all go on serving."
+        + " Look for a clock, chance, or a host's time zone or settings in the state machine, and follow"
         + " docs/faulty-release.md#a-warning-without-a-hash before you restart a member. The difference is harmless if"
         + " snapshot() puts the entries of a hash table into a list, names its member, or has another shape in a new"
         + " release. stateHashEvery(0) turns this check off";
