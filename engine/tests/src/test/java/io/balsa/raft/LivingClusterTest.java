@@ -79,19 +79,22 @@ class LivingClusterTest {
     @Test
     @DisplayName("a wiped sole founder that founds the group again takes no part in the first founding")
     void aSecondFoundingStaysApart() {
-        assertTrue(simulation.run(161).changes() > 0);
+        assertTrue(simulation.run(161).committed() > 0);
+        assertTrue(simulation.run(105).changes() > 0);
     }
 
     @Test
     @DisplayName("a directory that was replaced is started again, and does not get its id back")
     void aFormerDirectoryStaysOut() {
         assertTrue(simulation.run(24).changes() > 0);
+        assertTrue(simulation.run(182).changes() > 0);
     }
 
     @Test
     @DisplayName("removed founders that are wiped and found the group again stop, and leave its members alone")
     void aSecondFoundingUnderRemovedIdsStaysApart() {
         assertTrue(simulation.run(15).changes() > 0);
+        assertTrue(simulation.run(1).committed() > 0);
     }
 
     @Test
@@ -99,6 +102,7 @@ class LivingClusterTest {
     void aCrashedSurvivorFollowsNoSecondFounding() {
         assertTrue(simulation.run(10).committed() > 0);
         assertTrue(simulation.run(44).committed() > 0);
+        assertTrue(simulation.run(86).committed() > 0);
     }
 
     @Test

@@ -58,6 +58,8 @@ class SimulatorTest {
         "1577, the same once more",
         "76, a leader without a majority must not serve reads",
         "340, the same once more",
+        "860, the same once more",
+        "1115, the same once more",
     })
     @Tag("slow")
     void rareSeed(long seed, String finding) {
