@@ -289,12 +289,12 @@ class TypedContentsTest {
     /** Members store these digests, and the next release compares its replay with them. */
     @Test
     void theBindingDigestsAreFixedAndTellAFrozenMap() {
-        record Books(Map<String, Long> sums, List<Long> last) {}
+        record Totals(Map<String, Long> sums, List<Long> last) {}
         final StateMap<String, Long> sums = StateMap.of(String.class, Long.class);
         sums.put("ada", 5L);
         assertEquals(Map.of("sums", new StateContents.Component(1804088201547558166L, true, true),
             "last", new StateContents.Component(-8000074033806864433L, true, false)),
-            freeze(RecordCodec.of(Books.class), new Books(sums.freeze(), List.of(1L, 2L))).digest(() -> {})
+            freeze(RecordCodec.of(Totals.class), new Totals(sums.freeze(), List.of(1L, 2L))).digest(() -> {})
                 .orderless());
     }
 
