@@ -97,8 +97,8 @@ final class SettingValues {
         final Object id = field(member, "id");
         final Map<?, ?> members = (Map<?, ?>) field(member, "members");
         addSetters("Members", member, Map.of("cluster", "groupName", "clusterId", "clusterIds.given",
-            "passOver", "passedOver", "raft", SECTION, "log", SECTION, "network", SECTION, "loopThread", SECTION,
-            "logThread", SECTION));
+            "passOver", "passedOver", "acceptReplay", "acceptedReplays", "raft", SECTION, "log", SECTION,
+            "network", SECTION, "loopThread", SECTION, "logThread", SECTION));
         final Object directory = call(type("node.NodeDirectory"), "look", field(member, "dir"), id,
             OptionalLong.empty(), field(member, "durability"));
         values.put(new Setting("Members", "durability"), field(directory, "durability"));
