@@ -17,6 +17,7 @@ import io.balsa.raft.internal.thread.NodeThread;
 import io.balsa.raft.internal.thread.Stop;
 import io.balsa.raft.shared.HeapReserve;
 import io.balsa.raft.shared.SharedTransport;
+import io.balsa.raft.spi.SnapshotStore.Snapshot;
 
 /**
  * Logs what an operator should know while the node goes on: slow calls of the state machine, snapshots that failed, a
@@ -94,8 +95,9 @@ final class Warnings {
     }
 
     private void poll() {
-        restoreLines.poll(parts.snapshots.meters().lastRestored(), parts.state.applier.call().lastRestore(),
-            isHosted());
+        final Snapshot restore = parts.state.applier.call().lastRestore();
+        restoreLines.poll(parts.snapshots.meters().lastRestored(), restore,
+            isHosted() || (restore != null && parts.snapshots.isFirst(restore.index())));
         logReplay();
         logSlowApply(parts.state.applier.slowCalls().warningToLog());
         logSnapshotTrouble(parts.snapshots.warningToLog());

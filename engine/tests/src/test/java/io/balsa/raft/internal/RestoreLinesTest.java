@@ -52,8 +52,8 @@ class RestoreLinesTest {
 
     @Test
     void aHostLogsShortSnapshotsOnlyAtDebug() {
-        restore(1, RestoreLines.LEAST_HOSTED_BYTES - 1, true);
-        restore(2, RestoreLines.LEAST_HOSTED_BYTES, true);
+        restore(1, RestoreLines.LEAST_ROUTINE_BYTES - 1, true);
+        restore(2, RestoreLines.LEAST_ROUTINE_BYTES, true);
         showsDebug = true;
         restore(3, 1, true);
         assertEquals(List.of("INFO a: restores 2", "INFO a: has restored 2", "DEBUG a: restores 3",
