@@ -125,7 +125,8 @@ class GapsTest {
             assertTrue(!machines[2].isGapCounted() || machines[2].now() > until);
             group.runsFor(20);
         }
-        group.runsUntil(() -> looks.stream().allMatch(CompletableFuture::isDone), "the checks of the starts end");
+        // The check after a start holds linearizable reads, for five election timeouts at most.
+        group.runsFor(5 * group.parts(1).config.electionTimeout().toMillis());
         for (final CompletableFuture<LookOutcome<Boolean>> look : looks) {
             assertEquals(true, assertInstanceOf(LookOutcome.Seen.class, look.getNow(null)).value());
         }
