@@ -98,6 +98,20 @@
     <data name="numbers" id="2" type="varDataEncoding"
           description="Ascending, each as its distance from the one before, in unsigned LEB128"/>
   </sbe:message>
+  <sbe:message name="EventCursor" id="18" description="The question of a query for events">
+    <field name="number" id="1" type="int64"/>
+    <field name="digest" id="2" type="int64"/>
+  </sbe:message>
+  <sbe:message name="EventAnswer" id="19" description="The answer of a query for events">
+    <field name="kind" id="1" type="uint8" description="0 for a batch, 1 for DROPPED, 2 for OTHER_HISTORY"/>
+    <field name="number" id="2" type="int64" description="That before the first event, or of the oldest cursor"/>
+    <field name="digest" id="3" type="int64" description="That of the oldest cursor; 0 in a batch"/>
+    <group name="events" id="4" dimensionType="groupSizeEncoding">
+      <field name="digest" id="5" type="int64"/>
+      <data name="value" id="6" type="varDataEncoding"/>
+    </group>
+    <data name="reason" id="7" type="varDataEncoding"/>
+  </sbe:message>
 
   <!-- Administration. A text that may be absent is empty then. -->
   <sbe:message name="MemberStatus" id="30" description="A RaftStatus">

@@ -20,14 +20,17 @@ import io.balsa.aeron.shared.RequestLink;
 import io.balsa.client.internal.caller.AgentCall;
 import io.balsa.client.internal.caller.ClientLink;
 import io.balsa.client.internal.caller.ClientRunner;
+import io.balsa.client.internal.message.EventMessages;
 import io.balsa.client.internal.message.Oversized;
 import io.balsa.client.internal.message.PortRequest;
 import io.balsa.raft.CommandId;
 import io.balsa.raft.CommandStream;
+import io.balsa.raft.Events;
 import io.balsa.raft.Feed;
 import io.balsa.raft.LookOutcome;
 import io.balsa.raft.Reading;
 import io.balsa.raft.SubmitOutcome;
+import io.balsa.raft.shared.member.EventWait;
 import io.balsa.raft.shared.member.StreamAgent;
 import io.balsa.raft.spi.Codec;
 import io.balsa.raft.spi.MachineCodecs;
@@ -329,7 +332,7 @@ public final class BalsaClient implements AutoCloseable {
     }
 
     /**
-     * Waits until the state has an answer to a query, such as the events after a cursor. The ports must serve the query
+     * Waits until the state has an answer to a query, such as "my next task". The ports must serve the query
      * by {@code answerLater}. The wait goes on across failovers, and later queries of this client see at least the
      * command that caused the answer. Waiting queries do not count against the client's window of queries in flight.
      *
@@ -351,6 +354,21 @@ public final class BalsaClient implements AutoCloseable {
     public <Q, A> CompletableFuture<@Nullable A> pollAsync(Query<Q, A> query, Q question, Reading reading,
                                                            Duration timeout) {
         return decoded(query, queryCall(query, question, reading, timeout, true));
+    }
+
+    /**
+     * Returns the events after a cursor, from the queue that the ports serve under {@code query}. While there are none
+     * it waits, also across failovers, and after {@code timeout} the batch is empty. It needs the right {@code query}.
+     * The calling thread decodes the events, and later queries of this client see at least their commands.
+     *
+     * @throws ClientException as {@link #poll} does, and when the next event is too long for an answer
+     */
+    public <E> Events<E> events(EventQuery<E> query, Events.Cursor cursor, Duration timeout) {
+        final Query<Events.Cursor, Events<E>> asked =
+            new Query<>(query.name(), EventMessages.CURSORS, EventMessages.answers(query.events()));
+        Objects.requireNonNull(cursor, "cursor");
+        return EventWait.next(cursor, timeout,
+            (reading, left) -> Optional.ofNullable(poll(asked, cursor, reading, left)));
     }
 
     private <A> CompletableFuture<@Nullable A> decoded(Query<?, A> query,

@@ -34,6 +34,8 @@ import io.balsa.raft.GuardedNode;
 import io.balsa.raft.PortMetrics;
 import io.balsa.raft.RaftNode;
 import io.balsa.raft.shared.GroupFate;
+import io.balsa.raft.shared.member.EventOwner;
+import io.balsa.raft.shared.member.EventSource;
 import io.balsa.raft.shared.member.NodeAccess;
 import io.balsa.raft.spi.Codec;
 import io.balsa.raft.spi.TransportException;
@@ -197,7 +199,7 @@ public final class ClientPort implements AutoCloseable {
         /**
          * Serves a typed node's group with streams, and checks each command against its caller.
          *
-         * @param commands must decode as the node does, so take it from {@code RecordCodec.ofMachine}
+         * @param commands must decode as the node does, so take {@code RecordCodec.ofMachine(...).commands()}
          * @see #serve(RaftNode, Codec, Codec, BiPredicate)
          */
         public <C, R extends @Nullable Object> Builder serve(GuardedNode<R> node, Codec<C> commands,
@@ -298,6 +300,21 @@ public final class ClientPort implements AutoCloseable {
             return answerLater(node.raft(), query, function);
         }
 
+        /**
+         * Serves a typed node's group, and gives {@link BalsaClient#events} the events of a queue. That is a waiting
+         * query, with the rights and limits of {@link #answerLater(RaftNode, Query, BiFunction) answerLater}. The
+         * port's pool encodes the events, so commands go on meanwhile.
+         *
+         * @param queue a {@code StateQueue} of the node's state machine
+         * @throws IllegalArgumentException if the queue is known to belong to another state machine
+         */
+        public <E> Builder events(GuardedNode<?> node, EventQuery<E> query, EventSource<E> queue) {
+            Objects.requireNonNull(query, "query");
+            EventOwner.Check.requireOwn(node, Objects.requireNonNull(queue, "queue"));
+            offersOf(node.raft()).queries.add(handler -> handler.addEvents(query.name(), query.events(), queue));
+            return this;
+        }
+
         /** Returns the settings that all groups share, so that {@link ClientPort#add} can refuse a change of them. */
         private List<Object> settings() {
             return List.of(keys, bufferDirectory, maxBufferBytes);
@@ -372,8 +389,8 @@ public final class ClientPort implements AutoCloseable {
      *
      * <pre>{@code port.add(more -> more.serve(node).answer(node, SUM, tally::sum));}</pre>
      *
-     * @param nodes receives a new builder, on which it may call only {@code serve}, {@code answer} and
-     *     {@code answerLater}
+     * @param nodes receives a new builder, on which it may call only {@code serve}, {@code answer},
+     *     {@code answerLater} and {@code events}
      * @throws IllegalArgumentException when the configuration cannot work, or would drop a group's check of commands
      * @throws IllegalStateException    when the port is closed, or a state machine that is served with streams lacks
      *     sessions
@@ -439,6 +456,11 @@ public final class ClientPort implements AutoCloseable {
      */
     public PortMetrics metrics(RaftNode<?> node) {
         return dispatcher.metrics(groupNameOf(node), link.peerCount(), link.queuedBytes());
+    }
+
+    /** Returns the figures for a typed node's group, as {@link #metrics(RaftNode)} does. */
+    public PortMetrics metrics(GuardedNode<?> node) {
+        return metrics(node.raft());
     }
 
     /**

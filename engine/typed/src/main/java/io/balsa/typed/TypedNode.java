@@ -12,6 +12,7 @@ import io.balsa.node.BalsaNode;
 import io.balsa.node.Rescue;
 import io.balsa.raft.CommandId;
 import io.balsa.raft.CommandStream;
+import io.balsa.raft.Events;
 import io.balsa.raft.ExactlyOnce;
 import io.balsa.raft.Feed;
 import io.balsa.raft.GuardedNode;
@@ -20,6 +21,8 @@ import io.balsa.raft.RaftNode;
 import io.balsa.raft.Reading;
 import io.balsa.raft.SessionLimits;
 import io.balsa.raft.SubmitOutcome;
+import io.balsa.raft.shared.member.EventOwner;
+import io.balsa.raft.shared.member.LocalConsumers;
 import io.balsa.raft.shared.member.NodeAccess;
 import io.balsa.raft.shared.member.WarmUp;
 import io.balsa.raft.spi.Codec;
@@ -39,7 +42,7 @@ import org.jspecify.annotations.Nullable;
  * @param <C> the commands
  * @param <R> the replies
  */
-public final class TypedNode<C, R> implements GuardedNode<R>, AutoCloseable {
+public final class TypedNode<C, R> extends EventOwner implements GuardedNode<R>, AutoCloseable {
     private static final Duration CLOSE_TIMEOUT = Duration.ofSeconds(5);
 
     private final BalsaNode member;
@@ -48,18 +51,21 @@ public final class TypedNode<C, R> implements GuardedNode<R>, AutoCloseable {
     private final RaftNode<R> guarded;
     private final Codec<R> replies;
     private final RecordCodec<C> commandCodec;
+    private final LocalConsumers consumers;
     /**
      * Holds one reusable encoding buffer, or null while a caller uses it. A thread-local buffer would cost too much
      * with many virtual threads.
      */
     private final AtomicReference<@Nullable CborOutput> spareBuffer = new AtomicReference<>();
 
-    private TypedNode(BalsaNode member, RaftNode<R> node, EncodedMachine<C, R, ?> machine) {
+    private TypedNode(BalsaNode member, RaftNode<R> node, EncodedMachine<C, R, ?> machine, OwnQueues queues) {
+        super(queues);
         this.member = member;
         this.node = node;
         guarded = NodeAccess.of(node).guardedBy(machine.guard());
         replies = machine.sentReplies();
         commandCodec = machine.commands();
+        consumers = new LocalConsumers(node);
     }
 
     /**
@@ -82,7 +88,7 @@ public final class TypedNode<C, R> implements GuardedNode<R>, AutoCloseable {
         final StateMachine<R> withSessions = ExactlyOnce.of(encoded, encoded.replies(limits), limits);
         final RaftNode<R> node =
             WarmUp.during(() -> member.start(withSessions), SampleMachine::withSessions, SampleMachine::command);
-        return new TypedNode<>(member, node, encoded);
+        return new TypedNode<>(member, node, encoded, new OwnQueues(machine));
     }
 
     /**
@@ -175,6 +181,22 @@ public final class TypedNode<C, R> implements GuardedNode<R>, AutoCloseable {
      */
     public CompletableFuture<Feed<C>> feedAsync(Feed.Position position, int maxBytes, Duration timeout) {
         return node.feedAsync(position, maxBytes, timeout).thenApply(feed -> feed.map(commandCodec::decode));
+    }
+
+    /**
+     * Returns the events after a cursor, from a queue of this node's state machine. While there are none it waits, and
+     * after {@code timeout} the batch is empty. The calling thread decodes the events.
+     *
+     * <p>It reads what this member has applied, so a member that is cut off gives empty batches. Only
+     * {@code OTHER_HISTORY} takes a linearizable read, since the cursor may be from a member that is further ahead.
+     *
+     * @throws RaftException when the thread is interrupted, the member is overloaded, removed or stopped, or it still
+     *     cannot read two seconds after {@code timeout}
+     * @throws IllegalArgumentException if the queue is known to belong to another state machine
+     */
+    public <E> Events<E> events(StateQueue<E> queue, Events.Cursor cursor, Duration timeout) {
+        EventOwner.Check.requireOwn(this, Objects.requireNonNull(queue, "queue"));
+        return consumers.next(queue, cursor, timeout);
     }
 
     /** Opens a session, in which a caller numbers the commands that it may repeat. See {@link RaftNode#openSession}. */

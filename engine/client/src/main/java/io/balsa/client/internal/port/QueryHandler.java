@@ -10,18 +10,24 @@ import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.BiFunction;
 import java.util.function.Function;
+import java.util.function.LongSupplier;
 import java.util.function.Supplier;
 
 import io.balsa.aeron.shared.ClientGrant;
 import io.balsa.client.internal.Cancellation;
 import io.balsa.client.internal.Quota;
+import io.balsa.client.internal.message.EventMessages;
+import io.balsa.client.internal.message.PollRounds;
 import io.balsa.client.internal.message.PortOperation;
 import io.balsa.client.internal.message.PortRequest;
 import io.balsa.client.internal.message.QueryMessages;
 import io.balsa.client.internal.message.Result;
+import io.balsa.raft.Events;
 import io.balsa.raft.LookOutcome;
 import io.balsa.raft.Outcome;
 import io.balsa.raft.Reading;
+import io.balsa.raft.shared.member.EventSource;
+import io.balsa.raft.shared.member.EventWait;
 import io.balsa.raft.spi.Codec;
 import org.jspecify.annotations.Nullable;
 
@@ -34,7 +40,9 @@ public final class QueryHandler {
     /** The member's own reads wait behind so many functions at most. */
     private static final int MAX_QUERIES = 4096;
     private static final Result TOO_LATE = Result.overloaded("the query has waited too long for its turn");
-    private static final Result TAKEN = Result.done(0, new byte[0]);
+    private static final Result TOO_MANY = Result.overloaded("too many queries are under way at its port");
+    /** Has a body, since a result without one says that a wait has found nothing. */
+    private static final Result TAKEN = Result.done(0, new byte[1]);
 
     private final ServedGroup group;
     private final LocalMember<?> member;
@@ -113,6 +121,24 @@ public final class QueryHandler {
         });
     }
 
+    /** Adds a query that waits for the events after a cursor. The pool decodes and encodes them. */
+    public <E> void addEvents(String name, Codec<E> events, EventSource<E> source) {
+        final QueryCodecs<Events.Cursor, Events<E>> codecs =
+            new QueryCodecs<>(name, EventMessages.CURSORS, EventMessages.answers(events));
+        register(name, PortOperation.POLL, (caller, request, asked) -> {
+            if (underWay.left() <= computations.size()) {
+                return CompletableFuture.completedFuture(TOO_MANY);
+            }
+            final EventWait<E> wait =
+                new EventWait<>(source, codecs.decode(asked.question()), look -> member.look(look, Reading.STALE));
+            final CompletableFuture<Result> taken = waiting.begin(request, asked.reading(), codecs, () -> {
+                wait.look();
+                return Cancellation.passBack(wait.found(), wait.found().<@Nullable Events<E>>thenApply(found -> null));
+            });
+            return thenCompute(request, taken, group::nowNs, () -> codecs.answer(wait.found().join()));
+        });
+    }
+
     private void register(String name, PortOperation operation, Start start) {
         if (queries.putIfAbsent(name, new Named(operation, start)) != null) {
             throw new IllegalArgumentException("query " + name + " is answered twice; give each its own name");
@@ -125,7 +151,8 @@ public final class QueryHandler {
         final boolean isPoll = request.operation() == PortOperation.POLL.number();
         if (query == null) {
             return CompletableFuture.completedFuture(Result.notHere("the port answers no query " + asked.name()
-                + " for group " + group.name() + "; add it with ClientPort's " + (isPoll ? "answerLater" : "answer")));
+                + " for group " + group.name() + "; add it with ClientPort's "
+                + (isPoll ? "answerLater or events" : "answer")));
         }
         if (query.operation.number() != request.operation()) {
             return CompletableFuture.completedFuture(Result.notHere("query " + asked.name() + " of group "
@@ -141,8 +168,7 @@ public final class QueryHandler {
     /** Returns the refusal of a query that has no room, or would wait too long. */
     private Optional<CompletableFuture<Result>> overload(PortRequest request, long poolWaitNs) {
         if (underWay.left() <= computations.size()) {
-            return Optional.of(
-                CompletableFuture.completedFuture(Result.overloaded("too many queries are under way at its port")));
+            return Optional.of(CompletableFuture.completedFuture(TOO_MANY));
         }
         final long waitNs = pace.waitNs(underWay.held(), group.nowNs()) + poolWaitNs;
         if (waitNs > request.ticket().leftNs() / 2) {
@@ -162,7 +188,6 @@ public final class QueryHandler {
     }
 
     /** Runs {@code take} in a look, and what it returns on the pool. The result has the index of the look. */
-    @SuppressWarnings("FutureReturnValueIgnored") // the action passes both kinds of outcome on
     private CompletableFuture<Result> lookAndCompute(PortRequest request, QueryMessages.Asked asked,
                                                      QueryCodecs<?, ?> codecs, Supplier<Supplier<Result>> take) {
         final long arrivedNs = group.nowNs();
@@ -171,15 +196,26 @@ public final class QueryHandler {
             rest.set(take.get());
             return TAKEN;
         }));
+        return thenCompute(request, taken, () -> arrivedNs, () -> Objects.requireNonNull(rest.get()).get());
+    }
+
+    /**
+     * Runs {@code rest} on the pool if {@code taken} has found an answer, and gives the result the index of that look.
+     *
+     * @param sinceNs gives the time from which the query counts as waiting for its turn
+     */
+    @SuppressWarnings("FutureReturnValueIgnored") // the action passes both kinds of outcome on
+    private CompletableFuture<Result> thenCompute(PortRequest request, CompletableFuture<Result> taken,
+                                                  LongSupplier sinceNs, Supplier<Result> rest) {
         final CompletableFuture<Result> result = new CompletableFuture<>();
         taken.whenComplete((seen, thrown) -> {
             if (thrown != null) {
                 result.completeExceptionally(thrown);
-            } else if (seen.status() != Result.Status.DONE) {
+            } else if (seen.status() != Result.Status.DONE || PollRounds.isNothing(seen)) {
                 result.complete(seen);
             } else {
-                computations.add(() -> compute(request, Objects.requireNonNull(rest.get()), arrivedNs, seen.index()),
-                    result);
+                final long arrivedNs = sinceNs.getAsLong();
+                computations.add(() -> compute(request, rest, arrivedNs, seen.index()), result);
             }
         });
         return Cancellation.passBack(taken, result);

@@ -15,6 +15,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.function.Consumer;
 
+import io.balsa.raft.shared.member.EventSource;
 import io.balsa.typed.StateMap;
 import io.balsa.typed.internal.codec.JdkCollections.Kind;
 import org.jspecify.annotations.Nullable;
@@ -45,11 +46,19 @@ public final class ReadResults {
         this.place = place;
     }
 
-    /** Throws {@code IllegalArgumentException} if {@code result} is or holds a {@link StateMap}, or a view of one. */
+    /** Throws {@code IllegalArgumentException} if {@code result} is or holds a live map, view or queue. */
     public static void refuseLiveMaps(String place, @Nullable Object result) {
         if (result != null && MAY_HOLD_MAP.get(result.getClass())) {
             LiveMaps.refuse(place, result);
+            refuseQueue(place, " is", result);
             LiveMaps.refuseDuring(place, () -> new ReadResults(place).search(result));
+        }
+    }
+
+    private static void refuseQueue(String place, String verb, Object value) {
+        if (value instanceof EventSource) {
+            throw new IllegalArgumentException(
+                place + verb + " a StateQueue, which later commands change; return the queue's freeze()");
         }
     }
 
@@ -58,7 +67,8 @@ public final class ReadResults {
             return hasOpenComponent(type);
         }
         return type == Optional.class || Object[].class.isAssignableFrom(type) || Map.class.isAssignableFrom(type)
-            || Collection.class.isAssignableFrom(type) || Map.Entry.class.isAssignableFrom(type);
+            || Collection.class.isAssignableFrom(type) || Map.Entry.class.isAssignableFrom(type)
+            || EventSource.class.isAssignableFrom(type);
     }
 
     private static boolean hasOpenComponent(Class<?> record) {
@@ -133,6 +143,7 @@ public final class ReadResults {
             if (LiveMaps.isLive(value)) {
                 throw LiveMaps.refusal(place + " holds");
             }
+            refuseQueue(place, " holds", value);
             open.add(value);
         }
     }

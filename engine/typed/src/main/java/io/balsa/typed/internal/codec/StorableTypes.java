@@ -31,6 +31,7 @@ import java.util.stream.Stream;
 
 import com.fasterxml.jackson.databind.JavaType;
 import com.fasterxml.jackson.databind.type.TypeFactory;
+import io.balsa.raft.shared.member.EventSource;
 import io.balsa.typed.FrozenMap;
 import io.balsa.typed.RecordCodec;
 import io.balsa.typed.Since;
@@ -191,6 +192,9 @@ public final class StorableTypes {
     private static String adviceFor(Class<?> refused) {
         if (refused == StateMap.class) {
             return "declare a FrozenMap, and return the map's freeze()";
+        }
+        if (EventSource.class.isAssignableFrom(refused)) {
+            return "declare a FrozenQueue, and return the queue's freeze()";
         }
         if (Map.class.isAssignableFrom(refused)) {
             return "declare a Map or SortedMap";

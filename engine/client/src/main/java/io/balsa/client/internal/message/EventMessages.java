@@ -1,0 +1,126 @@
+package io.balsa.client.internal.message;
+
+import static io.balsa.client.internal.message.MessageReader.DATA_HEADER;
+import static io.balsa.client.internal.message.MessageReader.FIELDS;
+import static java.nio.ByteOrder.LITTLE_ENDIAN;
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+import java.util.ArrayList;
+import java.util.List;
+
+import io.balsa.client.wire.EventAnswerDecoder;
+import io.balsa.client.wire.EventAnswerEncoder;
+import io.balsa.client.wire.EventCursorDecoder;
+import io.balsa.client.wire.EventCursorEncoder;
+import io.balsa.client.wire.GroupSizeEncodingEncoder;
+import io.balsa.client.wire.MessageHeaderDecoder;
+import io.balsa.client.wire.MessageHeaderEncoder;
+import io.balsa.raft.Events;
+import io.balsa.raft.spi.Codec;
+import org.agrona.concurrent.UnsafeBuffer;
+
+/** Writes and reads the question and the answer of a query for events. Reading throws for bad bytes. */
+public final class EventMessages {
+    /** Encodes the questions. */
+    public static final Codec<Events.Cursor> CURSORS = Codec.of(EventMessages::cursor, EventMessages::readCursor);
+    /** Leaves room for the fields around an event that comes alone. */
+    static final int MAX_EVENT_BYTES = Result.MAX_BODY - 128;
+
+    /** A codec may take more bytes than the queue does, so a batch is bounded here too. */
+    private static final int MAX_BATCH_BYTES = 1 << 20;
+    private static final int ENTRY_HEADER = EventAnswerEncoder.EventsEncoder.sbeBlockLength() + DATA_HEADER;
+    private static final int FIXED_BYTES =
+        FIELDS + EventAnswerEncoder.BLOCK_LENGTH + GroupSizeEncodingEncoder.ENCODED_LENGTH + DATA_HEADER;
+    private static final short BATCH = 0;
+    private static final short DROPPED = 1;
+    private static final short OTHER_HISTORY = 2;
+
+    private EventMessages() {
+    }
+
+    /** Returns the codec of the answers. It takes no empty batch, and may write only the first events of a long one. */
+    public static <E> Codec<Events<E>> answers(Codec<E> events) {
+        return Codec.of(answer -> switch (answer) {
+            case Events.Batch<E> batch -> batch(batch.events(), events);
+            case Events.Gone<E> gone -> gone(gone);
+        }, bytes -> readAnswer(bytes, events));
+    }
+
+    private static byte[] cursor(Events.Cursor cursor) {
+        final byte[] bytes = new byte[FIELDS + EventCursorEncoder.BLOCK_LENGTH];
+        new EventCursorEncoder().wrapAndApplyHeader(new UnsafeBuffer(bytes), 0, new MessageHeaderEncoder())
+            .number(cursor.number()).digest(cursor.digest());
+        return bytes;
+    }
+
+    private static Events.Cursor readCursor(byte[] bytes) {
+        final MessageReader in =
+            new MessageReader(bytes, EventCursorDecoder.TEMPLATE_ID, EventCursorDecoder.BLOCK_LENGTH);
+        final EventCursorDecoder fields =
+            new EventCursorDecoder().wrapAndApplyHeader(in.buffer(), 0, new MessageHeaderDecoder());
+        MessageReader.require(fields.number() >= 0, "number of a cursor");
+        return new Events.Cursor(fields.number(), fields.digest());
+    }
+
+    private static <E> byte[] batch(List<Events.Event<E>> events, Codec<E> codec) {
+        final List<byte[]> values = new ArrayList<>(events.size());
+        int length = FIXED_BYTES;
+        for (final Events.Event<E> event : events) {
+            final byte[] value = codec.encode(event.value());
+            if (!values.isEmpty() && value.length > MAX_BATCH_BYTES - length) {
+                break;
+            }
+            if (value.length > MAX_EVENT_BYTES) {
+                throw new IllegalArgumentException("event " + event.cursor().number() + " has " + value.length
+                    + " bytes, and at most " + MAX_EVENT_BYTES + " reach a client; read it by TypedNode.events, and"
+                    + " offer shorter ones");
+            }
+            values.add(value);
+            length += ENTRY_HEADER + value.length;
+        }
+        final byte[] bytes = new byte[length];
+        final EventAnswerEncoder.EventsEncoder entries = encoderOf(bytes).kind(BATCH)
+            .number(events.getFirst().cursor().number() - 1).eventsCount(values.size());
+        for (int at = 0; at < values.size(); at++) {
+            entries.next().digest(events.get(at).cursor().digest()).putValue(values.get(at), 0, values.get(at).length);
+        }
+        return bytes; // its last zeros are the length of the reason
+    }
+
+    private static byte[] gone(Events.Gone<?> gone) {
+        final byte[] reason = gone.reason().getBytes(UTF_8);
+        final byte[] bytes = new byte[FIXED_BYTES + reason.length];
+        final EventAnswerEncoder out = encoderOf(bytes).kind(switch (gone.cause()) {
+            case DROPPED -> DROPPED;
+            case OTHER_HISTORY -> OTHER_HISTORY;
+        }).number(gone.oldest().number()).digest(gone.oldest().digest());
+        out.eventsCount(0);
+        out.putReason(reason, 0, reason.length);
+        return bytes;
+    }
+
+    private static EventAnswerEncoder encoderOf(byte[] bytes) {
+        return new EventAnswerEncoder().wrapAndApplyHeader(new UnsafeBuffer(bytes), 0, new MessageHeaderEncoder());
+    }
+
+    private static <E> Events<E> readAnswer(byte[] bytes, Codec<E> codec) {
+        final MessageReader in =
+            new MessageReader(bytes, EventAnswerDecoder.TEMPLATE_ID, EventAnswerDecoder.BLOCK_LENGTH);
+        final EventAnswerDecoder fields =
+            new EventAnswerDecoder().wrapAndApplyHeader(in.buffer(), 0, new MessageHeaderDecoder());
+        final int count = in.group(EventAnswerDecoder.EventsDecoder.sbeBlockLength());
+        final long before = fields.number();
+        MessageReader.require(before >= 0 && before + count >= 0, "number of an event");
+        MessageReader.require(fields.kind() <= OTHER_HISTORY && (fields.kind() == BATCH) == (count > 0), "kind");
+        if (fields.kind() != BATCH) {
+            return new Events.Gone<>(fields.kind() == DROPPED ? Events.Cause.DROPPED : Events.Cause.OTHER_HISTORY,
+                in.text(PortRequest.MAX_NAME), new Events.Cursor(before, fields.digest()));
+        }
+        final List<Events.Event<E>> events = new ArrayList<>(count);
+        for (int at = 1; at <= count; at++) {
+            final Events.Cursor cursor = new Events.Cursor(before + at, in.buffer().getLong(in.entry(), LITTLE_ENDIAN));
+            events.add(new Events.Event<>(codec.decodeStrictly(in.data()), cursor));
+        }
+        return new Events.Batch<>(events, events.getLast().cursor());
+    }
+}

@@ -1,0 +1,86 @@
+package io.balsa.typed;
+
+import java.util.ArrayList;
+import java.util.Iterator;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+
+import io.balsa.raft.Events;
+import io.balsa.raft.Events.Cursor;
+import io.balsa.raft.spi.StateHash;
+import io.balsa.typed.internal.tree.PageTree;
+import io.balsa.typed.internal.tree.QueuePages;
+import io.balsa.typed.internal.tree.RangeMap;
+
+/**
+ * Numbers and digests the events of a queue, live or frozen. Both maps are keyed by number, without a gap.
+ *
+ * @param digests has the running digest at each event, and at the last one that was dropped
+ */
+record QueueMaps<E>(RangeMap<Long, E> events, RangeMap<Long, Long> digests) {
+    private static final int MAX_BATCH_BYTES = 1 << 20;
+
+    Cursor oldest() {
+        return digests.size() == events.size() ? Cursor.START : cursorOf(digests.firstEntry());
+    }
+
+    Cursor last() {
+        return digests.isEmpty() ? Cursor.START : cursorOf(digests.lastEntry());
+    }
+
+    private static Cursor cursorOf(Map.Entry<Long, Long> digest) {
+        return new Cursor(digest.getKey(), digest.getValue());
+    }
+
+    /** Returns whether {@code cursor} is the oldest cursor, or that of an event. */
+    boolean has(Cursor cursor) {
+        return cursor.number() == 0 ? cursor.equals(oldest())
+            : Objects.equals(digests.get(cursor.number()), cursor.digest());
+    }
+
+    /** Adds an event. Snapshots and consumers store the running digest, so its rule may never change. */
+    void append(E event) {
+        final Cursor last = last();
+        final Long number = Math.incrementExact(last.number());
+        events.put(number, event);
+        digests.put(number, StateHash.of(last.digest(), QueuePages.lastDigest(PageTree.of(events))));
+    }
+
+    /** Drops the events up to {@code number}, which must be that of an event. */
+    void dropUpTo(long number) {
+        final Cursor last = last();
+        if (number == last.number()) { // takes constant time
+            events.clear();
+            digests.clear();
+            digests.put(number, last.digest());
+        } else {
+            events.headMap(number, true).clear();
+            digests.headMap(number, false).clear();
+        }
+    }
+
+    /** Returns the answer for any cursor but the last. */
+    Events<E> after(Cursor cursor) {
+        final Cursor oldest = oldest();
+        if (cursor.number() < oldest.number()) {
+            return new Events.Gone<>(Events.Cause.DROPPED, "the cursor is at event " + cursor.number()
+                + ", and the queue has dropped all events up to " + oldest.number(), oldest);
+        }
+        if (!has(cursor)) {
+            final long last = last().number();
+            return new Events.Gone<>(Events.Cause.OTHER_HISTORY, "the cursor is at event " + cursor.number()
+                + " of another history or queue, as after a restore: this queue "
+                + (cursor.number() > last ? "ends at event " + last : "has had other events up to there"), oldest);
+        }
+        final int count =
+            QueuePages.countWithin(PageTree.of(events), (int) (cursor.number() - oldest.number()), MAX_BATCH_BYTES);
+        final Iterator<E> values = events.tailMap(cursor.number(), false).values().iterator();
+        final Iterator<Long> running = digests.tailMap(cursor.number(), false).values().iterator();
+        final List<Events.Event<E>> batch = new ArrayList<>(count);
+        for (int at = 1; at <= count; at++) {
+            batch.add(new Events.Event<>(values.next(), new Cursor(cursor.number() + at, running.next())));
+        }
+        return new Events.Batch<>(batch, batch.getLast().cursor());
+    }
+}
