@@ -1,10 +1,14 @@
 package io.balsa.typed;
 
+import java.util.Collection;
 import java.util.Map;
+import java.util.Objects;
+import java.util.function.BiFunction;
 
 import com.fasterxml.jackson.core.type.TypeReference;
 import io.balsa.typed.internal.tree.EntryCodec;
 import io.balsa.typed.internal.tree.EntryType;
+import io.balsa.typed.internal.tree.Indexes;
 import io.balsa.typed.internal.tree.PageTree;
 import io.balsa.typed.internal.tree.RangeMap;
 import io.balsa.typed.internal.tree.TreeLoader;
@@ -81,13 +85,41 @@ public final class StateMap<K, V> extends RangeMap<K, V> {
     }
 
     private static <K, V> StateMap<K, V> empty(Class<K> keys, EntryType values) {
-        final EntryType keyType = EntryType.of(keys, FrozenMap::shape);
-        if (!Comparable.class.isAssignableFrom(keyType.raw())) {
-            throw new IllegalArgumentException(
-                "a StateMap sorts its keys, and " + keys.getSimpleName()
-                    + " has no natural order; implement Comparable");
+        return new StateMap<>(new PageTree(new EntryCodec(sorted("StateMap", keys), values.forValues())));
+    }
+
+    private static EntryType sorted(String owner, Class<?> keys) {
+        final EntryType type = EntryType.of(keys, FrozenMap::shape);
+        if (!Comparable.class.isAssignableFrom(type.raw())) {
+            throw new IllegalArgumentException("a " + owner + " sorts its keys, and " + keys.getSimpleName()
+                + " has no natural order; implement Comparable");
         }
-        return new StateMap<>(new PageTree(new EntryCodec(keyType, values.forValues())));
+        return type;
+    }
+
+    /**
+     * Returns a new index, which follows every write, {@link #restore} and {@link Savepoint} of this map from now on.
+     * Call it once, in the field beside the map, since the map keeps each index for good.
+     *
+     * <p>An index is in neither snapshot nor hash. So one that only reads use can be added or changed by a rolling
+     * restart. If {@code apply} or {@code onTime} uses it, that takes {@linkplain io.balsa.raft.spi.Versioned a
+     * version}, and a changed function is a further index.
+     *
+     * @param keys the type of the index keys, as for the keys of a map
+     * @param function gives the index keys of an entry: none, one or several. <b>It must depend on key and value
+     *     alone,</b> since it runs again when the entry is replaced, removed or restored. If it throws, so does the
+     *     write, which leaves the map and all its indexes unchanged. A write throws {@code IllegalStateException} if
+     *     the function uses a {@code StateMap}, or is seen to give other keys than before
+     * @throws IllegalArgumentException as {@link #of} does for keys
+     * @throws IllegalStateException within a savepoint
+     */
+    @SuppressWarnings("unchecked") // the codec decodes only keys of K and values of V
+    public <I extends Comparable<? super I>> StateIndex<I, K> index(
+                                                                    Class<I> keys,
+                                                                    BiFunction<? super K, ? super V, ? extends Collection<? extends I>> function) {
+        Objects.requireNonNull(function, "function");
+        return new StateIndex<>(Indexes.add(PageTree.of(this), sorted("StateIndex", keys),
+            (key, value) -> function.apply((K) key, (V) value)));
     }
 
     /**
@@ -100,7 +132,8 @@ public final class StateMap<K, V> extends RangeMap<K, V> {
 
     /**
      * Replaces all entries by those of {@code state}, which stays as it is; null empties the map. That takes constant
-     * time for a {@link FrozenMap} of the same types. If it throws, the map keeps its entries.
+     * time for a {@link FrozenMap} of the same types, and a sort for each {@linkplain #index index}. If it throws, the
+     * map and its indexes keep their entries.
      *
      * @throws IllegalArgumentException if {@code state} has a null key or value, two keys that compare as equal, or an
      *     entry that cannot be stored

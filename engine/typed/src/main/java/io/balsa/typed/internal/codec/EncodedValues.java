@@ -3,7 +3,7 @@ package io.balsa.typed.internal.codec;
 import java.util.AbstractCollection;
 
 /**
- * Shows the values of an {@link EncodedMap}.
+ * Shows the values of an {@link EncodedMap}, or the entries of one of its indexes.
  *
  * @param <E> the elements
  */
@@ -11,7 +11,11 @@ public abstract class EncodedValues<E> extends AbstractCollection<E> {
     final EncodedEntries entries;
 
     protected EncodedValues(EncodedMap<?, ?> map) {
-        entries = map.entries;
+        this(map.entries);
+    }
+
+    protected EncodedValues(EncodedEntries entries) {
+        this.entries = entries;
     }
 
     /** Returns this view of the present entries, as one that never changes. It takes constant time. */

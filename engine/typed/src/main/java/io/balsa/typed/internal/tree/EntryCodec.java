@@ -7,8 +7,12 @@ import io.balsa.typed.internal.codec.DigestWalk;
 import io.balsa.typed.internal.codec.ValueDigest;
 import org.jspecify.annotations.Nullable;
 
-/** Encodes, digests and decodes the entries of a {@link PageTree}. It keeps no buffer, so any thread may use it. */
-public record EntryCodec(EntryType keys, EntryType values, KeyOrder order) {
+/**
+ * Encodes, digests and decodes the entries of a {@link PageTree}. It keeps no buffer, so any thread may use it.
+ *
+ * @param valueOrder is null unless the tree is that of an {@link Index}, whose values order the entries of one key
+ */
+public record EntryCodec(EntryType keys, EntryType values, KeyOrder order, @Nullable KeyOrder valueOrder) {
     private static final int MAX_QUOTED_CHARS = 80;
     /** Covers a value that is a little longer than the one it replaces, without growing the buffer. */
     private static final int SPARE_BYTES = 24;
@@ -22,7 +26,48 @@ public record EntryCodec(EntryType keys, EntryType values, KeyOrder order) {
     record Encoded(Slice slice, long digest, int depth, Object value) {}
 
     public EntryCodec(EntryType keys, EntryType values) {
-        this(keys, values, KeyOrder.of(keys.raw()));
+        this(keys, values, KeyOrder.of(keys.raw()), null);
+    }
+
+    static EntryCodec ofIndex(EntryType indexKeys, EntryType keys) {
+        return new EntryCodec(indexKeys, keys, KeyOrder.of(indexKeys.raw()), KeyOrder.of(keys.raw()));
+    }
+
+    boolean isOfIndex() {
+        return valueOrder != null;
+    }
+
+    /**
+     * Returns the slot of {@code key}. If it is missing, returns the bitwise complement of the slot it would get.
+     *
+     * @param guess the slot to try first; any number is safe
+     */
+    int search(byte[] leaf, Object key, int guess) {
+        int low = 0;
+        int high = Leaf.count(leaf) - 1;
+        int middle = guess >= 0 && guess <= high ? guess : high >>> 1;
+        for (; low <= high; middle = (low + high) >>> 1) {
+            final int sign = valueOrder == null ? order.compareAt(key, leaf, Leaf.start(leaf, middle), keys.shape())
+                : compare((IndexKey) key, leaf, middle, valueOrder);
+            if (sign == 0) {
+                return middle;
+            }
+            if (sign > 0) {
+                low = middle + 1;
+            } else {
+                high = middle - 1;
+            }
+        }
+        return ~low;
+    }
+
+    private int compare(IndexKey place, byte[] leaf, int slot, KeyOrder ofValues) {
+        final int sign = order.compareAt(place.indexKey(), leaf, Leaf.start(leaf, slot), keys.shape());
+        if (sign != 0) {
+            return sign;
+        }
+        return place.side() != 0 ? place.side()
+            : ofValues.compareAt(place.key(), leaf, Leaf.valueStart(leaf, slot), values.shape());
     }
 
     /** Returns {@code key}, or throws {@code NullPointerException} or {@code ClassCastException} as a TreeMap does. */
@@ -30,8 +75,10 @@ public record EntryCodec(EntryType keys, EntryType values, KeyOrder order) {
         return keys.raw().cast(Objects.requireNonNull(key, "a StateMap or FrozenMap has no null key"));
     }
 
+    /** Returns what the tree sorts an entry by: its key, or in an index its {@link IndexKey}. */
     Object key(byte[] leaf, int slot) {
-        return keys.read(leaf, Leaf.start(leaf, slot));
+        final Object key = keys.read(leaf, Leaf.start(leaf, slot));
+        return valueOrder == null ? key : IndexKey.of(key, value(leaf, slot));
     }
 
     Object value(byte[] leaf, int slot) {
@@ -57,6 +104,15 @@ public record EntryCodec(EntryType keys, EntryType values, KeyOrder order) {
             throw new IllegalArgumentException(
                 "the entry of " + quote(key) + " cannot be stored in " + name() + ": " + e.getMessage(), e);
         }
+    }
+
+    /** Encodes an entry of an index, or throws {@code IllegalArgumentException} if it would not come back equal. */
+    Slice encodeWithoutDigest(Object key, Object value, int likelyLength) {
+        final CborOutput out = new CborOutput(Math.min(likelyLength, Leaf.MAX_SIZE) + SPARE_BYTES, 1);
+        keys.shape().writePresent(key, out);
+        final int keyLength = out.length();
+        values.shape().writePresent(value, out);
+        return Leaf.finishEntry(out, keyLength, 0);
     }
 
     /** Describes the map for messages, as in "a map of String to Long". */

@@ -5,7 +5,7 @@ import io.balsa.typed.internal.codec.CborInput;
 import io.balsa.typed.internal.codec.Shape;
 import org.jspecify.annotations.Nullable;
 
-/** Searches the encoded keys of a {@link Leaf} in their natural order. */
+/** Compares the encoded keys of a {@link Leaf} in their natural order. */
 enum KeyOrder {
     /** Compares as {@link String#compareTo} does, by UTF-16 units, whose order differs from that of UTF-8. */
     TEXT,
@@ -49,35 +49,19 @@ enum KeyOrder {
             }
             return head + Long.MIN_VALUE;
         }
+        if (key instanceof IndexKey place) {
+            return head(place.indexKey(), 0);
+        }
         return key instanceof Long number ? number : key instanceof Integer number ? number : 0;
     }
 
-    /**
-     * Returns the slot of {@code key}. If it is missing, returns the bitwise complement of the slot it would get.
-     *
-     * @param guess the slot to try first; any number is safe
-     */
-    int search(byte[] leaf, Object key, Shape keys, int guess) {
-        int low = 0;
-        int high = Leaf.count(leaf) - 1;
-        int middle = guess >= 0 && guess <= high ? guess : high >>> 1;
-        for (; low <= high; middle = (low + high) >>> 1) {
-            final int at = Leaf.start(leaf, middle);
-            final int sign = switch (this) {
-                case TEXT -> compareText((String) key, leaf, at);
-                case WHOLE_NUMBER -> Long.compare(((Number) key).longValue(), number(leaf, at));
-                case DECODED -> compare(key, keys.readPresent(new CborInput().wrap(leaf, at, leaf.length - at)));
-            };
-            if (sign == 0) {
-                return middle;
-            }
-            if (sign > 0) {
-                low = middle + 1;
-            } else {
-                high = middle - 1;
-            }
-        }
-        return ~low;
+    /** Compares {@code key} with the one that is encoded at {@code at}. */
+    int compareAt(Object key, byte[] leaf, int at, Shape keys) {
+        return switch (this) {
+            case TEXT -> compareText((String) key, leaf, at);
+            case WHOLE_NUMBER -> Long.compare(((Number) key).longValue(), number(leaf, at));
+            case DECODED -> compare(key, keys.readPresent(new CborInput().wrap(leaf, at, leaf.length - at)));
+        };
     }
 
     private static long number(byte[] leaf, int at) {

@@ -1,5 +1,7 @@
 package io.balsa.typed.internal.tree;
 
+import java.util.Arrays;
+import java.util.List;
 import java.util.concurrent.atomic.AtomicLong;
 
 import com.fasterxml.jackson.databind.JavaType;
@@ -20,7 +22,7 @@ import org.jspecify.annotations.Nullable;
  * tree ever changes. Trees share pages through {@link #replaceBy} too, which is why epochs are unique in the JVM.
  *
  * <p>A change does all that can throw, allocation included, before it alters an entry. A read changes only
- * {@code lastPath} and {@code lastSlot}.
+ * {@code lastPath} and {@code lastSlot}. Each write tells the {@link UndoLog}, and the tree's {@link Indexes}.
  */
 public final class PageTree implements EncodedEntries {
     private static final long FROZEN = 0;
@@ -28,6 +30,9 @@ public final class PageTree implements EncodedEntries {
     private static final AtomicLong EPOCHS = new AtomicLong(FROZEN);
 
     public final EntryCodec codec;
+    /** Is false for a frozen tree, and for one that a loader fills, since no program can write to those. */
+    private final boolean isLive;
+    private @Nullable Indexes indexes;
     private long epoch;
     private Object root = Leaf.EMPTY;
     private int size;
@@ -36,7 +41,7 @@ public final class PageTree implements EncodedEntries {
     private int depth = 1;
     private int lastEntryLength;
     private int writes;
-    /** Counts the writes that moved entries to other ranks. */
+    /** Holds the number of the last write that moved entries to other ranks, and has not been undone. */
     private int shifts;
     /**
      * Where the last search ended, since a put often follows a get of its key. A search only tries that slot first, so
@@ -47,12 +52,18 @@ public final class PageTree implements EncodedEntries {
 
     /** Creates an empty tree that can be changed. */
     public PageTree(EntryCodec codec) {
-        this(codec, EPOCHS.incrementAndGet());
+        this(codec, EPOCHS.incrementAndGet(), true);
     }
 
-    private PageTree(EntryCodec codec, long epoch) {
+    private PageTree(EntryCodec codec, long epoch, boolean isLive) {
         this.codec = codec;
         this.epoch = epoch;
+        this.isLive = isLive;
+    }
+
+    /** Returns an empty tree that can be changed, and that no savepoint covers. */
+    static PageTree forLoading(EntryCodec codec) {
+        return new PageTree(codec, EPOCHS.incrementAndGet(), false);
     }
 
     /** Returns the tree that {@code map} shows. A member of the map would become part of the API. */
@@ -62,14 +73,33 @@ public final class PageTree implements EncodedEntries {
 
     /** Returns a tree with the present entries that never changes. */
     public PageTree freeze() {
-        final PageTree frozen = new PageTree(codec, FROZEN);
-        frozen.replaceBy(this);
+        requireAccess();
+        final PageTree frozen = sharingPages();
         epoch = EPOCHS.incrementAndGet();
         return frozen;
     }
 
+    private PageTree sharingPages() {
+        final PageTree copy = new PageTree(codec, FROZEN, false);
+        copy.replaceBy(root, size, digestSum, depth);
+        return copy;
+    }
+
     /** Takes the entries of {@code other}, which must have the same types and must not change its pages again. */
     public void replaceBy(PageTree other) {
+        requireAccess();
+        if (indexes != null) { // it may throw, and an undo is sound only for pages that the tree has really left
+            indexes.rebuild(other);
+        }
+        final List<Runnable> undo = undoSteps();
+        if (undo != null) {
+            final PageTree before = sharingPages(); // no write reaches these pages until the undo
+            final int shiftsBefore = shifts;
+            undo.add(() -> {
+                replaceBy(before.root, before.size, before.digestSum, before.depth);
+                shifts = shiftsBefore;
+            });
+        }
         replaceBy(other.root, other.size, other.digestSum, other.depth);
     }
 
@@ -78,12 +108,30 @@ public final class PageTree implements EncodedEntries {
         size = newSize;
         digestSum = newDigestSum;
         depth = newDepth;
-        writes++;
-        shifts++;
+        shifts = ++writes;
     }
 
     public void clear() {
-        replaceBy(Leaf.EMPTY, 0, 0, 1);
+        replaceBy(new PageTree(codec, FROZEN, false));
+    }
+
+    Indexes indexes() {
+        if (indexes == null) {
+            indexes = new Indexes(this);
+        }
+        return indexes;
+    }
+
+    /** Returns the list to which a write adds its undo, or null if no savepoint covers it. */
+    @Nullable
+    List<Runnable> undoSteps() {
+        return isLive ? UndoLog.steps() : null;
+    }
+
+    private void requireAccess() {
+        if (isLive) {
+            IndexFunction.refuseAccess();
+        }
     }
 
     @Override
@@ -113,6 +161,7 @@ public final class PageTree implements EncodedEntries {
 
     @Override
     public int size() {
+        requireAccess();
         return size;
     }
 
@@ -126,6 +175,7 @@ public final class PageTree implements EncodedEntries {
 
     @Override
     public long digest() {
+        requireAccess();
         return ValueDigest.unordered(digestSum);
     }
 
@@ -143,6 +193,7 @@ public final class PageTree implements EncodedEntries {
 
     /** Searches for a key that {@link EntryCodec#requireKey} has passed. */
     Position find(Object key) {
+        requireAccess();
         Object page = root;
         long path = 0;
         for (int shift = 0; page instanceof Branch branch; shift += Branch.INDEX_BITS) {
@@ -151,7 +202,7 @@ public final class PageTree implements EncodedEntries {
             page = branch.children[index];
         }
         final byte[] leaf = (byte[]) page;
-        final int found = codec.order().search(leaf, key, codec.keys().shape(), path == lastPath ? lastSlot : -1);
+        final int found = codec.search(leaf, key, path == lastPath ? lastSlot : -1);
         final int slot = found < 0 ? ~found : found;
         if (!isFrozen()) { // its readers would contend for the cache line
             lastPath = path;
@@ -162,6 +213,7 @@ public final class PageTree implements EncodedEntries {
 
     /** Returns the position of the entry with this rank, which must exist. */
     Position at(int rank) {
+        requireAccess();
         Object page = root;
         long path = 0;
         int rest = rank;
@@ -190,8 +242,12 @@ public final class PageTree implements EncodedEntries {
         return count;
     }
 
-    /** Adds or replaces the entry of {@code key}, which was searched for, and returns the value as it is handed out. */
-    Object put(Position at, Object key, Object value) {
+    /**
+     * Adds or replaces the entry of {@code key}, which was searched for, and returns the value as it is handed out.
+     *
+     * @param old the replaced value, if it is decoded and no program has had it yet
+     */
+    Object put(Position at, Object key, Object value, @Nullable Object old) {
         Object keptKey = key;
         if (codec.order() == KeyOrder.DECODED && at.isFound()) {
             keptKey = codec.key(at.leaf(), at.slot());
@@ -201,15 +257,53 @@ public final class PageTree implements EncodedEntries {
             KeyOrder.compare(key, key);
         }
         final EntryCodec.Encoded entry = codec.encode(keptKey, value, lastEntryLength);
-        change(at, entry.slice());
+        if (indexes == null) {
+            write(at, entry.slice());
+        } else {
+            indexes.write(at, entry.slice(), keptKey, valueAt(at, old), entry.value());
+        }
         digestSum += entry.digest();
         depth = Math.max(depth, entry.depth());
         lastEntryLength = entry.slice().length();
         return entry.value();
     }
 
-    void remove(Position at) {
-        change(at, null);
+    /** Removes the entry that was found. {@code old} is as for {@link #put}. */
+    void remove(Position at, @Nullable Object old) {
+        if (indexes == null) {
+            write(at, null);
+        } else {
+            indexes.write(at, null, codec.key(at.leaf(), at.slot()), valueAt(at, old), null);
+        }
+    }
+
+    private @Nullable Object valueAt(Position at, @Nullable Object decoded) {
+        return decoded == null && at.isFound() ? codec.value(at.leaf(), at.slot()) : decoded;
+    }
+
+    /** Puts {@code entry} in its place, or removes the one there if it is null. The caller adds the new digest. */
+    void write(Position at, @Nullable Slice entry) {
+        final List<Runnable> undo = undoSteps();
+        if (undo != null) {
+            final boolean existed = at.isFound();
+            final byte[] leaf = at.leaf();
+            final Slice kept = existed || entry == null
+                ? Slice.of(Arrays.copyOfRange(leaf, Leaf.start(leaf, at.slot()), Leaf.end(leaf, at.slot()))) : entry;
+            final long digestsBefore = digestSum;
+            final int shiftsBefore = shifts;
+            undo.add(() -> revert(kept, existed, digestsBefore, shiftsBefore));
+        }
+        change(at, entry);
+    }
+
+    /** Puts back an entry that {@code existed}, or else removes it. A program's own key may have changed since. */
+    private void revert(Slice entry, boolean existed, long digestsBefore, int shiftsBefore) {
+        final Position at = find(codec.key(Leaf.of(List.of(entry), FROZEN), 0));
+        if (existed || at.isFound()) {
+            change(at, existed ? entry : null);
+        }
+        digestSum = digestsBefore;
+        shifts = shiftsBefore;
     }
 
     private void change(Position at, @Nullable Slice entry) {
@@ -233,7 +327,9 @@ public final class PageTree implements EncodedEntries {
         size = newSize;
         digestSum -= oldDigest;
         writes++;
-        shifts += Math.abs(growth);
+        if (growth != 0) {
+            shifts = writes;
+        }
     }
 
     private void changeWithinLeaf(Branch top, Position at, @Nullable Slice entry, int growth) {

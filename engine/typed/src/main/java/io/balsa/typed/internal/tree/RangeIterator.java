@@ -2,6 +2,7 @@ package io.balsa.typed.internal.tree;
 
 import java.util.ConcurrentModificationException;
 import java.util.Iterator;
+import java.util.List;
 import java.util.NoSuchElementException;
 
 import io.balsa.typed.internal.codec.LiveMaps;
@@ -63,23 +64,34 @@ final class RangeIterator<T> implements Iterator<T> {
 
     @Override
     public void remove() {
+        if (tree.codec.isOfIndex()) {
+            throw new UnsupportedOperationException("a StateIndex is read-only; remove the entry from its map");
+        }
         tree.requireWritable();
         if (!canRemove) {
             throw new IllegalStateException("call next before each remove");
         }
         requireSameRanks();
-        tree.remove(tree.at(rank - step));
-        if (step > 0) {
-            rank--;
-        }
+        tree.remove(tree.at(rank - step), null);
+        final int moved = step > 0 ? 1 : 0;
+        final int shiftsBefore = shifts;
+        rank -= moved;
         shifts = tree.shifts();
         canRemove = false;
+        final List<Runnable> undo = tree.undoSteps();
+        if (undo != null) {
+            undo.add(() -> {
+                rank += moved;
+                shifts = shiftsBefore;
+            });
+        }
     }
 
     private void requireSameRanks() {
         if (shifts != tree.shifts()) {
-            throw new ConcurrentModificationException(
-                "the StateMap gained or lost a key during a walk; use the iterator's remove, or walk freeze()");
+            throw new ConcurrentModificationException(tree.codec.isOfIndex()
+                ? "the StateIndex changed during a walk; to change its map meanwhile, walk keys(limit) or freeze()"
+                : "the StateMap gained or lost a key during a walk; use the iterator's remove, or walk freeze()");
         }
     }
 }

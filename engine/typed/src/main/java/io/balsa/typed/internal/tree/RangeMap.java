@@ -85,7 +85,7 @@ public class RangeMap<K, V> extends EncodedMap<K, V> implements NavigableMap<K, 
     public @Nullable V put(K key, V value) {
         final Position at = findToWrite(key);
         final V old = valueAt(at);
-        store(at, key, value);
+        store(at, key, value, old);
         return old;
     }
 
@@ -96,7 +96,7 @@ public class RangeMap<K, V> extends EncodedMap<K, V> implements NavigableMap<K, 
         if (at.isFound()) {
             return valueAt(at);
         }
-        store(at, key, value);
+        store(at, key, value, null);
         return null;
     }
 
@@ -105,7 +105,7 @@ public class RangeMap<K, V> extends EncodedMap<K, V> implements NavigableMap<K, 
         final Position at = findToWrite(key);
         final V old = valueAt(at);
         if (at.isFound()) {
-            tree.remove(at);
+            tree.remove(at, old);
         }
         return old;
     }
@@ -115,7 +115,7 @@ public class RangeMap<K, V> extends EncodedMap<K, V> implements NavigableMap<K, 
         final Position at = findToWrite(key);
         final boolean matches = isSame(valueAt(at), value);
         if (matches) {
-            tree.remove(at);
+            tree.remove(at, null);
         }
         return matches;
     }
@@ -126,7 +126,7 @@ public class RangeMap<K, V> extends EncodedMap<K, V> implements NavigableMap<K, 
         final Position at = findToWrite(key);
         final V old = valueAt(at);
         if (at.isFound()) {
-            store(at, key, value);
+            store(at, key, value, old);
         }
         return old;
     }
@@ -137,7 +137,7 @@ public class RangeMap<K, V> extends EncodedMap<K, V> implements NavigableMap<K, 
         final Position at = findToWrite(key);
         final boolean matches = isSame(valueAt(at), expected);
         if (matches) {
-            store(at, key, value);
+            store(at, key, value, null);
         }
         return matches;
     }
@@ -185,7 +185,7 @@ public class RangeMap<K, V> extends EncodedMap<K, V> implements NavigableMap<K, 
         }
         final int from = range.from(tree);
         for (int rank = range.to(tree) - 1; rank >= from; rank--) {
-            tree.remove(tree.at(rank));
+            tree.remove(tree.at(rank), null);
         }
     }
 
@@ -382,20 +382,20 @@ public class RangeMap<K, V> extends EncodedMap<K, V> implements NavigableMap<K, 
         return at.isFound() ? valueAt(at.leaf(), at.slot()) : null;
     }
 
-    private V store(Position at, K key, V value) {
+    private V store(Position at, K key, V value, @Nullable V old) {
         requireValue(value);
         range.require(key);
-        return (V) tree.put(at, key, value);
+        return (V) tree.put(at, key, value, old);
     }
 
     /** Stores the result of a caller's function, which may have written to the map; null removes the entry. */
     private @Nullable V settle(Position before, K key, @Nullable V value) {
         final Position at = before.writes() == tree.writes() ? before : find(key);
         if (value != null) {
-            return store(at, key, value);
+            return store(at, key, value, null);
         }
         if (at.isFound()) {
-            tree.remove(at);
+            tree.remove(at, null);
         }
         return null;
     }
@@ -437,7 +437,7 @@ public class RangeMap<K, V> extends EncodedMap<K, V> implements NavigableMap<K, 
         tree.requireWritable();
         final Map.Entry<K, V> entry = entryOf(rank);
         if (entry != null) {
-            tree.remove(tree.at(rank));
+            tree.remove(tree.at(rank), entry.getValue());
         }
         return entry;
     }

@@ -9,7 +9,7 @@ import org.jspecify.annotations.Nullable;
  */
 public final class TreeLoader {
     /** Leaves room, so that the first values that grow after a restore split no leaf. */
-    private static final int TARGET_SIZE = Leaf.MAX_SIZE * 7 / 8;
+    static final int TARGET_SIZE = Leaf.MAX_SIZE * 7 / 8;
 
     private final String place;
     private final PageTree tree;
@@ -24,7 +24,7 @@ public final class TreeLoader {
     /** Creates a loader whose messages call the map {@code place}. */
     public TreeLoader(EntryCodec codec, String place) {
         this.place = place;
-        tree = new PageTree(codec);
+        tree = PageTree.forLoading(codec);
         run = new LeafPacker(codec, tree.epoch(), TARGET_SIZE);
     }
 
@@ -48,7 +48,7 @@ public final class TreeLoader {
             throw new IllegalArgumentException(place + " has two keys that compare as equal to " + EntryCodec.quote(key)
                 + ", so one would be lost; let compareTo tell them apart, or keep the former map");
         }
-        tree.put(at, key, value);
+        tree.put(at, key, value, null);
     }
 
     /** Returns a frozen tree of the entries. */

@@ -25,7 +25,11 @@ final class CheckedPages {
     private record Below(int size, @Nullable Object firstKey) {}
 
     CheckedPages(RangeMap<?, ?> map) {
-        tree = map.tree;
+        this(map.tree);
+    }
+
+    CheckedPages(PageTree tree) {
+        this.tree = tree;
         assertEquals(tree.size(), walk(tree.root(), 1).size(), "the size of the tree");
         assertEquals(ValueDigest.unordered(digestSum), tree.digest(), "the sum of the entries' digests");
     }

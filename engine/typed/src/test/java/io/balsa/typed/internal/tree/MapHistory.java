@@ -19,6 +19,7 @@ import java.util.function.Function;
 import java.util.random.RandomGenerator;
 
 import io.balsa.typed.FrozenMap;
+import io.balsa.typed.Savepoint;
 import io.balsa.typed.StateMap;
 import org.jspecify.annotations.Nullable;
 
@@ -33,6 +34,9 @@ final class MapHistory<K extends Comparable<? super K>> {
     private final NavigableMap<K, String> model = new TreeMap<>();
     private final List<Frozen<K>> frozen = new ArrayList<>();
     private int maxLevels;
+    /** Is null unless the history has indexes and savepoints. */
+    private @Nullable CheckedIndexes<K> indexes;
+    private int openSavepoints;
 
     private record Frozen<K>(FrozenMap<K, String> map, NavigableMap<K, String> model, long hash) {}
 
@@ -59,6 +63,16 @@ final class MapHistory<K extends Comparable<? super K>> {
         map = StateMap.of(type, String.class);
     }
 
+    String keyName() {
+        return type.getSimpleName();
+    }
+
+    /** Gives the map indexes, and lets the history open savepoints. */
+    MapHistory<K> withIndexesAndSavepoints() {
+        indexes = new CheckedIndexes<>(map, random);
+        return this;
+    }
+
     /** Plays rounds of growth, mixed calls and a mass removal, and returns the most levels that the tree had. */
     int play(int rounds, int growth, int steps) {
         for (int round = 0; round < rounds; round++) {
@@ -83,6 +97,10 @@ final class MapHistory<K extends Comparable<? super K>> {
     }
 
     private void step() {
+        if (indexes != null && openSavepoints < 3 && random.nextInt(15) == 0) {
+            savepoint(indexes);
+            return;
+        }
         final int kind = random.nextInt(200);
         if (kind < 110) {
             write(viewsOf(map, model));
@@ -100,6 +118,50 @@ final class MapHistory<K extends Comparable<? super K>> {
         } else if (random.nextInt(4) == 0) {
             restore();
         }
+    }
+
+    /** Runs some steps in a savepoint that succeeds, fails or throws. */
+    private void savepoint(CheckedIndexes<K> checked) {
+        final NavigableMap<K, String> before = new TreeMap<>(model);
+        final long hashBefore = map.hash();
+        final int outcome = random.nextInt(3);
+        boolean isKept = false;
+        openSavepoints++;
+        try {
+            isKept = Savepoint.atomically(() -> {
+                for (int left = random.nextInt(12); left > 0; left--) {
+                    step();
+                }
+                switch (random.nextInt(outcome == 0 ? 400 : 20)) {
+                    case 0 -> new Views<>(map, model).agree(MapHistory::cleared);
+                    case 1 -> restore();
+                    case 2 -> removeMany(random.nextInt(4));
+                    case 3 -> checked.freeze(model);
+                    default -> checked.read(model, this::key);
+                }
+                if (outcome == 2) {
+                    throw new ArithmeticException();
+                }
+                return outcome == 0;
+            });
+        } catch (ArithmeticException thrown) {
+            assertEquals(2, outcome);
+        }
+        openSavepoints--;
+        assertEquals(outcome == 0, isKept);
+        if (!isKept) {
+            model.clear();
+            model.putAll(before);
+            assertEquals(hashBefore, map.hash());
+        }
+        if (random.nextInt(10) == 0) {
+            checkAll();
+        }
+    }
+
+    private static <K> boolean cleared(NavigableMap<K, String> view) {
+        view.clear();
+        return view.isEmpty();
     }
 
     private void write(Views<K> views) {
@@ -240,6 +302,9 @@ final class MapHistory<K extends Comparable<? super K>> {
 
     private void checkAll() {
         check(map, model);
+        if (indexes != null) {
+            indexes.check(model);
+        }
         final StateMap<K, String> restored = StateMap.of(type, String.class);
         restored.restore(model);
         check(restored, model);

@@ -15,6 +15,7 @@ import java.util.Map;
 import java.util.Random;
 import java.util.function.Consumer;
 import java.util.function.Function;
+import java.util.function.LongFunction;
 import java.util.random.RandomGenerator;
 import java.util.stream.IntStream;
 
@@ -66,6 +67,23 @@ class StateMapHistoryTest {
     }
 
     @Test
+    void indexesAndSavepoints() {
+        play(seed -> new MapHistory<>(Long.class, StateMapHistoryTest::number, seed).withIndexesAndSavepoints(), 80,
+            150);
+    }
+
+    @Test
+    @Tag("slow")
+    void indexesAndSavepointsWithEachKindOfKey() {
+        play(seed -> new MapHistory<>(String.class, StateMapHistoryTest::text, seed).withIndexesAndSavepoints(), 300,
+            400);
+        play(seed -> new MapHistory<>(Line.class, StateMapHistoryTest::line, seed).withIndexesAndSavepoints(), 800,
+            200);
+        play(seed -> new MapHistory<>(BigDecimal.class, StateMapHistoryTest::decimal, seed).withIndexesAndSavepoints(),
+            100, 400);
+    }
+
+    @Test
     @Tag("slow")
     void longHistoriesOfDeepTrees() {
         assertTrue(play(String.class, StateMapHistoryTest::text, 2_500, 6_000) >= 3);
@@ -111,14 +129,19 @@ class StateMapHistoryTest {
     /** Returns the most levels that a tree had. */
     private static <K extends Comparable<? super K>> int play(Class<K> type, Function<RandomGenerator, K> keys,
                                                               int growth, int steps) {
+        return play(seed -> new MapHistory<>(type, keys, seed), growth, steps);
+    }
+
+    private static int play(LongFunction<MapHistory<?>> histories, int growth, int steps) {
         final Long given = Long.getLong("seed");
         final long last = given == null ? Long.getLong("seeds", 1) : given;
         int levels = 0;
         for (long seed = given == null ? 1 : given; seed <= last; seed++) {
+            final MapHistory<?> history = histories.apply(seed);
             try {
-                levels = Math.max(levels, new MapHistory<>(type, keys, seed).play(4, growth, steps));
+                levels = Math.max(levels, history.play(4, growth, steps));
             } catch (RuntimeException | AssertionError e) {
-                throw new AssertionError("-Dseed=" + seed + " with keys of " + type.getSimpleName(), e);
+                throw new AssertionError("-Dseed=" + seed + " with keys of " + history.keyName(), e);
             }
         }
         return levels;
