@@ -1,5 +1,6 @@
 package io.balsa.benchmarks;
 
+import java.util.UUID;
 import java.util.SplittableRandom;
 import java.util.stream.IntStream;
 
@@ -13,6 +14,11 @@ public final class Keys {
 
     public static String name(long number) {
         return "key" + (FIRST_NUMBER + number);
+    }
+
+    /** Returns an id that looks random, and differs for each number. */
+    public static UUID id(long number) {
+        return new UUID(number * 0x9E3779B97F4A7C15L, number * 0xBF58476D1CE4E5B9L);
     }
 
     /**

@@ -18,6 +18,7 @@
  * LogRecovery        a start with a million entries                     beside an empty log
  * RoundTrip          one frame there and back                           beside UdpFloor: a plain socket, spinning
  * StateMapCost       changes, snapshots and restores, without a group   beside a TreePMap
+ * StatePartsCost     a put in a savepoint or with an index              beside a plain put, and an index by hand
  *
  * default               without --quick       with --quick                                  JMH's option
  * benchmarks            all                   offer, submit, the floor of three files       REGEX
