@@ -14,6 +14,7 @@ import io.balsa.raft.spi.Codec;
 import io.balsa.raft.spi.Durability;
 import io.balsa.raft.spi.StateMachine;
 import io.balsa.raft.testkit.checks.Violation;
+import io.balsa.raft.testkit.internal.CommandTooLong;
 import io.balsa.raft.testkit.internal.RecodedReplies;
 import io.balsa.raft.testkit.internal.SimCluster;
 import io.balsa.raft.testkit.internal.WorldRecorder;
@@ -167,7 +168,7 @@ public record Simulation<R>(Supplier<? extends StateMachine<R>> machine, Command
     /** Plays one seed: faults first, then a healthy world in which the group must recover. */
     public SimReport run(long seed) {
         try {
-            return new SimCluster<>(this, seed, false).run();
+            return SimCluster.playFitting(this, seed, false, SimCluster::run);
         } catch (Violation broken) {
             throw new Violation(broken.getMessage() + "\n" + record(seed).publishAfterFailure(), broken);
         }
@@ -175,12 +176,17 @@ public record Simulation<R>(Supplier<? extends StateMachine<R>> machine, Command
 
     /** Plays and records one seed, whether it passes or fails. The run is the same as that of {@link #run}. */
     public Replay record(long seed) {
-        final SimCluster<R> cluster = new SimCluster<>(this, seed, true);
+        return SimCluster.playFitting(this, seed, true, cluster -> record(seed, cluster));
+    }
+
+    private Replay record(long seed, SimCluster<R> cluster) {
         final WorldRecorder recorder = cluster.world().recorder().orElseThrow();
         final String about = "replay: " + replay.apply(seed) + "\n\n" + cluster.plan();
         final SimReport report;
         try {
             report = cluster.run();
+        } catch (CommandTooLong tooLong) {
+            throw tooLong;
         } catch (AssertionError | RuntimeException broken) {
             final Throwable cause = cluster.world().firstOf(Objects.requireNonNullElse(broken.getCause(), broken));
             return new Replay(Optional.empty(), cluster.transcript() + "\n" + broken,

@@ -10,6 +10,7 @@ import java.util.stream.IntStream;
 
 import io.balsa.raft.RaftConfig;
 import io.balsa.raft.spi.Durability;
+import io.balsa.raft.spi.RaftLog;
 
 /**
  * Holds what a seed decides before the first event: the group, its configuration, its faults and its load.
@@ -94,6 +95,23 @@ record Plan(long seed, List<Integer> members, Duration electionTimeout, Duration
             Duration.ofSeconds(30 + random.nextInt(30)).toNanos(),
             Faults.draw(random, ns).withSnapshots(faults.snapshots()), durability, newcomers,
             ns * (2 + random.nextInt(20)), link);
+    }
+
+    /**
+     * Returns this plan if it takes entries of {@code entryBytes}, and otherwise one with the next limit that does, or
+     * with the greatest. Frames and the log's room grow with it, as they do in a drawn plan.
+     */
+    Plan fitting(int entryBytes) {
+        if (entryBytes <= maxCommandBytes) {
+            return this;
+        }
+        final int limit = IntStream.of((4 << 10) - 64, (256 << 10) - 64).filter(bytes -> bytes >= entryBytes)
+            .findFirst().orElse(RaftLog.MAX_COMMAND_BYTES);
+        final int frame = Math.max(appendFrame, APPEND_FRAMES[1]);
+        return new Plan(seed, members, electionTimeout, heartbeat, preVote, checkQuorum, limit, windowBytes, maxPending,
+            controlFrame, frame, controlWindow, appendWindow, tickNs,
+            pendingBytes + Math.max(limit, frame) - Math.max(maxCommandBytes, appendFrame), meanOfferNs, readShare,
+            burst, snapshotEveryBytes, keepLogBytes, chaosNs, faults, durability, newcomers, meanChangeNs, link);
     }
 
     /** Returns this plan with enough pending calls at each member for a {@link Crowd}. */

@@ -6,6 +6,7 @@ import java.util.Optional;
 import java.util.random.RandomGenerator;
 
 import io.balsa.raft.Completion;
+import io.balsa.raft.ExactlyOnce;
 import io.balsa.raft.Outcome;
 import io.balsa.raft.RaftNode;
 import io.balsa.raft.ReadCompletion;
@@ -23,6 +24,8 @@ import org.agrona.concurrent.UnsafeBuffer;
 final class SimClients<R> {
     /** After this many bytes all commands are short, so that copying does not dominate the run's time. */
     private static final long BYTES_PER_RUN = 2 << 20;
+    /** Commands that stay long may take twice so many bytes: half at once, and half spread over the faults. */
+    private static final long PACED_BYTES = 8 << 20;
     /** How many commands a run without an upgrade draws in search of one that the group's version allows. */
     private static final int MAX_DRAWS = 100;
 
@@ -71,7 +74,7 @@ final class SimClients<R> {
                 final SimNode<R> node = cluster.draw(random, 0.7);
                 final int operations = 1 + random.nextInt(cluster.plan().burst());
                 for (int i = 0; i < operations; i++) {
-                    if (random.nextDouble() < cluster.plan().readShare()) {
+                    if (random.nextDouble() < cluster.plan().readShare() || isAhead()) {
                         read(node);
                     } else {
                         propose(node);
@@ -81,6 +84,14 @@ final class SimClients<R> {
                 start();
             }
         });
+    }
+
+    /**
+     * Returns whether the clients should send no command for now, since long ones have used up the bytes for the time
+     * so far. Without that, they would fill the heap, and leave a backlog that outlasts the time for the recovery.
+     */
+    boolean isAhead() {
+        return bytes > PACED_BYTES * (1 + (double) world.schedule().now() / cluster.plan().chaosNs());
     }
 
     /** Stale reads arise while two nodes both act as leader, which is too rare and brief for random reads to hit. */
@@ -130,10 +141,17 @@ final class SimClients<R> {
     private byte[] nextCommand(int maxLength, int version) {
         number++;
         final byte[] command = drawCommand(bytes < BYTES_PER_RUN ? maxLength : 64, version);
+        requireFit(command.length + ExactlyOnce.HEADER_BYTES);
         lent++;
         bytes += command.length;
         outcomes.onOffered(Mix.bytes(new UnsafeBuffer(command), 0, command.length));
         return command;
+    }
+
+    private void requireFit(int entryBytes) {
+        if (entryBytes > cluster.plan().maxCommandBytes()) {
+            throw new CommandTooLong(entryBytes, cluster.plan().maxCommandBytes());
+        }
     }
 
     ClientOutcomes outcomes() {
@@ -155,7 +173,10 @@ final class SimClients<R> {
         number++;
         final byte[] command = tooLarge ? new byte[cluster.plan().maxCommandBytes() + 1]
             : drawCommand(maxLength, versionFor(process));
-        bytes += tooLarge ? 0 : command.length;
+        if (!tooLarge) {
+            requireFit(command.length);
+            bytes += command.length;
+        }
         final int margin = random.nextInt(9);
         final UnsafeBuffer buffer = new UnsafeBuffer(new byte[margin + command.length]);
         buffer.putBytes(margin, command);
@@ -185,7 +206,7 @@ final class SimClients<R> {
         }
         if ((tooLarge && answer == RaftNode.ACCEPTED) || (!tooLarge && answer == RaftNode.TOO_LARGE)) {
             throw new Violation("n" + node.id() + " answers " + answer + " to a command of " + command.length
-                + " bytes");
+                + " bytes, and the limit is " + cluster.plan().maxCommandBytes());
         }
     }
 

@@ -8,6 +8,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.SplittableRandom;
 import java.util.function.Consumer;
+import java.util.function.Function;
 import java.util.function.Supplier;
 import java.util.function.UnaryOperator;
 import java.util.random.RandomGenerator;
@@ -144,6 +145,29 @@ public final class SimCluster<R> implements SimWorld.Story<R> {
             ? Optional.of(new SimBackups<>(world, plan.timeoutNs())) : Optional.empty();
         backups.ifPresent(workloads::add);
         this.rollout = releases.map(all -> new Rollout<>(this, all));
+    }
+
+    /**
+     * Passes a new group to {@code player}. If that ends in {@link CommandTooLong}, it starts again with a plan that
+     * takes the command. So a seed whose commands fit keeps its run, and no rare long command is missed by a sample.
+     *
+     * @throws IllegalArgumentException if no group takes the command
+     */
+    public static <R, T> T playFitting(Simulation<R> simulation, long seed, boolean transcribed,
+                                       Function<SimCluster<R>, T> player) {
+        int entryBytes = 0;
+        while (true) {
+            final int needed = entryBytes;
+            try {
+                return player.apply(new SimCluster<>(simulation, seed, transcribed, true, Optional.empty(),
+                    UnaryOperator.identity(), plan -> plan.fitting(needed)));
+            } catch (CommandTooLong tooLong) {
+                if (tooLong.entryBytes() <= needed) {
+                    throw new IllegalArgumentException(tooLong.getMessage(), tooLong);
+                }
+                entryBytes = tooLong.entryBytes();
+            }
+        }
     }
 
     /** Runs a seed without the {@link SimLink} that it may draw, for a seed that finds its bug only without one. */

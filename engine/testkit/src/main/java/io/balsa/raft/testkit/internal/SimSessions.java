@@ -74,7 +74,7 @@ final class SimSessions<R> implements SimWorkload<R> {
         world.schedule().after(random.nextLong(2 * plan.meanOfferNs() + 1), () -> {
             if (!stopped) {
                 final SimNode<R> node = world.nodes().get(random.nextInt(world.nodes().size()));
-                if (node.process().filter(SimProcess::isAwake).isPresent()) {
+                if (node.process().filter(SimProcess::isAwake).isPresent() && !commands.isAhead()) {
                     final Duration timeout = Duration.ofNanos(random.nextLong(PATIENCE * plan.timeoutNs()));
                     clients.get(random.nextInt(CLIENTS)).step(node, timeout);
                     for (int left = random.nextInt(3); left > 0; left--) {

@@ -79,7 +79,7 @@ final class SimStreams<R> implements SimWorkload<R> {
             return;
         }
         final Client client = clients.get(random.nextInt(CLIENTS));
-        for (int left = 1 + random.nextInt(6); left > 0 && client.isAwake(); left--) {
+        for (int left = 1 + random.nextInt(6); left > 0 && client.isAwake() && !commands.isAhead(); left--) {
             client.submit(Duration.ofNanos(random.nextLong(PATIENCE * plan.timeoutNs())));
         }
         if (random.nextInt(40) == 0 && client.isAwake()) {
