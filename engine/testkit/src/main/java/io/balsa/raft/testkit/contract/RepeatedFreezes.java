@@ -4,7 +4,6 @@ import static io.balsa.raft.testkit.contract.StateMachineContract.viewOf;
 import static io.balsa.raft.testkit.contract.StateMachineContract.written;
 
 import java.io.IOException;
-import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.HexFormat;
@@ -15,16 +14,15 @@ import java.util.function.Supplier;
 import java.util.random.RandomGenerator;
 
 import io.balsa.raft.spi.StateMachine;
-import io.balsa.raft.spi.Timed;
+import io.balsa.raft.testkit.contract.Steps.Command;
+import io.balsa.raft.testkit.contract.Steps.Step;
+import io.balsa.raft.testkit.contract.Steps.Time;
 import org.agrona.concurrent.UnsafeBuffer;
 
 /**
- * Finds a change that forgets to copy what a view shares. It holds one view after the other over a few <i>steps</i>,
- * which are commands and calls of {@link Timed#onTime}. Most holds are short, since a common command copies the part
- * and so hides a rare one that forgets to. Some are longer, since a mistake may need two changes.
- *
- * <p>A command's index is its number, as in the other tests, since later commands may name it by that. No two entries
- * share an index, so a time takes the place of a command.
+ * Finds a change that forgets to copy what a view shares. It holds one view after the other over a few {@link Steps}.
+ * Most holds are short, since a common command copies the part and so hides a rare one that forgets to. Some are
+ * longer, since a mistake may need two changes.
  */
 final class RepeatedFreezes {
     /** The longest hold has 2 to this power steps. */
@@ -35,9 +33,6 @@ final class RepeatedFreezes {
     private static final int MIN_HOLDS = 8;
     /** A freeze of a database may be costly however small its state is. */
     private static final int MAX_HOLDS_ON_DISK = 64;
-    private static final long FIRST_MILLIS = 1_700_000_000_000L;
-    /** A later timer never fires, so that the time stays a plausible date. */
-    private static final long MAX_LEAP_MILLIS = Duration.ofDays(366).toMillis();
     private static final int SHOWN_BYTES = 32;
 
     private final Supplier<StateMachine<?>> machines;
@@ -47,14 +42,6 @@ final class RepeatedFreezes {
 
     /** A view is frozen after {@code after} steps, and written {@code steps} later. */
     private record Hold(int after, int steps) {
-    }
-
-    private sealed interface Step {}
-
-    private record Command(int number) implements Step {
-    }
-
-    private record Time(long millis) implements Step {
     }
 
     RepeatedFreezes(Supplier<StateMachine<?>> machines, List<byte[]> commands) {
@@ -68,12 +55,12 @@ final class RepeatedFreezes {
         final Run run = new Run();
         final long minHoldBytes = run.machine.onDisk().isPresent() ? BUDGET_BYTES / MAX_HOLDS_ON_DISK : 0;
         long spentBytes = 0;
-        while (run.hasCommands()) {
-            if (spentBytes > BUDGET_BYTES * run.steps / commands.size()) {
-                run.step();
+        while (run.steps.hasNext()) {
+            if (spentBytes > BUDGET_BYTES * run.steps.count() / commands.size()) {
+                run.steps.next();
                 continue;
             }
-            final Hold hold = new Hold(run.steps, 1 + lengths.nextInt(1 << lengths.nextInt(MAX_HOLD_BITS + 1)));
+            final Hold hold = new Hold(run.steps.count(), 1 + lengths.nextInt(1 << lengths.nextInt(MAX_HOLD_BITS + 1)));
             final Optional<AssertionError> change = run.findChange(hold.steps);
             if (change.isPresent()) {
                 throw shortest(hold).orElse(change.get());
@@ -100,43 +87,14 @@ final class RepeatedFreezes {
 
     /** Takes a new machine through the steps, which are the same in each run. */
     private final class Run {
-        private final StateMachine<?> machine = machines.get();
-        private final RandomGenerator times = new SplittableRandom(3);
-        private int steps;
+        private final Steps steps = new Steps(machines.get(), commands);
+        private final StateMachine<?> machine = steps.machine;
         private int viewBytes;
 
-        boolean hasCommands() {
-            return steps < commands.size();
-        }
-
         void stepTo(int count) {
-            while (steps < count) {
-                step();
+            while (steps.count() < count) {
+                steps.next();
             }
-        }
-
-        /** Some commands come without a time, since {@code onTime} too may make the copy that they forget. */
-        Step step() {
-            steps++;
-            if (machine instanceof Timed timed && steps > 1 && times.nextInt(4) == 0) {
-                return tellTime(timed);
-            }
-            final byte[] command = commands.get(steps - 1).clone();
-            machine.apply(steps, 1, new UnsafeBuffer(command), 0, command.length);
-            return new Command(steps);
-        }
-
-        /** Timers may be of milliseconds or of days, so the time now and then leaps to the next one. */
-        private Time tellTime(Timed timed) {
-            final long soon = Math.max(FIRST_MILLIS, timed.now()) + 1 + times.nextInt(20);
-            final long wakeAt = timed.wakeAt();
-            final boolean leaps = times.nextInt(4) == 0 && wakeAt > soon && wakeAt - soon <= MAX_LEAP_MILLIS;
-            final long millis = leaps ? wakeAt : soon;
-            if (timed.countsLifetimes()) {
-                timed.onDate(millis);
-            }
-            timed.onTime(steps, millis);
-            return new Time(millis);
         }
 
         /** Compares a view that is written at once with one that is written {@code length} steps later. */
@@ -147,8 +105,8 @@ final class RepeatedFreezes {
             viewBytes = expected.length;
             final StateMachine.View held = viewOf(machine);
             final List<Step> taken = new ArrayList<>();
-            while (taken.size() < length && hasCommands()) {
-                taken.add(step());
+            while (taken.size() < length && steps.hasNext()) {
+                taken.add(steps.next());
             }
             try {
                 return Arrays.equals(expected, written(held)) ? Optional.empty()
@@ -169,9 +127,9 @@ final class RepeatedFreezes {
 
         private String describe(Step step) {
             return switch (step) {
-                case Time time -> "onTime(" + time.millis + ")";
-                case Command command -> "command " + command.number + " (" + describe(commands.get(command.number - 1))
-                    + ")";
+                case Time time -> "onTime(" + time.millis() + ")";
+                case Command command -> "command " + command.number() + " ("
+                    + describe(commands.get(command.number() - 1)) + ")";
             };
         }
 

@@ -38,8 +38,8 @@ import org.junit.jupiter.api.Test;
  * What every {@link StateMachine} must do. A machine's own test extends this and says how one is made and what its
  * commands look like. Replies are compared by equals, states by their digest where there is one. The tests of views are
  * skipped if the machine offers none. A {@link io.balsa.raft.spi.Versioned} machine runs under its newest version,
- * except in the test of a raise. A {@link io.balsa.raft.spi.Timed} machine is told the time only in the test that
- * freezes it again and again.
+ * except in the test of a raise. A {@link io.balsa.raft.spi.Timed} machine is told the time only in the tests that
+ * freeze and restore it again and again.
  *
  * @param <R> the machine's result
  */
@@ -249,6 +249,11 @@ public abstract class StateMachineContract<R> {
         }
         seen.add(life.machine.stateHash());
         assertEquals(expected, seen);
+    }
+
+    @Test
+    void aRestoreReproducesEachMapIndexAndQueue() throws IOException {
+        new RepeatedRestores(() -> new Life(newMachine()).machine, commands).check();
     }
 
     @Test

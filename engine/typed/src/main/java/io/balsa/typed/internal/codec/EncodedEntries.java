@@ -1,12 +1,10 @@
 package io.balsa.typed.internal.codec;
 
 import com.fasterxml.jackson.databind.JavaType;
+import io.balsa.raft.shared.DigestedEntries;
 
 /** Holds the entries of an {@link EncodedMap} in their stored bytes, so that a shape need not walk them. */
-public interface EncodedEntries {
-    /** Returns whether the entries never change. */
-    boolean isFrozen();
-
+public interface EncodedEntries extends DigestedEntries {
     /** Returns whether the entries have the bytes that a map of these declared types stores. */
     boolean hasTypes(JavaType keyType, JavaType valueType);
 
@@ -16,6 +14,7 @@ public interface EncodedEntries {
     long estimateBytes();
 
     /** Returns the digest that {@link MapShape} gives any map with these entries. */
+    @Override
     long digest();
 
     /**
