@@ -5,7 +5,8 @@ import java.util.function.BooleanSupplier;
 import io.balsa.typed.internal.tree.UndoLog;
 
 /**
- * Takes back a part of a command, where {@code apply} cannot decide before it changes the state:
+ * Takes back a part of a command, where {@code apply} cannot decide before it changes the state. Here each
+ * transfer of a chain sees the one before it:
  *
  * <pre>{@code
  * boolean booked = Savepoint.atomically(() -> chain.stream().allMatch(this::book));

@@ -105,8 +105,8 @@ public final class StateMap<K, V> extends RangeMap<K, V> {
      * restart. If {@code apply} or {@code onTime} uses it, that takes {@linkplain io.balsa.raft.spi.Versioned a
      * version}, and a changed function is a further index.
      *
-     * @param keys the type of the index keys, as for the keys of a map
-     * @param function gives the index keys of an entry: none, one or several. <b>It must depend on key and value
+     * @param type the type of the index keys, as for the keys of a map
+     * @param keysOf gives the index keys of an entry: none, one or several. <b>It must depend on key and value
      *     alone,</b> since it runs again when the entry is replaced, removed or restored. If it throws, so does the
      *     write, which leaves the map and all its indexes unchanged. A write throws {@code IllegalStateException} if
      *     the function uses a {@code StateMap}, or is seen to give other keys than before
@@ -114,12 +114,11 @@ public final class StateMap<K, V> extends RangeMap<K, V> {
      * @throws IllegalStateException within a savepoint
      */
     @SuppressWarnings("unchecked") // the codec decodes only keys of K and values of V
-    public <I extends Comparable<? super I>> StateIndex<I, K> index(
-                                                                    Class<I> keys,
-                                                                    BiFunction<? super K, ? super V, ? extends Collection<? extends I>> function) {
-        Objects.requireNonNull(function, "function");
-        return new StateIndex<>(Indexes.add(PageTree.of(this), sorted("StateIndex", keys),
-            (key, value) -> function.apply((K) key, (V) value)));
+    public <I extends Comparable<? super I>> StateIndex<I, K> index(Class<I> type,
+                                                                    BiFunction<K, V, ? extends Collection<I>> keysOf) {
+        Objects.requireNonNull(keysOf, "keysOf");
+        return new StateIndex<>(Indexes.add(PageTree.of(this), sorted("StateIndex", type),
+            (key, value) -> keysOf.apply((K) key, (V) value)));
     }
 
     /**
