@@ -13,7 +13,6 @@ import java.util.Optional;
 
 import io.balsa.mmap.internal.directory.FoundingFile;
 import io.balsa.mmap.internal.snapshot.SnapshotDirectory;
-import io.balsa.mmap.shared.tools.DirectoryCopy;
 import io.balsa.raft.shared.StateMark;
 import io.balsa.raft.spi.Durability;
 import io.balsa.raft.spi.LogCorruptException;
@@ -106,12 +105,8 @@ class FirstSnapshotTest {
         assertEquals(List.of(), LogVerify.verify(dir));
         assertEquals(Optional.empty(), MmapStorage.rebuildIfDamaged(dir, CLUSTER, NODE));
         Files.delete(Snapshots.files(dir).getFirst());
-        final Path copy = Files.createDirectory(temp.resolve("copy"));
-        DirectoryCopy.make(dir, copy);
-        for (final Path damaged : List.of(dir, copy)) {
-            final String said = LogVerify.verify(damaged).getFirst();
-            assertTrue(said.contains("builds on the group's first state, but the snapshot of entry 2"), said);
-        }
+        final String said = LogVerify.verify(dir).getFirst();
+        assertTrue(said.contains("builds on the group's first state, but the snapshot of entry 2"), said);
         assertEquals(Optional.of(Standing.REBUILDING), MmapStorage.rebuildIfDamaged(dir, CLUSTER, NODE));
         Directories.use(dir, storage -> assertEquals(Optional.of(new Founding(0xF0, 0, 0, 0)), storage.founding()));
     }

@@ -20,7 +20,7 @@ import io.balsa.harness.Launch;
 import io.balsa.mmap.internal.directory.VoteFile;
 import io.balsa.mmap.internal.disk.Disk;
 import io.balsa.mmap.internal.disk.RealDisk;
-import io.balsa.mmap.shared.tools.DirectoryCopy;
+import io.balsa.mmap.shared.tools.StoppedDirectory;
 import io.balsa.raft.spi.LogCorruptException;
 import io.balsa.raft.spi.RaftException;
 import io.balsa.raft.spi.Storage.Standing;
@@ -168,14 +168,14 @@ class SeparateVolumesTest {
     }
 
     @Test
-    void aHalfMovedLogIsNeitherOpenedNorCopied() throws Exception {
+    void aHalfMovedLogIsNeitherOpenedNorRead() throws Exception {
         attach("links");
         fillAndDamage();
         final StepDisk disk = new StepDisk();
         disk.failNext("rename damaged-log");
         assertThrows(RaftException.class, () -> rebuild(dir, disk));
         assertThrows(LogCorruptException.class, () -> Directories.use(dir, storage -> {}));
-        assertThrows(LogCorruptException.class, () -> DirectoryCopy.make(dir, temp));
+        assertThrows(LogCorruptException.class, () -> StoppedDirectory.open(dir).close());
     }
 
     @ParameterizedTest
@@ -214,7 +214,7 @@ class SeparateVolumesTest {
         final VoteFile.Slot before = VoteFile.read(dir);
         for (final Executable use : List.<Executable>of(() -> Directories.use(dir, storage -> {}),
             () -> rebuild(dir, RealDisk.REAL), () -> LogVerify.verify(dir), () -> SnapshotList.list(dir),
-            () -> DirectoryCopy.make(dir, temp), () -> Directories.formatted(dir))) {
+            () -> StoppedDirectory.open(dir).close(), () -> Directories.formatted(dir))) {
             final String message = assertThrows(StorageException.class, use).getMessage();
             assertTrue(message.contains(words), message);
         }

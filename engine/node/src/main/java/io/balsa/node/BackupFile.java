@@ -131,11 +131,21 @@ public record BackupFile(Path file, long bytes, long clusterId, long index, long
             throw new LogCorruptException("no backup was saved: the newest snapshot in " + dir + " is damaged or cannot"
                 + " be read; check the disk, and save at another member");
         }
+        return copy(original, unfinished);
+    }
+
+    /** Copies a snapshot to {@code unfinished}, and returns the verified copy. */
+    static SnapshotCopy copy(SnapshotCopy original, Path unfinished) throws IOException {
         final StateMachine.View state = out -> transfer(original, out);
         final SnapshotCopy copy = original.membership().isPresent()
             ? SnapshotCopy.write(unfinished, original.clusterId(), original.membership().get(), original.snapshot(),
                 state)
             : SnapshotCopy.write(unfinished, original.clusterId(), original.members(), original.snapshot(), state);
+        return verified(copy);
+    }
+
+    /** Reads {@code copy} to its end, and returns it. */
+    static SnapshotCopy verified(SnapshotCopy copy) throws IOException {
         transfer(copy, OutputStream.nullOutputStream());
         return copy;
     }

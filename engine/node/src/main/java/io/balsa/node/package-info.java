@@ -5,6 +5,7 @@
  *  BalsaNode    describes a member ----- start(machine) -----&gt; RaftNode
  *
  *  BackupFile      the state of a running group in a file; Rescue makes one from a survivor's directory
+ *  Replay          shows the past states in a directory, entry by entry
  *  Restore         makes the directories of a new group from such a file
  *  LocalGroup      several members in one JVM, for tests
  *  NodeDirectory   finds out whose the directory is, formats or empties it

@@ -66,7 +66,7 @@ final class FailureSweep {
 
     private void before(String call, Path file) throws IOException {
         final Thread thread = Thread.currentThread();
-        if (!isCounting || !(thread.equals(caller) || thread.getName().equals("balsa-rescue"))) {
+        if (!isCounting || !(thread.equals(caller) || thread.getName().equals("balsa-replay"))) {
             return;
         }
         final int number = calls++;
@@ -154,7 +154,7 @@ final class FailureSweep {
         }
         found.removeIf(file -> !file.contains(real.toString()) || file.contains("/.host"));
         Thread.getAllStackTraces().keySet().stream().filter(thread -> !earlierThreads.contains(thread))
-            .map(Thread::getName).filter(name -> name.matches("balsa-rescue|swept-.*|.*-log(-preparer)?"))
+            .map(Thread::getName).filter(name -> name.matches("balsa-replay|swept-.*|.*-log(-preparer)?"))
             .forEach(found::add);
         return found;
     }

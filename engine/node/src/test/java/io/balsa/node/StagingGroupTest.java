@@ -4,8 +4,6 @@ import static io.balsa.harness.Poll.PATIENCE;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertNotEquals;
 
-import java.io.IOException;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -15,9 +13,9 @@ import java.util.Optional;
 import java.util.TreeMap;
 
 import io.balsa.aeron.ClusterKey;
+import io.balsa.harness.Launch;
 import io.balsa.harness.Poll;
 import io.balsa.mmap.MmapConfig;
-import io.balsa.mmap.shared.tools.DirectoryCopy;
 import io.balsa.raft.Change;
 import io.balsa.raft.ChangeOutcome;
 import io.balsa.raft.RaftNode;
@@ -81,7 +79,7 @@ final class StagingGroupTest {
 
     /** The copies lack the learner's address, and so does the membership that they store. */
     @Test
-    void copiedDirectoriesLeaveTheOriginalsLearnerAloneEvenAfterARestart() throws IOException {
+    void copiedDirectoriesLeaveTheOriginalsLearnerAloneEvenAfterARestart() throws Exception {
         startOriginal();
         final Map<Integer, String> members = Loopback.members(LEARNER);
         for (final int id : members.keySet()) {
@@ -89,7 +87,7 @@ final class StagingGroupTest {
         }
         for (final int id : members.keySet()) {
             original.get(id).close();
-            DirectoryCopy.make(dir.resolve("original" + id), Files.createDirectory(dir.resolve("staging" + id)));
+            Launch.of("cp", "-RL", dir.resolve("original" + id), dir.resolve("staging" + id)).run().expect(0);
         }
         long count = 1;
         for (final Map<Integer, String> given : List.of(members, Map.<Integer, String>of())) {

@@ -14,6 +14,7 @@ import io.balsa.raft.RaftEvent;
 import io.balsa.raft.Reading;
 import io.balsa.raft.core.Configurations;
 import io.balsa.raft.core.RaftCore;
+import io.balsa.raft.internal.apply.Applier;
 import io.balsa.raft.internal.apply.ClusterTime;
 import io.balsa.raft.internal.apply.FeedOrigin;
 import io.balsa.raft.internal.apply.Feeds;
@@ -73,6 +74,7 @@ public final class Wiring<R> {
     public final Drain drain;
     public final StopSnapshot stopSnapshot;
     public final Replay replay;
+    public final Applier<R> applier;
     public final FirstState firstState;
     public final ReplayNotices replayNotices;
     /** Empty where the state machine is told no time. */
@@ -183,6 +185,7 @@ public final class Wiring<R> {
         time = calls.time;
         looks = state.looks;
         replay = state.replay;
+        applier = state.applier;
         snapshots = state.snapshots;
         stages = state.stages;
         attendance = peers.attendance;

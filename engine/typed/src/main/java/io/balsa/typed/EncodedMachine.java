@@ -9,6 +9,7 @@ import java.util.List;
 import java.util.Optional;
 
 import com.fasterxml.jackson.databind.JavaType;
+import io.balsa.node.Replay;
 import io.balsa.raft.SessionLimits;
 import io.balsa.raft.shared.DeclaredHash;
 import io.balsa.raft.shared.StateContents;
@@ -151,6 +152,17 @@ class EncodedMachine<C, R, S> implements StateMachine<R>, StoredValues.Source, S
     @Override
     public String describe(DirectBuffer command, int offset, int length) {
         return String.valueOf(decode(command, offset, length, new CborInput()));
+    }
+
+    /** Returns a replay's step with its command decoded anew, since {@code apply} may have changed its own copy. */
+    Replay.Step<C, R> decoded(Replay.Step<byte[], R> step) {
+        return switch (step) {
+            case Replay.Step.Base(long index) -> new Replay.Step.Base<>(index);
+            case Replay.Step.Command(long index, byte[] command, R reply) -> new Replay.Step.Command<>(index,
+                codecs.commands.decode(command, 0, command.length, commandReader), reply);
+            case Replay.Step.Time(long index, long millis) -> new Replay.Step.Time<>(index, millis);
+            case Replay.Step.Version(long index, int version) -> new Replay.Step.Version<>(index, version);
+        };
     }
 
     private C decode(DirectBuffer command, int offset, int length, CborInput reader) {

@@ -5,10 +5,12 @@ import java.time.Duration;
 import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicReference;
+import java.util.function.Consumer;
 import java.util.function.Supplier;
 
 import io.balsa.node.BackupFile;
 import io.balsa.node.BalsaNode;
+import io.balsa.node.Replay;
 import io.balsa.node.Rescue;
 import io.balsa.raft.CommandId;
 import io.balsa.raft.CommandStream;
@@ -99,6 +101,17 @@ public final class TypedNode<C, R> extends EventOwner implements GuardedNode<R>,
         final EncodedMachine<C, R, S> encoded = EncodedMachine.of(machine);
         encoded.storeAnyVersion(); // without a majority no version is raised, and data matter more than a rollback
         return rescue.saveTo(file, ExactlyOnce.of(encoded, encoded.replies()));
+    }
+
+    /**
+     * Applies a member's stored log to {@code machine}, and shows each step to {@code observer}, which may read the
+     * state. {@code machine} is a new instance of the state machine that the members ran. See {@link Replay#run}.
+     */
+    public static <C, R, S> Replay.Report replay(Replay replay, TypedMachine<C, R, S> machine,
+                                                 Consumer<? super Replay.Step<C, R>> observer) {
+        Objects.requireNonNull(observer, "observer");
+        final EncodedMachine<C, R, S> encoded = EncodedMachine.of(machine);
+        return replay.run(ExactlyOnce.of(encoded, encoded.replies()), step -> observer.accept(encoded.decoded(step)));
     }
 
     /**

@@ -194,7 +194,7 @@ class PassOverTest {
         final Rescue rescue = Rescue.of(survivor).oldMembersAreStopped(true).passOver(covered, 1).passOver(later, 1);
         assertEquals("nothing was rescued, since passOver has no effect on the entries [" + covered + "]: the snapshot"
             + " of " + survivor + " covers all up to " + covered + "; if that member passed them over, drop the option;"
-            + " if it applied their commands, rescue a directory whose snapshot is older",
+            + " if it applied their commands, give an older snapshot or backup as base",
             refusalOf(rescue, new Total()));
 
         Files.delete(SnapshotList.list(survivor).getLast().file());

@@ -52,6 +52,8 @@ public final class FirstState {
     private final LongPredicate mayRise;
     private final Start start;
     private boolean hasNoteFailed;
+    /** Whether this member only replays a stopped directory, and so stores no first state. */
+    private boolean isAlone;
 
     /**
      * Holds what the start has found.
@@ -130,6 +132,9 @@ public final class FirstState {
             onMeasured();
         }
         if (!hold.isOn || stage() == FirstStateStage.UNMEASURED || isLost() || snapshots.isWriting()) {
+            return;
+        }
+        if (isAlone) {
             return;
         }
         if (snapshots.newest().isPresent()) {
@@ -248,6 +253,7 @@ public final class FirstState {
      * known to be the one that the group was founded with.
      */
     public boolean goOnAlone() {
+        isAlone = true;
         if (isLost() || stage() == FirstStateStage.UNPROVEN) {
             return false;
         }

@@ -1,5 +1,6 @@
 package io.balsa.raft.internal.apply;
 
+import io.balsa.raft.shared.ApplyWatcher;
 import io.balsa.raft.shared.CountsGaps;
 import io.balsa.raft.spi.RaftLog;
 import io.balsa.raft.spi.SnapshotStore;
@@ -61,6 +62,15 @@ public final class TimedCall<R> extends ApplyCall<R> {
             TimeEntry.apply(timed, index, entries.buffer(), entries.offset(), entries.length());
             timeTerm = entries.term();
             isAfterTime = index > replay().lastIndex(); // a replay shows what is over, or goes on after it
+        }
+    }
+
+    @Override
+    void report(ApplyWatcher<R> watcher, CommittedEntries entries, R reply, boolean hasRisen) {
+        if (entries.kind() == RaftLog.TIME) {
+            watcher.onTime(index, now);
+        } else {
+            super.report(watcher, entries, reply, hasRisen);
         }
     }
 

@@ -54,6 +54,11 @@ public final class PastStore {
             : any.filter(past -> past.founding() == note.get().id() && past.hashVersion() == hashVersion);
     }
 
+    /** Returns the entry after which a stored record was taken. It is committed, since the member has applied it. */
+    public static Optional<Storage.Committed> entryOf(byte[] record) {
+        return Past.decode(record).map(past -> new Storage.Committed(past.index(), past.term()));
+    }
+
     /** Returns the record of a former run, if it is of this founding and this version of the hash. */
     Optional<Past> found() {
         return found;

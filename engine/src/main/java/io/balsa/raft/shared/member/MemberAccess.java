@@ -20,10 +20,14 @@ import io.balsa.raft.RaftConfig;
 import io.balsa.raft.RaftStatus;
 import io.balsa.raft.SubmitOutcome;
 import io.balsa.raft.internal.Wiring;
+import io.balsa.raft.internal.compare.PastStore;
 import io.balsa.raft.internal.peer.ChangeFields;
 import io.balsa.raft.internal.session.Submission;
+import io.balsa.raft.shared.ApplyWatcher;
 import io.balsa.raft.shared.PortBatch;
 import io.balsa.raft.shared.call.ChangeFence;
+import io.balsa.raft.spi.Storage;
+import org.agrona.DirectBuffer;
 import org.jspecify.annotations.NullMarked;
 import org.jspecify.annotations.Nullable;
 
@@ -188,6 +192,23 @@ public class MemberAccess<R extends @Nullable Object> {
      */
     public boolean goOnAlone() {
         return parts.firstState.goOnAlone();
+    }
+
+    /** Lets a member without peers apply its committed entries only up to {@code index}. The loop calls it. */
+    public void applyUpTo(long index) {
+        parts.applier.commitTo(index);
+    }
+
+    /** Reports the entries that are applied from now on. The loop calls it. */
+    public void reportTo(ApplyWatcher<R> watcher) {
+        parts.applier.reportTo(watcher);
+    }
+
+    /** Returns the committed entry that a record of {@link Storage#past} names. */
+    public static Optional<Storage.Committed> entryOfPast(DirectBuffer record) {
+        final byte[] bytes = new byte[record.capacity()];
+        record.getBytes(0, bytes);
+        return PastStore.entryOf(bytes);
     }
 
     /** Returns what a node's metrics have as {@code stateDifference}. The loop calls it. */

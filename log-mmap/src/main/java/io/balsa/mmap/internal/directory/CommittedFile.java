@@ -55,6 +55,11 @@ public final class CommittedFile {
         return file;
     }
 
+    /** Returns the note that the next start would take over, and writes nothing. */
+    public static Optional<Committed> peek(Path dir, Storage.Identity identity, long lastBoot, Disk disk) {
+        return new CommittedFile(dir, identity.storeId(), lastBoot + 1, disk).read();
+    }
+
     public Optional<Committed> entry() {
         return entry;
     }

@@ -59,6 +59,11 @@ public final class PastFile {
         return file;
     }
 
+    /** Returns the record that the next start would take over, and writes nothing. */
+    public static byte[] peek(Path dir, long storeId, long lastBoot, Disk disk) {
+        return new PastFile(dir, storeId, lastBoot + 1, disk).read();
+    }
+
     public byte[] record() {
         return record.clone();
     }

@@ -136,6 +136,12 @@ public final class Recovery {
         return new Recovery(dir, known.identity(), noted, disk).scan(Math.max(noted.records(), known.durableRecords()));
     }
 
+    /** Reads a log that may have lost its end, as in a copy of a running node whose vote file was copied later. */
+    public static Findings scanStart(Path dir, Identity identity, Disk disk) throws IOException {
+        DamagedFiles.requireNoneHalfMoved(dir);
+        return new Recovery(dir, identity, new LogLength.Noted(0, false), disk).scan(0);
+    }
+
     private Findings scan(long durableRecords) throws IOException {
         final List<Map.Entry<Integer, Path>> segments = new ArrayList<>(SegmentFiles.list(dir, disk).entrySet());
         try {

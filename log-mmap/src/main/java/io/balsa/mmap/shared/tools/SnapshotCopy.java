@@ -78,7 +78,7 @@ public record SnapshotCopy(Path file, long clusterId, SortedSet<Integer> members
         return SnapshotFormat.hasMagic(first);
     }
 
-    private static SnapshotCopy of(Path file, Summary summary) {
+    static SnapshotCopy of(Path file, Summary summary) {
         return new SnapshotCopy(file, summary.header().clusterId(), summary.header().members(), summary.snapshot(),
             summary.header().configuration());
     }

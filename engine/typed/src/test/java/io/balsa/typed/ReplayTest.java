@@ -1,0 +1,454 @@
+package io.balsa.typed;
+
+import static io.balsa.harness.Poll.PATIENCE;
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertInstanceOf;
+import static org.junit.jupiter.api.Assertions.assertSame;
+import static org.junit.jupiter.api.Assertions.assertThrows;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import java.io.IOException;
+import java.io.RandomAccessFile;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.StandardCopyOption;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.atomic.AtomicReference;
+import java.util.stream.LongStream;
+import java.util.stream.Stream;
+
+import io.balsa.harness.Poll;
+import io.balsa.mmap.LogStats;
+import io.balsa.mmap.MmapConfig;
+import io.balsa.mmap.SnapshotList;
+import io.balsa.node.BackupFile;
+import io.balsa.node.BalsaHost;
+import io.balsa.node.BalsaNode;
+import io.balsa.node.LocalGroup;
+import io.balsa.node.Replay;
+import io.balsa.node.Replay.Step;
+import io.balsa.node.Rescue;
+import io.balsa.node.Restore;
+import io.balsa.raft.CommandId;
+import io.balsa.raft.Feed;
+import io.balsa.raft.SubmitOutcome;
+import io.balsa.raft.spi.Durability;
+import io.balsa.raft.spi.LogCorruptException;
+import io.balsa.raft.spi.RaftException;
+import io.balsa.raft.spi.Timed;
+import io.balsa.raft.spi.Versioned;
+import io.balsa.raft.testkit.FreePorts;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.function.Executable;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.EnumSource;
+
+/** Replays and rescues real directories up to an entry. */
+@Tag("system")
+final class ReplayTest {
+    @TempDir
+    private Path dir;
+
+    record Pay(long amount) {
+    }
+
+    record Books(long sum, long now) {
+    }
+
+    /** Sums the payments. Version 1 multiplies the sum by ten, once. */
+    static final class Till implements TypedMachine<Pay, Long, Books>, Timed, Versioned {
+        private long sum;
+        private long now;
+        private long refused = -1;
+
+        static Till loadedWith(long sum) {
+            final Till till = new Till();
+            till.sum = sum;
+            return till;
+        }
+
+        @Override
+        public Long apply(Pay pay) {
+            if (pay.amount() == refused) {
+                throw new ArithmeticException("refused");
+            }
+            sum += pay.amount();
+            return sum;
+        }
+
+        @Override
+        public Books snapshot() {
+            return new Books(sum, now);
+        }
+
+        @Override
+        public void restore(Books books) {
+            sum = books.sum();
+            now = books.now();
+        }
+
+        @Override
+        public void onTime(long index, long millis) {
+            now = millis;
+        }
+
+        @Override
+        public long now() {
+            return now;
+        }
+
+        @Override
+        public int newestVersion() {
+            return 1;
+        }
+
+        @Override
+        public void onVersion(int from, int to) {
+            sum *= from < to ? 10 : 1;
+        }
+    }
+
+    private Path home() {
+        return dir.resolve("member");
+    }
+
+    private BalsaNode member() {
+        return BalsaNode.development(home()).raft(raft -> raft.foundingVersion(0));
+    }
+
+    private static Map<Integer, String> alone() throws IOException {
+        return Map.of(0, "127.0.0.1:" + FreePorts.neighbours(2));
+    }
+
+    private static long indexOf(SubmitOutcome<Long> outcome) {
+        return ((SubmitOutcome.Applied<Long>) outcome).index();
+    }
+
+    private static long pay(TypedNode<Pay, Long> node, long amount) {
+        return indexOf(node.submit(new Pay(amount), PATIENCE));
+    }
+
+    /** Returns the sum at the base, and after each command and version. */
+    private static List<Long> sums(Replay replay) {
+        final Till till = new Till();
+        final List<Long> sums = new ArrayList<>();
+        TypedNode.replay(replay, till, step -> {
+            if (step instanceof Step.Time<Pay, Long> time) {
+                assertEquals(till.now, time.millis());
+            } else {
+                assertEquals(sums.isEmpty(), step instanceof Step.Base);
+                sums.add(till.sum);
+            }
+        });
+        return sums;
+    }
+
+    private static void assertRefused(String words, Executable call) {
+        final String message = assertThrows(RaftException.class, call).getMessage();
+        assertTrue(message.contains(words), message);
+    }
+
+    private static List<Path> walk(Path tree) throws IOException {
+        try (Stream<Path> files = Files.walk(tree)) {
+            return files.toList();
+        }
+    }
+
+    private static Map<Path, String> contents(Path tree) throws IOException {
+        final Map<Path, String> found = new TreeMap<>();
+        for (final Path file : walk(tree)) {
+            found.put(file, Files.getLastModifiedTime(file) + " "
+                + (Files.isDirectory(file) ? 0 : Arrays.hashCode(Files.readAllBytes(file))));
+        }
+        return found;
+    }
+
+    private Path copy(Path tree) throws IOException {
+        final Path copy = dir.resolve("copy");
+        for (final Path file : walk(tree)) {
+            if (!file.toString().endsWith(".precreated")) {
+                Files.copy(file, copy.resolve(tree.relativize(file).toString()));
+            }
+        }
+        return copy;
+    }
+
+    private static void damage(Path file, long position) throws IOException {
+        try (RandomAccessFile open = new RandomAccessFile(file.toFile(), "rw")) {
+            open.seek(position);
+            final int old = open.read();
+            open.seek(position);
+            open.write(~old);
+        }
+    }
+
+    @ParameterizedTest
+    @EnumSource(MmapConfig.Writer.class)
+    void eachAppliedCommandIsOneStepAndTheDirectoryStaysAsItIs(MmapConfig.Writer writer) throws IOException {
+        final List<Step<Pay, Long>> expected = new ArrayList<>();
+        final BalsaNode member = member().log(MmapConfig.defaults().withWriter(writer));
+        try (TypedNode<Pay, Long> node = TypedNode.start(member, Till.loadedWith(100))) {
+            final CommandId id = new CommandId(node.openSession(PATIENCE).orElseThrow(), 1);
+            expected.add(new Step.Command<>(indexOf(node.submit(id, new Pay(1), PATIENCE)), new Pay(1), 101L));
+            node.submit(id, new Pay(1), PATIENCE).orElseThrow();
+            for (final CompletableFuture<SubmitOutcome<Long>> paid : LongStream.range(2, 500)
+                .mapToObj(amount -> node.submitAsync(new Pay(2), PATIENCE)).toList()) {
+                expected.add(new Step.Command<>(indexOf(paid.join()), new Pay(2), paid.join().orElseThrow()));
+            }
+            assertRefused("cp -RL", () -> sums(Replay.of(home())));
+        }
+        expected.sort((one, other) -> Long.compare(one.index(), other.index()));
+        final Map<Path, String> before = contents(home());
+        final List<Step<Pay, Long>> steps = new ArrayList<>();
+        final Replay.Report report = TypedNode.replay(Replay.of(home()), new Till(), steps::add);
+        assertEquals(new Step.Base<Pay, Long>(report.firstIndex() - 1), steps.getFirst());
+        assertEquals(expected, steps.stream().filter(step -> step instanceof Step.Command).toList());
+        assertTrue(steps.stream().anyMatch(step -> step instanceof Step.Time));
+        assertEquals(report.logEndIndex(), report.lastIndex());
+        assertEquals(List.of(100L, 101L), sums(Replay.of(home()).from(1).upTo(expected.getFirst().index())));
+        final long middle = expected.get(250).index();
+        assertEquals(List.of(599L, 601L), sums(Replay.of(home()).from(middle).upTo(middle)));
+        TypedNode.rescue(Rescue.of(home()).oldMembersAreStopped(true).upTo(middle), dir.resolve("then"), new Till());
+        assertEquals(before, contents(home()));
+        Files.delete(home().resolve(".founding"));
+        assertEquals(100, sums(Replay.of(home())).getFirst());
+    }
+
+    @Test
+    void theBaseIsTheNewestSoundSnapshotThatIsOldEnough() throws IOException {
+        final long[] paid = new long[4];
+        try (TypedNode<Pay, Long> node = TypedNode.start(member(), new Till())) {
+            for (int i = 0; i < paid.length; i++) {
+                if (i > 0) {
+                    node.raft().takeSnapshot().join();
+                }
+                paid[i] = pay(node, 1L << i);
+            }
+        }
+        assertEquals(List.of(0L, 1L, 3L, 7L, 15L), sums(Replay.of(home())));
+        assertEquals(List.of(7L, 15L), sums(Replay.of(home()).upTo(paid[3])));
+        assertEquals(List.of(3L, 7L, 15L), sums(Replay.of(home()).from(paid[2])));
+        assertEquals(List.of(0L, 1L), sums(Replay.of(home()).upTo(paid[0])));
+        assertEquals(List.of(3L, 11L), sums(Replay.of(home()).upTo(paid[3]).passOver(paid[2], 1)));
+        assertRefused("has no effect", () -> sums(Replay.of(home()).passOver(paid[2], 2)));
+        assertRefused("ends at entry " + paid[3], () -> sums(Replay.of(home()).upTo(paid[3] + 1)));
+        assertThrows(IllegalArgumentException.class, () -> sums(Replay.of(home()).from(paid[1]).upTo(paid[0])));
+        assertEquals(paid[2], TypedNode.rescue(Rescue.of(home()).oldMembersAreStopped(true).upTo(paid[2]),
+            dir.resolve("asSnapshot"), new Till()).index());
+
+        final SnapshotList.Item newest = SnapshotList.list(home()).getLast();
+        damage(newest.file(), newest.bytes() / 2);
+        assertEquals(List.of(3L, 7L, 15L), sums(Replay.of(home()).upTo(paid[3])));
+    }
+
+    @Test
+    void aCompactedLogNamesItsRangeAndTakesOnlyABackupThatFits() throws IOException {
+        final Path early = dir.resolve("early");
+        final Path fitting = dir.resolve("fitting");
+        final long first;
+        final long wanted;
+        final BalsaNode compacting = BalsaNode.development(home()).raft(raft -> raft.keepLogBytes(0));
+        try (TypedNode<Pay, Long> node = TypedNode.start(compacting, new Till())) {
+            first = pay(node, 1);
+            node.backup(early, PATIENCE);
+            pay(node, 2);
+            final BackupFile backup = node.backup(fitting, PATIENCE);
+            Poll.await("a compaction", () -> node.raft().status().snapshots().firstIndex() > backup.index());
+        }
+        assertRefused("only the states after the entries " + BackupFile.verify(fitting).index() + " to",
+            () -> sums(Replay.of(home()).upTo(first)));
+        try (TypedNode<Pay, Long> node = TypedNode.start(member(), new Till())) {
+            wanted = pay(node, 4);
+            for (int i = 0; i < 2; i++) {
+                pay(node, 8);
+                node.raft().takeSnapshot().join();
+            }
+        }
+        assertRefused("keepLogBytes", () -> sums(Replay.of(home()).upTo(wanted)));
+        assertRefused("give a newer backup", () -> sums(Replay.of(home()).upTo(wanted).base(early)));
+        assertRefused("give an older backup", () -> sums(Replay.of(home()).from(first).base(fitting)));
+        assertEquals(List.of(3L, 7L), sums(Replay.of(home()).upTo(wanted).base(fitting)));
+
+        final Path same = dir.resolve("same");
+        Files.move(home(), same);
+        try (TypedNode<Pay, Long> node = TypedNode.start(member(), new Till())) {
+            pay(node, 1);
+            pay(node, 2);
+            pay(node, 3);
+        }
+        assertRefused("of another founding", () -> sums(Replay.of(home()).base(early)));
+        damage(fitting, Files.size(fitting) / 2);
+        assertThrows(LogCorruptException.class, () -> sums(Replay.of(same).base(fitting)));
+    }
+
+    @Test
+    void aBackupOfAnEntryHasTheSessionsAndTheVersionOfThatEntry() throws IOException {
+        final CommandId kept;
+        final CommandId dropped;
+        final long index;
+        final Feed.Position position;
+        try (TypedNode<Pay, Long> node = TypedNode.start(member(), new Till())) {
+            node.raft().enableFeed(PATIENCE).orElseThrow();
+            kept = new CommandId(node.openSession(PATIENCE).orElseThrow(), 1);
+            dropped = new CommandId(node.openSession(PATIENCE).orElseThrow(), 1);
+            index = indexOf(node.submit(kept, new Pay(1), PATIENCE));
+            node.raft().raiseVersion(1, PATIENCE);
+            node.submit(dropped, new Pay(2), PATIENCE).orElseThrow();
+            position = ((Feed.Batch<byte[]>) node.raft().feed(Feed.Position.START, 1 << 20, PATIENCE)).next();
+        }
+        assertEquals(List.of(0L, 1L, 10L, 12L), sums(Replay.of(home())));
+        final Path file = dir.resolve("then");
+        assertEquals(index,
+            TypedNode.rescue(Rescue.of(home()).oldMembersAreStopped(true).upTo(index), file, new Till()).index());
+        final Path restored = dir.resolve("restored");
+        final Map<Integer, String> members = alone();
+        final Restore.Group group = Restore.of(file, members).into(Map.of(0, restored));
+        try (TypedNode<Pay, Long> node =
+            TypedNode.start(BalsaNode.of(0, members, restored).clusterId(group.clusterId()), new Till())) {
+            assertEquals(1, node.submit(kept, new Pay(1), PATIENCE).orElseThrow());
+            assertEquals(3, node.submit(dropped, new Pay(2), PATIENCE).orElseThrow());
+            assertInstanceOf(Feed.Gone.class, node.raft().feed(position, 1, PATIENCE));
+        }
+        assertEquals(List.of(1L, 3L), sums(Replay.of(restored)));
+        assertRefused("it is of cluster", () -> sums(Replay.of(restored).base(file)));
+        assertRefused("only the states after the entries " + group.index(),
+            () -> sums(Replay.of(restored).upTo(index)));
+    }
+
+    @Test
+    void aThrowEndsTheReplayAndFreesTheDirectory() {
+        final long poison;
+        try (TypedNode<Pay, Long> node = TypedNode.start(member(), new Till())) {
+            pay(node, 1);
+            poison = pay(node, 2);
+            pay(node, 3);
+        }
+        final Till till = new Till();
+        till.refused = 2;
+        final List<Long> replies = new ArrayList<>();
+        assertRefused("threw at entry " + poison, () -> TypedNode.replay(Replay.of(home()), till, step -> {
+            if (step instanceof Step.Command<Pay, Long> command) {
+                replies.add(command.reply());
+            }
+        }));
+        assertEquals(List.of(1L), replies);
+        final LogCorruptException own = new LogCorruptException("the observer's; own");
+        assertSame(own,
+            assertThrows(RaftException.class, () -> TypedNode.replay(Replay.of(home()), new Till(), step -> {
+                if (step.index() == poison) {
+                    throw own;
+                }
+            })));
+        Thread.currentThread().interrupt();
+        assertRefused("interrupted", () -> sums(Replay.of(home())));
+        assertTrue(Thread.interrupted());
+        assertEquals(List.of(0L, 1L, 3L, 6L), sums(Replay.of(home())));
+    }
+
+    @ParameterizedTest
+    @EnumSource(Durability.class)
+    void itEndsWhereItsKnowledgeOfCommitsEnds(Durability durability) throws IOException {
+        final long snapshot;
+        final long last;
+        try (LocalGroup<TypedNode<Pay, Long>> group =
+            LocalGroup.start(2, dir, member -> TypedNode.start(member.durability(durability), new Till()))) {
+            final TypedNode<Pay, Long> node = group.member(0);
+            pay(node, 1);
+            snapshot = node.raft().takeSnapshot().join();
+            last = pay(node, 2);
+        }
+        final Path stopped = dir.resolve("node0");
+        assertEquals(3, sums(Replay.of(stopped)).getLast());
+        Files.delete(stopped.resolve(".committed")); // as after a crash
+        Files.deleteIfExists(stopped.resolve(".past"));
+        final Till till = new Till();
+        final Replay.Report report = TypedNode.replay(Replay.of(stopped), till, step -> {});
+        assertEquals(List.of(1L, snapshot, snapshot), List.of(till.sum, report.lastIndex(), report.committedIndex()));
+        assertTrue(report.logEndIndex() >= last);
+        assertRefused("give upTo", () -> sums(Replay.of(stopped).from(last)));
+        assertEquals(List.of(1L, 3L), sums(Replay.of(stopped).upTo(last)));
+        assertEquals(List.of(1L, 3L), sums(Replay.of(stopped).from(last).upTo(last)));
+        TypedNode.rescue(Rescue.of(stopped).oldMembersAreStopped(true), dir.resolve("all"), till);
+        assertEquals(3, till.sum);
+    }
+
+    @Test
+    void aCopyOfARunningMemberMayLackTheEndOfItsLog() throws IOException {
+        final Path copy;
+        try (TypedNode<Pay, Long> node = TypedNode.start(member(), new Till())) {
+            pay(node, 1);
+            pay(node, 2);
+            copy = copy(home());
+            pay(node, 4);
+            Files.copy(home().resolve("vote"), copy.resolve("vote"), StandardCopyOption.REPLACE_EXISTING);
+        }
+        assertEquals(List.of(0L, 1L, 3L), sums(Replay.of(copy)));
+        assertThrows(LogCorruptException.class,
+            () -> TypedNode.rescue(Rescue.of(copy).oldMembersAreStopped(true), dir.resolve("none"), new Till()));
+        Files.delete(SnapshotList.list(copy).getFirst().file());
+        assertRefused("has not stored the state", () -> sums(Replay.of(copy)));
+    }
+
+    @Test
+    void aHostedMemberIsReplayedFromItsOwnDirectory() throws IOException {
+        try (BalsaHost host = BalsaHost.of(0, alone(), home()).open();
+             TypedNode<Pay, Long> node = TypedNode.start(host.group("till").bootstrap(true), new Till())) {
+            pay(node, 5);
+        }
+        assertEquals(5, sums(Replay.of(home().resolve("till"))).getLast());
+    }
+
+    @Test
+    void theSnapshotOfAStopLeavesTheLogBeforeIt() {
+        final long index;
+        final BalsaNode member = BalsaNode.development(home()).raft(raft -> raft.keepLogBytes(0));
+        try (TypedNode<Pay, Long> node = TypedNode.start(member, new Till())) {
+            index = pay(node, 7);
+            for (int done = 0; done < 130; done++) {
+                Stream.generate(() -> node.submitAsync(new Pay(1), PATIENCE)).limit(1000).toList()
+                    .forEach(CompletableFuture::join);
+            }
+        }
+        assertTrue(((SnapshotList.Whole) SnapshotList.list(home()).getLast()).index() > 130_000);
+        assertEquals(1, LogStats.read(home()).firstIndex());
+        assertEquals(List.of(0L, 7L), sums(Replay.of(home()).upTo(index)));
+    }
+
+    @Test
+    void aStateOnDiskIsReplayedIntoAnEmptyDatabase() {
+        final AtomicReference<Sum.Commit> database = new AtomicReference<>(Sum.Commit.EMPTY);
+        final Path backup = dir.resolve("backup");
+        final long index;
+        try (TypedNode<Sum.Add, Long> node = TypedNode.start(BalsaNode.development(home()), new Sum(database))) {
+            node.submit(new Sum.Add(1), PATIENCE).orElseThrow();
+            node.backup(backup, PATIENCE);
+            index = indexOf(node.submit(new Sum.Add(2), PATIENCE));
+            node.submit(new Sum.Add(4), PATIENCE).orElseThrow();
+        }
+        final Sum.Commit own = database.get();
+        final Rescue rescue = Rescue.of(home()).oldMembersAreStopped(true).upTo(index).base(backup);
+        assertRefused("empty database", () -> TypedNode.replay(Replay.of(home()), new Sum(database), step -> {}));
+        assertRefused("empty database", () -> TypedNode.rescue(rescue, dir.resolve("none"), new Sum(database)));
+        assertSame(own, database.get());
+        assertFalse(Files.exists(dir.resolve("none")));
+        for (final Replay replay : List.of(Replay.of(home()).from(index), Replay.of(home()).base(backup))) {
+            final List<Long> replies = new ArrayList<>();
+            TypedNode.replay(replay, new Sum(new AtomicReference<>(Sum.Commit.EMPTY)), step -> {
+                if (step instanceof Step.Command<Sum.Add, Long> command) {
+                    replies.add(command.reply());
+                }
+            });
+            assertEquals(List.of(3L, 7L), replies);
+        }
+        database.set(Sum.Commit.EMPTY);
+        assertEquals(index, TypedNode.rescue(rescue, dir.resolve("then"), new Sum(database)).index());
+    }
+}
