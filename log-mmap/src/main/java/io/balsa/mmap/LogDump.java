@@ -5,6 +5,7 @@ import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.util.Locale;
 import java.util.Map;
+import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.function.Consumer;
 
@@ -12,6 +13,7 @@ import io.balsa.mmap.internal.directory.NodeFolder;
 import io.balsa.mmap.internal.directory.VoteFile;
 import io.balsa.mmap.internal.disk.Disk;
 import io.balsa.mmap.internal.disk.RealDisk;
+import io.balsa.mmap.internal.recovery.Recovered;
 import io.balsa.mmap.internal.recovery.Recovery;
 import io.balsa.mmap.internal.segment.CommandText;
 import io.balsa.mmap.internal.segment.RecordBodies;
@@ -20,6 +22,7 @@ import io.balsa.mmap.internal.segment.Records;
 import io.balsa.mmap.internal.segment.SegmentFiles;
 import io.balsa.mmap.internal.segment.SegmentView;
 import io.balsa.mmap.internal.segment.SessionText;
+import io.balsa.mmap.internal.segment.TimeText;
 import io.balsa.mmap.internal.segment.UnreadableException;
 import io.balsa.mmap.record.CloseDecoder;
 import io.balsa.mmap.record.CompactionDecoder;
@@ -27,6 +30,7 @@ import io.balsa.mmap.record.RecordHeaderDecoder;
 import io.balsa.mmap.record.ResetDecoder;
 import io.balsa.mmap.record.SegmentHeaderDecoder;
 import io.balsa.mmap.record.TruncateDecoder;
+import io.balsa.mmap.shared.tools.DumpQuery;
 import io.balsa.mmap.shared.tools.MembershipText;
 import io.balsa.raft.shared.FileFailures;
 import io.balsa.raft.spi.LogCorruptException;
@@ -36,6 +40,7 @@ import io.balsa.raft.spi.RaftLog;
 import io.balsa.raft.spi.Storage.Identity;
 import org.agrona.BitUtil;
 import org.agrona.DirectBuffer;
+import org.agrona.concurrent.UnsafeBuffer;
 import org.jspecify.annotations.NullMarked;
 
 /**
@@ -45,11 +50,12 @@ import org.jspecify.annotations.NullMarked;
 @NullMarked
 public final class LogDump {
     private static final int PAGE = 4096;
-    /** The most characters that are shown of a session's command in a full dump. */
+    /** The most characters that are shown of a command, unless its entry is asked for. */
     private static final int EXCERPT = 200;
 
     private final Consumer<String> lines;
     private final Disk disk;
+    private final DumpQuery query;
     private final RecordHeaderDecoder header = new RecordHeaderDecoder();
     private final SessionText ownSessions = new SessionText();
     private final RecordEntries entries = new RecordEntries();
@@ -59,18 +65,21 @@ public final class LogDump {
      */
     private boolean needed;
     private long firstNeeded;
-    /** The index of the one entry to list, with its whole content; empty to list everything. */
-    private OptionalLong only = OptionalLong.empty();
+    /** Empty if the log is damaged. */
+    private Optional<Recovered> log = Optional.empty();
+    /** The date of the last time entry that was read and has one. */
+    private Optional<String> date = Optional.empty();
     private boolean found;
 
-    private LogDump(Consumer<String> lines, Disk disk) {
+    private LogDump(DumpQuery query, Consumer<String> lines, Disk disk) {
+        this.query = query;
         this.lines = lines;
         this.disk = disk;
     }
 
     /**
      * Dumps the vote file in one line and every record in one line, in the order they were written. A record of
-     * several entries gets a line for each.
+     * several entries gets a line for each. Times are in UTC.
      *
      * @param dir   a node's directory
      * @param lines takes each line as it is read
@@ -81,7 +90,7 @@ public final class LogDump {
     }
 
     static void dump(Path dir, Consumer<String> lines, Disk disk) {
-        new LogDump(lines, disk).dump(dir);
+        new LogDump(plain(OptionalLong.empty()), lines, disk).dump(dir);
     }
 
     /**
@@ -91,8 +100,20 @@ public final class LogDump {
      * @throws RaftException when the directory cannot be read at all
      */
     public static boolean dumpEntry(Path dir, long index, Consumer<String> lines) {
-        final LogDump dump = new LogDump(lines, RealDisk.REAL);
-        dump.only = OptionalLong.of(index);
+        return dump(dir, plain(OptionalLong.of(index)), lines);
+    }
+
+    private static DumpQuery plain(OptionalLong index) {
+        return new DumpQuery(index, Optional.empty(), command -> Optional.empty());
+    }
+
+    /**
+     * Dumps what {@code query} asks for, and returns whether its index or text has selected an entry.
+     *
+     * @hidden
+     */
+    public static boolean dump(Path dir, DumpQuery query, Consumer<String> lines) {
+        final LogDump dump = new LogDump(query, lines, RealDisk.REAL);
         dump.dump(dir);
         return dump.found;
     }
@@ -125,7 +146,8 @@ public final class LogDump {
     /** In a log that is damaged or unreadable, all invalid bytes are shown as damage. */
     private void findFirstNeeded(Path dir, VoteFile.Slot slot) {
         try {
-            firstNeeded = Recovery.scan(dir, slot, disk).recovered().firstIndex();
+            log = Optional.of(Recovery.scan(dir, slot, disk).recovered());
+            firstNeeded = log.get().firstIndex();
         } catch (LogCorruptException | IOException damaged) {
             needed = true; // nobody can say
         }
@@ -207,11 +229,10 @@ public final class LogDump {
                         entries.length());
                 }
                 needed |= entries.index() >= firstNeeded;
-                if (only.isEmpty()) {
-                    tell(place, chain + entry(sessions));
-                } else if (isOwn && only.getAsLong() == entries.index()) {
-                    found = true;
-                    lines.accept(chain + entry(sessions));
+                if (query.isWhole()) {
+                    tell(place, chain + entry(sessions, EXCERPT));
+                } else if (isOwn) {
+                    select(chain, sessions);
                 }
             } while (entries.next());
         } else {
@@ -234,19 +255,56 @@ public final class LogDump {
         };
     }
 
-    private String entry(SessionText sessions) {
-        return "entry index " + entries.index() + " term " + entries.term() + " " + kind(entries.kind()) + " "
-            + entries.length() + " bytes" + members() + command(sessions);
+    /** Lists the current entry if the query asks for it. A search adds the date, and leaves out truncated entries. */
+    private void select(String chain, SessionText sessions) {
+        if (query.index().isPresent()) {
+            if (query.index().getAsLong() == entries.index()) {
+                found = true;
+                lines.accept(chain + entry(sessions, Integer.MAX_VALUE));
+            }
+        } else if (!isTruncated()) {
+            final boolean isTime = entries.kind() == RaftLog.TIME;
+            date = isTime ? TimeText.of(entries.buffer(), entries.offset(), entries.length()) : date;
+            if (matches(sessions, query.text().orElseThrow().toLowerCase(Locale.ROOT))) {
+                found = true;
+                lines.accept(entry(sessions, EXCERPT) + (isTime ? "" : date.map(", after "::concat).orElse("")));
+            }
+        }
     }
 
-    private String command(SessionText sessions) {
-        final boolean whole = only.isPresent();
-        if (entries.kind() == RaftLog.SESSION) {
-            return ", " + sessions.show(entries.buffer(), entries.offset(), entries.length(),
-                whole ? Integer.MAX_VALUE : EXCERPT);
-        }
-        return entries.kind() == RaftLog.COMMAND && whole
-            ? ": " + CommandText.of(entries.buffer(), entries.offset(), entries.length(), Integer.MAX_VALUE) : "";
+    private boolean isTruncated() {
+        return log.filter(kept -> entries.index() >= kept.firstIndex()
+            && (entries.index() > kept.lastIndex() || kept.terms().termOf(entries.index()) != entries.term()))
+            .isPresent();
+    }
+
+    /** A command that is shown in hexadecimal is also searched as UTF-8. */
+    private boolean matches(SessionText sessions, String lowerCase) {
+        final String content = content(sessions, Integer.MAX_VALUE);
+        return content.toLowerCase(Locale.ROOT).contains(lowerCase) || (content.contains("h'") && entries.buffer()
+            .getStringWithoutLengthUtf8(entries.offset(), entries.length()).toLowerCase(Locale.ROOT)
+            .contains(lowerCase));
+    }
+
+    private String entry(SessionText sessions, int longest) {
+        return "entry index " + entries.index() + " term " + entries.term() + " " + kind(entries.kind()) + " "
+            + entries.length() + " bytes" + members() + content(sessions, longest);
+    }
+
+    private String content(SessionText sessions, int longest) {
+        return switch (entries.kind()) {
+            case RaftLog.SESSION -> ", " + sessions.show(entries.buffer(), entries.offset(), entries.length(), longest);
+            case RaftLog.TIME ->
+                ", " + TimeText.of(entries.buffer(), entries.offset(), entries.length()).orElse("date unknown");
+            case RaftLog.COMMAND -> command(longest);
+            default -> "";
+        };
+    }
+
+    private String command(int longest) {
+        return query.words().apply(new UnsafeBuffer(entries.buffer(), entries.offset(), entries.length()))
+            .map(words -> ": " + CommandText.cut(words, longest)).orElseGet(() -> query.isWhole() ? ""
+                : ": " + CommandText.of(entries.buffer(), entries.offset(), entries.length(), longest));
     }
 
     private String members() {
@@ -273,7 +331,7 @@ public final class LogDump {
     }
 
     private void list(String line) {
-        if (only.isEmpty()) {
+        if (query.isWhole()) {
             lines.accept(line);
         }
     }

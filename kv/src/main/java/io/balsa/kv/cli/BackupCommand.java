@@ -99,8 +99,8 @@ final class BackupCommand extends ParentCommand {
 
     @Command(name = "rescue",
         description = "Saves to FILE all that the stopped survivor of a lost majority holds in DIR, which stays as it "
-            + "is. Acknowledged writes that had not reached it are missing. Needs room beside FILE for a copy of "
-            + "DIR and twice the data, and the heap that the node had (-Xmx in BALSA_OPTS). "
+            + "is. Acknowledged writes that had not reached it are missing. With --up-to, saves the data as of "
+            + "an earlier entry. Needs the heap that the node had (-Xmx in BALSA_OPTS). "
             + "Make the new cluster with 'backup restore'.")
     static final class Survivor implements Callable<Integer> {
         @Parameters(index = "0", paramLabel = "DIR", converter = DataDirectory.OfMember.class)
@@ -112,17 +112,34 @@ final class BackupCommand extends ParentCommand {
         @Option(names = "--old-nodes-are-stopped", description = "confirms that no node of the old cluster runs again")
         private boolean stopped;
 
+        @Option(names = "--up-to", paramLabel = "INDEX", description = "the last entry to keep; to undo a command, "
+            + "find it with 'log dump --grep', and give its index less 1")
+        private Long upTo;
+
+        @Option(names = "--base", paramLabel = "BACKUP",
+            description = "an older backup of this cluster to begin with, if DIR has no snapshot that is old enough")
+        private Path base;
+
         @Override
         public Integer call() {
             if (!stopped) {
                 throw new UsageException("a rescue may lack acknowledged writes, and the old cluster must never run "
                     + "again: stop all its nodes for good, then confirm with --old-nodes-are-stopped");
             }
+            if (upTo != null && upTo < 1) {
+                throw new UsageException("--up-to: the index of an entry is at least 1, not " + upTo);
+            }
+            final Rescue rescue = Rescue.of(dir).oldMembersAreStopped(true);
+            Optional.ofNullable(upTo).ifPresent(rescue::upTo);
+            Optional.ofNullable(base).ifPresent(rescue::base);
             try {
-                BackupPipes.save(file, target -> "rescued " + ProgressLines.during(
-                    progress -> Backup.rescue(Rescue.of(dir).oldMembersAreStopped(true), target, progress)));
+                BackupPipes.save(file,
+                    target -> "rescued " + ProgressLines.during(progress -> Backup.rescue(rescue, target, progress)));
             } catch (final IllegalArgumentException e) {
                 throw new UsageException(e.getMessage());
+            }
+            if (upTo != null) {
+                RescueEdge.describe(dir, upTo).forEach(Messages::info);
             }
             return ExitStatus.OK;
         }

@@ -2,14 +2,19 @@ package io.balsa.kv.cli;
 
 import java.nio.file.Path;
 import java.util.List;
+import java.util.Optional;
+import java.util.OptionalLong;
 import java.util.concurrent.Callable;
 
 import io.balsa.admin.OptionNames;
 import io.balsa.cli.DataDirectory;
 import io.balsa.cli.ParentCommand;
+import io.balsa.cli.UsageException;
+import io.balsa.kv.store.CommandWords;
 import io.balsa.mmap.LogDump;
 import io.balsa.mmap.LogStats;
 import io.balsa.mmap.LogVerify;
+import io.balsa.mmap.shared.tools.DumpQuery;
 import io.balsa.node.shared.ExitStatus;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
@@ -19,7 +24,8 @@ import picocli.CommandLine.Parameters;
 @Command(name = "log", description = "Inspects a node's directory; changes nothing.",
     subcommands = {LogCommand.Dump.class, LogCommand.Verify.class, LogCommand.Stats.class})
 final class LogCommand extends ParentCommand {
-    @Command(name = "dump", description = "Prints the vote, every entry and every other record, one a line.")
+    @Command(name = "dump",
+        description = "Prints the vote, every entry and every other record, one a line. Times are in UTC.")
     static final class Dump implements Callable<Integer> {
         @Parameters(paramLabel = "DIR", converter = DataDirectory.OfMember.class, description = "a node's directory")
         private Path dir;
@@ -27,15 +33,23 @@ final class LogCommand extends ParentCommand {
         @Option(names = "--entry", paramLabel = "INDEX", description = "prints only this entry, with its command")
         private Long entry;
 
+        @Option(names = "--grep", paramLabel = "TEXT", description = "prints only the entries whose whole command or "
+            + "time contains TEXT, in upper or lower case, each with the time before it")
+        private String text;
+
         @Override
         public Integer call() {
-            if (entry == null) {
-                LogDump.dump(dir, Results::line);
-            } else if (!LogDump.dumpEntry(dir, entry, Results::line)) {
-                Messages.error("the log in " + dir + " has no entry " + entry + "; `balsa log stats` gives its range");
-                return ExitStatus.NEGATIVE;
+            if (entry != null && text != null) {
+                throw new UsageException("--entry and --grep exclude each other; give one of them");
             }
-            return ExitStatus.OK;
+            final DumpQuery query = new DumpQuery(entry == null ? OptionalLong.empty() : OptionalLong.of(entry),
+                Optional.ofNullable(text), CommandWords::of);
+            if (LogDump.dump(dir, query, Results::line) || query.isWhole()) {
+                return ExitStatus.OK;
+            }
+            Messages.error("the log in " + dir + " has no entry " + (entry == null ? "with '" + text + "'" : entry)
+                + "; `balsa log stats` gives its range");
+            return ExitStatus.NEGATIVE;
         }
     }
 

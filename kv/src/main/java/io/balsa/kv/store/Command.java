@@ -8,6 +8,7 @@ import io.balsa.kv.command.CommandException;
 import io.balsa.kv.command.CommandTable;
 import io.balsa.kv.data.Decimal;
 import io.balsa.kv.data.Limits;
+import io.balsa.kv.wire.ExecuteDecoder;
 import io.balsa.kv.wire.OpCode;
 import io.balsa.raft.spi.Levels;
 
@@ -22,6 +23,20 @@ import io.balsa.raft.spi.Levels;
 public record Command(OpCode op, List<byte[]> arguments, long number) {
     public Command(OpCode op, List<byte[]> arguments) {
         this(op, arguments, 0);
+    }
+
+    /** Copies the command out of a decoder, which the caller has wrapped around the message. */
+    static Command of(ExecuteDecoder execute) {
+        final OpCode op = execute.op();
+        final long number = execute.number();
+        final ExecuteDecoder.ArgumentsDecoder group = execute.arguments();
+        final List<byte[]> arguments = new ArrayList<>(group.count());
+        while (group.hasNext()) {
+            final byte[] argument = new byte[group.next().bytesLength()];
+            group.getBytes(argument, 0, argument.length);
+            arguments.add(argument);
+        }
+        return new Command(op, arguments, number);
     }
 
     /**

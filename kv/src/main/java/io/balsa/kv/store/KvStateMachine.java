@@ -3,7 +3,6 @@ package io.balsa.kv.store;
 import java.io.IOException;
 import java.io.InputStream;
 import java.lang.ref.WeakReference;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CopyOnWriteArrayList;
@@ -379,7 +378,7 @@ public final class KvStateMachine implements StateMachine<KvReply>, Timed, Count
      */
     private KvReply applyExecute(long index, DirectBuffer buffer, int offset, Caller caller) {
         execute.wrapAndApplyHeader(buffer, offset, header);
-        final Command command = decodeCommand();
+        final Command command = Command.of(execute);
         final KvReply refusal = users.refusal(caller, command);
         if (refusal != null) {
             return refusal;
@@ -394,20 +393,6 @@ public final class KvStateMachine implements StateMachine<KvReply>, Timed, Count
             sessions.executed(reply, command.allowance());
         }
         return reply;
-    }
-
-    /** Copies the command out of the {@code execute} decoder, which the caller has wrapped around the message. */
-    private Command decodeCommand() {
-        final OpCode op = execute.op();
-        final long number = execute.number();
-        final ExecuteDecoder.ArgumentsDecoder group = execute.arguments();
-        final List<byte[]> arguments = new ArrayList<>(group.count());
-        while (group.hasNext()) {
-            final byte[] argument = new byte[group.next().bytesLength()];
-            group.getBytes(argument, 0, argument.length);
-            arguments.add(argument);
-        }
-        return new Command(op, arguments, number);
     }
 
     /**

@@ -12,8 +12,11 @@ final class InProcess {
     private InProcess() {
     }
 
-    /** Requires the status, and a part of stdout or stderr. A blank at the line's end gives an empty last word. */
-    static void assertEnds(int status, String printed, String line) {
+    /**
+     * Requires the status, and a part of stdout or stderr, and returns both. A blank at the line's end gives an empty
+     * last word.
+     */
+    static String assertEnds(int status, String printed, String line) {
         final String[] words = line.split(" ", -1);
         final PrintStream out = System.out;
         final PrintStream err = System.err;
@@ -27,5 +30,6 @@ final class InProcess {
             System.setErr(err);
         }
         assertTrue(text.toString(UTF_8).contains(printed), () -> text.toString(UTF_8));
+        return text.toString(UTF_8);
     }
 }

@@ -37,7 +37,11 @@ public final class CommandText {
         final byte[] bytes = new byte[length];
         buffer.getBytes(offset, bytes);
         final CommandText cbor = new CommandText(bytes);
-        final String whole = cbor.isTyped() ? cbor.text.toString() : hexadecimal(bytes);
+        return cut(cbor.isTyped() ? cbor.text.toString() : hexadecimal(bytes), longest);
+    }
+
+    /** Returns {@code whole}, or its first {@code longest} characters and "...". */
+    public static String cut(String whole, int longest) {
         return whole.length() <= longest ? whole : whole.substring(0, longest) + "...";
     }
 
