@@ -16,6 +16,7 @@
  * ReadThroughput     offerRead and typed read, 64 and 1,024 under way   a second
  * LogAppend          one entry appended and forced                      beside FileFloor: plain files, one and three
  * LogRecovery        a start with a million entries                     beside an empty log
+ * ReplayCost         a replay of a million typed commands               beside a restart
  * RoundTrip          one frame there and back                           beside UdpFloor: a plain socket, spinning
  * StateMapCost       changes, snapshots and restores, without a group   beside a TreePMap
  * StatePartsCost     a put in a savepoint or with an index              beside a plain put, and an index by hand
