@@ -38,7 +38,8 @@ record OwnQueues(Object machine) implements Consumer<EventSource<?>> {
     }
 
     private static boolean mayLeadToQueue(Class<?> type) {
-        return !type.isPrimitive() && !type.isEnum() && type != StateMap.class && type != String.class;
+        return !type.isPrimitive() && !type.isEnum() && type != StateMap.class && type != StateIndex.class
+            && type != String.class;
     }
 
     @Override

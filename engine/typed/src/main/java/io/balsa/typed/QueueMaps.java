@@ -47,19 +47,6 @@ record QueueMaps<E>(RangeMap<Long, E> events, RangeMap<Long, Long> digests) {
         digests.put(number, StateHash.of(last.digest(), QueuePages.lastDigest(PageTree.of(events))));
     }
 
-    /** Drops the events up to {@code number}, which must be that of an event. */
-    void dropUpTo(long number) {
-        final Cursor last = last();
-        if (number == last.number()) { // takes constant time
-            events.clear();
-            digests.clear();
-            digests.put(number, last.digest());
-        } else {
-            events.headMap(number, true).clear();
-            digests.headMap(number, false).clear();
-        }
-    }
-
     /** Returns the answer for any cursor but the last. */
     Events<E> after(Cursor cursor) {
         final Cursor oldest = oldest();

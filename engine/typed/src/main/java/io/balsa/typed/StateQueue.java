@@ -7,6 +7,8 @@ import java.util.function.Supplier;
 import io.balsa.raft.Events;
 import io.balsa.raft.shared.member.EventSource;
 import io.balsa.raft.spi.StateHash;
+import io.balsa.typed.internal.tree.PageTree;
+import io.balsa.typed.internal.tree.QueuePages;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -73,7 +75,7 @@ public final class StateQueue<E> extends EventSource<E> {
     }
 
     /**
-     * Adds an event under the next number, and returns true. If the queue is full, it changes nothing and returns false.
+     * Adds an event under the next number, and returns true. If the queue is full, it returns false.
      *
      * @throws IllegalArgumentException if {@link RecordCodec} would not bring the event back equal; nothing has changed
      */
@@ -99,7 +101,7 @@ public final class StateQueue<E> extends EventSource<E> {
             return false;
         }
         if (confirmed.number() > oldest) {
-            maps.dropUpTo(confirmed.number());
+            drop((int) (confirmed.number() - oldest));
         }
         return true;
     }
@@ -114,7 +116,24 @@ public final class StateQueue<E> extends EventSource<E> {
             throw new IllegalArgumentException("keepLast: at least 0 events, not " + count);
         }
         if (events.size() > count) {
-            maps.dropUpTo(lastCursor().number() - count);
+            drop(events.size() - count);
+        }
+    }
+
+    /** Drops the first {@code count} events. The digest at the last of them stays, as the oldest cursor. */
+    private void drop(int count) {
+        final int kept = events.size() - count;
+        keepLast(events, kept);
+        keepLast(digests, kept + 1);
+    }
+
+    /** Takes time for the smaller part, since a consumer that keeps up confirms nearly all. */
+    private static <V> void keepLast(StateMap<Long, V> map, int kept) {
+        if (kept < map.size() / 3) { // copying an entry costs up to two removals
+            final FrozenMap<Long, V> all = map.freeze();
+            map.restore(all.tailMap(all.lastKey() - kept, false));
+        } else {
+            QueuePages.removeFirst(PageTree.of(map), map.size() - kept);
         }
     }
 
@@ -123,7 +142,7 @@ public final class StateQueue<E> extends EventSource<E> {
         return maps.oldest();
     }
 
-    /** Returns the cursor of the last event so far, even if that was dropped. A consumer gets only later events by it. */
+    /** Returns the cursor of the last event so far, even if that was dropped. Only later events follow it. */
     public Events.Cursor lastCursor() {
         return maps.last();
     }

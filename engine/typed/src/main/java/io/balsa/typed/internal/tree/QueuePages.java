@@ -1,6 +1,6 @@
 package io.balsa.typed.internal.tree;
 
-/** Reads what a queue of events needs of a {@link PageTree}, without decoding an entry. */
+/** Does what a queue of events needs of a {@link PageTree}, without decoding an entry. */
 public final class QueuePages {
     private QueuePages() {
     }
@@ -9,6 +9,13 @@ public final class QueuePages {
     public static long lastDigest(PageTree tree) {
         final Position last = tree.at(tree.size() - 1);
         return Leaf.digest(last.leaf(), last.slot());
+    }
+
+    /** Removes the first {@code count} entries. */
+    public static void removeFirst(PageTree tree, int count) {
+        for (int left = count; left > 0; left--) {
+            tree.remove(tree.at(0), null);
+        }
     }
 
     /** Counts the entries from the rank {@code from} on that fit into {@code maxBytes}. The first one always counts. */
