@@ -66,7 +66,7 @@ final class SettingValues {
         all.addComponents("Sessions", "", SessionLimits.DEFAULT);
         all.addSetters("Hosts", BalsaHost.of(0, MEMBERS, dir), Map.of("network", SECTION));
         all.addSetters("Client port", ClientPort.on(ADDRESS),
-            Map.of("serve", "nodes", "answer", "nodes", "answerLater", "nodes"));
+            Map.of("serve", "nodes", "answer", "nodes", "answerLater", "nodes", "events", "nodes"));
         all.addSetters("Remote client", BalsaClient.of(List.of(ADDRESS)), Map.of("cluster", "group"));
         all.addMonitor();
         all.addStoreClient();

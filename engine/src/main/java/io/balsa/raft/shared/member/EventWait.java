@@ -65,7 +65,7 @@ public final class EventWait<E> {
         return found;
     }
 
-    /** Takes the answer, or waits for the source's next write. Call it between two commands. Returns whether it ended. */
+    /** Takes the answer or waits for the next write, between two commands. Returns whether the wait has ended. */
     public boolean look() {
         source.after(cursor).ifPresentOrElse(found::complete, () -> source.add(waiter));
         final boolean hasEnded = found.isDone();
