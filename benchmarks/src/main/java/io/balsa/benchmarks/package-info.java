@@ -10,6 +10,7 @@
  * CheckpointCost     commits of a machine on disk and an ordinary one   a second
  * CommitLatency      offer, propose and typed submit, one at a time     percentiles
  * CommitThroughput   the same with 1 to 1,024 commands under way        a second
+ * EventRate          a queue, its consumers, and commands beside one    a second
  * FeedRate           a feed from disk, and commits beside a consumer    a second
  * IdleLatency        offer with sleeping, yielding and spinning threads percentiles
  * ReadLatency        typed read, one at a time                          percentiles
