@@ -1,16 +1,15 @@
 package outbox;
 
 import java.io.IOException;
+import java.lang.System.Logger.Level;
 import java.time.Duration;
-import java.util.Map;
-import java.util.concurrent.Executors;
-import java.util.concurrent.ScheduledExecutorService;
-import java.util.concurrent.TimeUnit;
 
+import io.balsa.raft.Events;
+import io.balsa.raft.Events.Cursor;
 import io.balsa.raft.LeaderListener;
 import io.balsa.typed.TypedNode;
-import org.pcollections.TreePMap;
 import outbox.Tickets.Command;
+import outbox.Tickets.Confirm;
 import outbox.Tickets.Delivered;
 
 /** Delivers the outbox while its member leads: each ticket at least once, and only after all earlier ones. */
@@ -25,7 +24,7 @@ final class Courier implements LeaderListener {
     private final TypedNode<Command, Boolean> node;
     private final Tickets tickets;
     private final Receiver receiver;
-    private ScheduledExecutorService worker;
+    private Thread worker;
 
     Courier(TypedNode<Command, Boolean> node, Tickets tickets, Receiver receiver) {
         this.node = node;
@@ -33,30 +32,46 @@ final class Courier implements LeaderListener {
         this.receiver = receiver;
     }
 
-    @Override public void onReady(long term) {
-        worker = Executors.newSingleThreadScheduledExecutor(Thread.ofVirtual().factory());
-        worker.scheduleWithFixedDelay(this::deliver, 0, 200, TimeUnit.MILLISECONDS);
+    @Override public void onReady(long term) { worker = Thread.ofVirtual().start(this::run); }
+    @Override public void onEnded(long term) { worker.interrupt(); }
+
+    private void run() {
+        while (!Thread.currentThread().isInterrupted()) {
+            try {
+                deliver();
+            } catch (IOException | RuntimeException e) {
+                pauseAfter(e);
+            }
+        }
     }
 
-    @Override public void onEnded(long term) { worker.shutdownNow(); }
-
-    private void deliver() {
+    private void deliver() throws IOException {
+        boolean confirmsByCursor = node.read(() -> tickets.version >= 1, TIMEOUT);
+        Cursor oldest = node.read(tickets.outbox::oldestCursor, TIMEOUT);
+        if (!(node.events(tickets.outbox, oldest, TIMEOUT) instanceof Events.Batch<String> batch)) {
+            return; // the outbox has moved on, as when another courier has confirmed
+        }
+        long clusterId = node.raft().status().clusterId();
+        Cursor delivered = oldest;
         try {
-            TreePMap<Long, String> outbox = node.read(tickets::snapshot, TIMEOUT).outbox();
-            long clusterId = node.raft().status().clusterId();
-            long delivered = 0;
-            try {
-                for (Map.Entry<Long, String> ticket : outbox.entrySet()) {
-                    receiver.receive(clusterId, ticket.getKey(), ticket.getValue());
-                    delivered = ticket.getKey();
-                }
-            } finally { // a receiver that often fails would otherwise get the same first tickets for ever
-                if (delivered > 0) {
-                    node.submit(new Delivered(delivered), TIMEOUT).orElseThrow();
-                }
+            for (Events.Event<String> ticket : batch.events()) {
+                receiver.receive(clusterId, ticket.cursor().number(), ticket.value());
+                delivered = ticket.cursor();
             }
-        } catch (IOException | RuntimeException e) { // an uncaught one would end the schedule
-            System.getLogger("outbox").log(System.Logger.Level.WARNING, "a delivery failed, and is retried: " + e);
+        } finally { // a receiver that often fails would otherwise get the same first tickets for ever
+            if (!delivered.equals(oldest)) {
+                Command command = confirmsByCursor ? new Confirm(delivered) : new Delivered(delivered.number());
+                node.submit(command, TIMEOUT).orElseThrow();
+            }
+        }
+    }
+
+    private static void pauseAfter(Exception failure) {
+        try {
+            Thread.sleep(200);
+            System.getLogger("outbox").log(Level.WARNING, "a delivery failed, and is retried: " + failure);
+        } catch (InterruptedException leadsNoMore) {
+            Thread.currentThread().interrupt();
         }
     }
 }

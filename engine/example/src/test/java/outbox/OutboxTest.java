@@ -2,6 +2,7 @@ package outbox;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertInstanceOf;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import java.io.IOException;
@@ -18,6 +19,8 @@ import java.util.concurrent.atomic.AtomicInteger;
 import io.balsa.node.BalsaNode;
 import io.balsa.node.LocalGroup;
 import io.balsa.node.Restore;
+import io.balsa.raft.ChangeOutcome;
+import io.balsa.raft.Events.Cursor;
 import io.balsa.raft.Feed;
 import io.balsa.raft.LookOutcome;
 import io.balsa.raft.Reading;
@@ -27,7 +30,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 import outbox.Tickets.Command;
-import outbox.Tickets.Delivered;
+import outbox.Tickets.Confirm;
 import outbox.Tickets.Sell;
 
 /** Runs the outbox over a change of leader and a restore. */
@@ -57,7 +60,7 @@ class OutboxTest {
             assertTrue(node.read(this::isDelivered, TIMEOUT));
         }
 
-        private boolean isDelivered() { return tickets.snapshot().outbox().isEmpty(); }
+        private boolean isDelivered() { return tickets.outbox.size() == 0; }
 
         @Override public void close() { node.close(); }
     }
@@ -132,7 +135,7 @@ class OutboxTest {
         try (Office office = Office.start(member, printer)) {
             office.sell("cy");
             office.awaitDelivery();
-            assertEquals(2, office.node.read(office.tickets::snapshot, TIMEOUT).last(), "bob had that number too");
+            assertEquals(2, office.node.read(office.tickets.outbox::lastCursor, TIMEOUT).number(), "as bob had");
             assertEquals(List.of("ada", "bob", "cy"), printer.printed());
         }
     }
@@ -156,14 +159,31 @@ class OutboxTest {
     }
 
     @Test
+    void deliveryGoesOnAtVersionZeroAndAfterTheRaise(@TempDir Path dir) {
+        final BalsaNode member = BalsaNode.development(dir).raft(raft -> raft.foundingVersion(0));
+        try (Office office = Office.start(member, printer)) {
+            office.sell("ada");
+            office.awaitDelivery();
+            assertEquals(0, office.node.read(() -> office.tickets.version, TIMEOUT));
+            office.sell("bob");
+            assertInstanceOf(ChangeOutcome.Done.class, office.node.raft().raiseVersion(1, TIMEOUT));
+            office.sell("cy");
+            office.awaitDelivery();
+            assertEquals(List.of("ada", "bob", "cy"), printer.printed());
+        }
+    }
+
+    @Test
     void aFullOutboxRefusesSalesUntilADelivery() {
         final Tickets tickets = new Tickets();
-        for (int i = 0; i < Tickets.MAX_UNDELIVERED; i++) {
+        assertTrue(tickets.apply(new Sell("ada")));
+        final Cursor first = tickets.outbox.lastCursor();
+        for (int i = 1; i < Tickets.MAX_UNDELIVERED; i++) {
             assertTrue(tickets.apply(new Sell("ada")));
         }
         assertFalse(tickets.apply(new Sell("bob")));
-        tickets.apply(new Delivered(1));
+        assertTrue(tickets.apply(new Confirm(first)));
         assertTrue(tickets.apply(new Sell("bob")));
-        assertEquals(2, tickets.snapshot().outbox().firstKey());
+        assertEquals(first, tickets.outbox.oldestCursor());
     }
 }
