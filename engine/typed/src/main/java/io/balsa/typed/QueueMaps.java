@@ -12,6 +12,7 @@ import io.balsa.raft.spi.StateHash;
 import io.balsa.typed.internal.tree.PageTree;
 import io.balsa.typed.internal.tree.QueuePages;
 import io.balsa.typed.internal.tree.RangeMap;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Numbers and digests the events of a queue, live or frozen. Both maps are keyed by number, without a gap.
@@ -26,11 +27,11 @@ record QueueMaps<E>(RangeMap<Long, E> events, RangeMap<Long, Long> digests) {
     }
 
     Cursor last() {
-        return digests.isEmpty() ? Cursor.START : cursorOf(digests.lastEntry());
+        return cursorOf(digests.lastEntry());
     }
 
-    private static Cursor cursorOf(Map.Entry<Long, Long> digest) {
-        return new Cursor(digest.getKey(), digest.getValue());
+    private static Cursor cursorOf(Map.@Nullable Entry<Long, Long> digest) {
+        return digest == null ? Cursor.START : new Cursor(digest.getKey(), digest.getValue());
     }
 
     /** Returns whether {@code cursor} is the oldest cursor, or that of an event. */

@@ -1,5 +1,6 @@
 package io.balsa.raft.shared.member;
 
+import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
@@ -38,10 +39,9 @@ public abstract class EventSource<E> {
     /** Lets each waiting consumer look again after the present command, which may yet take its change back. */
     protected final void wakeConsumers() {
         if (!waiters.isEmpty()) {
-            for (final Runnable waiter : waiters) {
-                waiters.remove(waiter);
-                waiter.run();
-            }
+            final List<Runnable> woken = List.copyOf(waiters);
+            woken.forEach(waiters::remove);
+            woken.forEach(Runnable::run);
         }
     }
 
