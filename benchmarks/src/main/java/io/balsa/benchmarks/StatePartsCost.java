@@ -59,12 +59,12 @@ public class StatePartsCost {
         }
     }
 
-    private interface HandKey<K, H> {
+    interface HandKey<K, H> {
         H of(long due, K key);
     }
 
     /** Holds a map of tasks, and keeps an index of them only where its methods say so. */
-    private static final class Tasks<K extends Comparable<K>, H extends Comparable<H>> {
+    static final class Tasks<K extends Comparable<K>, H extends Comparable<H>> {
         private final SplittableRandom random = new SplittableRandom(2);
         private final StateMap<K, Task> all;
         private final StateMap<H, Boolean> byHand;
