@@ -1,12 +1,12 @@
 package locks;
 
-import io.balsa.typed.StateIndex;
 import java.util.List;
 import java.util.Objects;
 
 import io.balsa.raft.spi.StateHash;
 import io.balsa.raft.spi.Timed;
 import io.balsa.typed.FrozenMap;
+import io.balsa.typed.StateIndex;
 import io.balsa.typed.StateMap;
 import io.balsa.typed.TypedMachine;
 

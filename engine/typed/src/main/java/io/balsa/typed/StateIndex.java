@@ -127,6 +127,7 @@ public final class StateIndex<I, K> extends EncodedValues<StateIndex.Entry<I, K>
         return range.size();
     }
 
+    /** Returns whether this view has that {@link Entry}. For anything else, such as a map's key, it returns false. */
     @Override
     public boolean contains(@Nullable Object other) {
         return other instanceof Entry<?, ?> entry && range.contains(entry.indexKey(), entry.key());

@@ -108,9 +108,12 @@ public final class StateMap<K, V> extends RangeMap<K, V> {
      * @param type the type of the index keys, as for the keys of a map
      * @param keysOf gives the index keys of an entry: none, one or several. <b>It must depend on key and value
      *     alone,</b> since it runs again when the entry is replaced, removed or restored. If it throws, so does the
-     *     write, which leaves the map and all its indexes unchanged. A write throws {@code IllegalStateException} if
-     *     the function uses a {@code StateMap}, or is seen to give other keys than before
-     * @throws IllegalArgumentException as {@link #of} does for keys
+     *     write, which leaves the map and all its indexes unchanged. That stops the member even if only reads use the
+     *     index, and {@code apply} must not catch it, since members without the index go on. A write throws
+     *     {@code IllegalStateException} if the function uses a {@code StateMap}, or is seen to give other keys than
+     *     before
+     * @throws IllegalArgumentException as {@link #of} does for keys, and if the function holds an object with a field
+     *     that is not final, such as a state machine with its time
      * @throws IllegalStateException within a savepoint
      */
     @SuppressWarnings("unchecked") // the codec decodes only keys of K and values of V
@@ -118,7 +121,7 @@ public final class StateMap<K, V> extends RangeMap<K, V> {
                                                                     BiFunction<K, V, ? extends Collection<I>> keysOf) {
         Objects.requireNonNull(keysOf, "keysOf");
         return new StateIndex<>(Indexes.add(PageTree.of(this), sorted("StateIndex", type),
-            (key, value) -> keysOf.apply((K) key, (V) value)));
+            (BiFunction<Object, Object, Collection<I>>) keysOf));
     }
 
     /**

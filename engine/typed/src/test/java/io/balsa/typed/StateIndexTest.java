@@ -44,6 +44,32 @@ class StateIndexTest {
         }
     }
 
+    record Name(String text) implements Comparable<Name> {
+        @Override
+        public int compareTo(Name other) {
+            return text.compareToIgnoreCase(other.text);
+        }
+
+        @Override
+        public boolean equals(Object other) {
+            return other instanceof Name name && compareTo(name) == 0;
+        }
+
+        @Override
+        public int hashCode() {
+            return text.length();
+        }
+    }
+
+    static final class Timers {
+        long now;
+
+        void indexOpenOnes() {
+            StateMap.of(String.class, Long.class).index(Long.class,
+                (name, end) -> end > now ? List.of(end) : List.of());
+        }
+    }
+
     record Page(Collection<Entry<Integer, Integer>> entries) {}
 
     @Test
@@ -124,6 +150,23 @@ class StateIndexTest {
         assertEquals("the function of the index by Long of a map of Integer to String gives other keys for the entry"
             + " of 1 than it did before; let it depend on key and value alone",
             assertUnchangedBy(IllegalStateException.class, () -> map.remove(1)));
+    }
+
+    @Test
+    void aFunctionThatCanReadAChangingFieldIsRefused() {
+        assertEquals("the function of the index by Long of a map of String to Long can read Timers.now, so the index"
+            + " could go stale when that changes; let it use only its arguments and static methods",
+            assertThrows(IllegalArgumentException.class, new Timers()::indexOpenOnes).getMessage());
+    }
+
+    @Test
+    void aKeyFollowsTheValueWhateverItsEqualsIgnores() {
+        final StateIndex<Name, Integer> byName = map.index(Name.class, (key, value) -> List.of(new Name(value)));
+
+        map.put(1, "ada");
+        map.put(1, "ADA");
+
+        assertEquals("ADA", byName.getFirst().indexKey().text());
     }
 
     @Test

@@ -1,5 +1,7 @@
 package io.balsa.typed.internal.tree;
 
+import io.balsa.typed.internal.codec.Shape;
+import io.balsa.typed.internal.codec.DigestWalk;
 import java.util.Collection;
 import java.util.List;
 import java.util.function.BiFunction;
@@ -46,7 +48,7 @@ final class Index {
             final int sign = left == old.length ? 1
                 : right == next.length ? -1 : KeyOrder.compare(old[left], next[right]);
             // A key that only compares as equal is replaced, since a restore would give the new one.
-            final boolean stays = sign == 0 && old[left].equals(next[right]);
+            final boolean stays = sign == 0 && isStoredAlike(old[left], next[right]);
             if (sign <= 0 && !stays) {
                 steps.add(new Step(this, IndexKey.of(old[left], key), false));
             }
@@ -56,6 +58,13 @@ final class Index {
             left += sign <= 0 ? 1 : 0;
             right += sign >= 0 ? 1 : 0;
         }
+    }
+
+    /** Asks the digests of two keys that compare as equal, since a key's own {@code equals} may ignore as much. */
+    private boolean isStoredAlike(Object one, Object other) {
+        final Shape shape = tree.codec.keys().shape();
+        return tree.codec.order() != KeyOrder.DECODED
+            || shape.digestPresent(one, DigestWalk.NONE) == shape.digestPresent(other, DigestWalk.NONE);
     }
 
     /** Returns a frozen tree that indexes the entries of {@code map}. */

@@ -1,5 +1,9 @@
 package io.balsa.typed.internal.tree;
 
+import java.util.ArrayList;
+import java.util.List;
+import java.lang.reflect.Modifier;
+import java.lang.reflect.Field;
 import java.util.Arrays;
 import java.util.Collection;
 import java.util.function.BiFunction;
@@ -7,8 +11,8 @@ import java.util.function.BiFunction;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Calls a program's function for the index keys of an entry, and keeps it away from all live maps. An index that
- * depended on another map would differ between a member that has run and one that has restored a snapshot.
+ * Calls a program's function for the index keys of an entry, and keeps it away from the rest of the state. An index
+ * that depended on that would differ between a member that has run and one that has restored a snapshot.
  */
 final class IndexFunction {
     /** Says whether such a function runs on this thread. An array keeps no class loader alive in a pool's thread. */
@@ -30,8 +34,36 @@ final class IndexFunction {
     /** Wraps a function that gives keys of {@code type}. Messages call its index {@code name}. */
     static IndexFunction of(String name, Class<?> type,
                             BiFunction<Object, Object, ? extends @Nullable Collection<?>> function) {
+        refuseChangingFields(name, function);
         isUsed = true;
         return new IndexFunction(name, type, function);
+    }
+
+    /**
+     * Throws {@code IllegalArgumentException} if {@code function} holds an object with a field that can change, as a
+     * lambda does that reads its machine's time or version. No later check would see an entry that has lost all its
+     * keys that way.
+     */
+    private static void refuseChangingFields(String name, Object function) {
+        final List<Field> reached = fieldsOf(function.getClass());
+        List.copyOf(reached).forEach(captured -> reached.addAll(fieldsOf(captured.getType())));
+        for (final Field field : reached) {
+            if (!Modifier.isFinal(field.getModifiers())) {
+                throw new IllegalArgumentException("the function of " + name + " can read "
+                    + field.getDeclaringClass().getSimpleName() + "." + field.getName() + ", so the index could go"
+                    + " stale when that changes; let it use only its arguments and static methods");
+            }
+        }
+    }
+
+    /** Returns the instance fields of a class, without those of the JDK's classes, which only cache. */
+    private static List<Field> fieldsOf(Class<?> type) {
+        final List<Field> fields = new ArrayList<>();
+        for (Class<?> at = type; at != null && !at.getName().startsWith("java."); at = at.getSuperclass()) {
+            Arrays.stream(at.getDeclaredFields()).filter(field -> !Modifier.isStatic(field.getModifiers()))
+                .forEach(fields::add);
+        }
+        return fields;
     }
 
     /** Throws {@code IllegalStateException} if the function of an index is running on this thread. */
