@@ -1,11 +1,11 @@
 package io.balsa.typed.internal.tree;
 
-import io.balsa.typed.internal.codec.Shape;
-import io.balsa.typed.internal.codec.DigestWalk;
 import java.util.Collection;
 import java.util.List;
 import java.util.function.BiFunction;
 
+import io.balsa.typed.internal.codec.DigestWalk;
+import io.balsa.typed.internal.codec.Shape;
 import org.jspecify.annotations.Nullable;
 
 /**

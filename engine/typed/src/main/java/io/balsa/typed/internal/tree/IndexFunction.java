@@ -1,11 +1,11 @@
 package io.balsa.typed.internal.tree;
 
-import java.util.ArrayList;
-import java.util.List;
-import java.lang.reflect.Modifier;
 import java.lang.reflect.Field;
+import java.lang.reflect.Modifier;
+import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Collection;
+import java.util.List;
 import java.util.function.BiFunction;
 
 import org.jspecify.annotations.Nullable;

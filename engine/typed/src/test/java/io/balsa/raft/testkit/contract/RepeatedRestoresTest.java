@@ -9,6 +9,7 @@ import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.concurrent.atomic.AtomicLong;
 import java.util.stream.IntStream;
 
 import io.balsa.raft.spi.Timed;
@@ -51,7 +52,9 @@ class RepeatedRestoresTest {
             values.index(Code.class, (key, value) -> List.of(new Code(new byte[] {value.byteValue()})));
         /** Is filled by the first command alone. */
         private final StateMap<Integer, Integer> firsts = StateMap.of(Integer.class, Integer.class);
-        private final StateIndex<Long, Integer> byAge = firsts.index(Long.class, (key, value) -> List.of(age()));
+        /** Lets an index read the state in a way that its map cannot refuse. */
+        private final AtomicLong age = new AtomicLong();
+        private final StateIndex<Long, Integer> byAge = indexBy(age, firsts);
         private final StateQueue<Integer> events = StateQueue.of(Integer.class);
         private final Map<String, List<Optional<Lookup>>> lookups = Map.of("all", List.of(Optional.of(new Lookup())));
         private final StateMap<Integer, Integer> scratch = StateMap.of(Integer.class, Integer.class);
@@ -64,8 +67,8 @@ class RepeatedRestoresTest {
             this.slip = slip;
         }
 
-        private long age() {
-            return slip == Slip.IMPURE_FUNCTION ? commands : 0;
+        private static StateIndex<Long, Integer> indexBy(AtomicLong age, StateMap<Integer, Integer> map) {
+            return map.index(Long.class, (key, value) -> List.of(age.get()));
         }
 
         private StateMap<Integer, Integer> byValue() {
@@ -74,6 +77,7 @@ class RepeatedRestoresTest {
 
         @Override
         public Integer apply(Integer value) {
+            age.set(slip == Slip.IMPURE_FUNCTION ? 1 : 0);
             if (commands++ == 0) {
                 firsts.put(value, value);
             }
