@@ -54,7 +54,7 @@ class RecordedStoreTest {
     void recordsAreReadAsBefore(String name) throws IOException {
         unpack(name);
         for (int node = 0; node < NODES; node++) {
-            assertEquals(Files.readAllLines(dir.resolve(node + ".dump")), log(node));
+            assertEquals(withoutDates(Files.readAllLines(dir.resolve(node + ".dump"))), withoutDates(log(node)));
         }
     }
 
@@ -156,6 +156,11 @@ class RecordedStoreTest {
             members.put(node, "127.0.0.1:" + (port + 2 * node));
         }
         return members;
+    }
+
+    /** The dumps of older releases show only the length of a time entry. */
+    private static List<String> withoutDates(List<String> lines) {
+        return lines.stream().map(line -> line.replaceFirst("( time \\d+ bytes), .*", "$1")).toList();
     }
 
     private List<String> log(int node) {

@@ -205,10 +205,11 @@ final class UsageTest {
         final String data = dir.resolve("1").toString();
         assertEquals(ExitStatus.OK, run("log", "dump", data));
         final String listed = out.toString(StandardCharsets.UTF_8).lines()
-            .filter(line -> line.endsWith("entry index 59 term 1 command 8 bytes")).findFirst().orElseThrow();
+            .filter(line -> line.endsWith("entry index 59 term 1 command 8 bytes: BALSA.OPEN")).findFirst()
+            .orElseThrow();
         out.reset();
         assertEquals(ExitStatus.OK, run("log", "dump", data, "--entry", "59"));
-        assertEquals(List.of(listed.substring(listed.indexOf("record ")) + ": h'00000100be020100'"),
+        assertEquals(List.of(listed.substring(listed.indexOf("record "))),
             out.toString(StandardCharsets.UTF_8).lines().toList());
 
         out.reset();
