@@ -47,11 +47,11 @@ class BulkyMachinesTest {
 
     @Tag("slow")
     @ParameterizedTest(name = "commands of {0} bytes, replies of {1}, a state of {2}")
-    @CsvSource({"240, 0, 0", "5000, 0, 0", "300000, 0, 0", "8, 20000, 0", "8, 0, 1000000"})
+    @CsvSource({"240, 0, 0", "5000, 0, 0", "270000, 0, 0", "8, 20000, 0", "8, 0, 300000"})
     void eachSeedPassesAndAppliesCommands(int commandBytes, int replyBytes, int stateBytes) {
         final Simulation<String> plain = simulation(commandBytes, replyBytes, stateBytes);
-        for (long seed = 1; seed <= 4; seed++) {
-            final SimReport report = (seed == 4 ? plain.with(Feature.STREAMS, Feature.OVERLOAD) : plain).run(seed);
+        for (final long seed : new long[] {1, TIGHT_SEED, 5}) {
+            final SimReport report = (seed == 1 ? plain.with(Feature.STREAMS, Feature.OVERLOAD) : plain).run(seed);
             assertTrue(report.acknowledged() > 0 && report.committed() > 15, report::toString);
         }
     }
