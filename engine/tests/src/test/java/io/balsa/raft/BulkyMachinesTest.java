@@ -16,6 +16,7 @@ import io.balsa.raft.spi.Codec;
 import io.balsa.raft.spi.RaftLog;
 import io.balsa.raft.spi.StateHash;
 import io.balsa.raft.spi.StateMachine;
+import io.balsa.raft.testkit.Seeds;
 import io.balsa.raft.testkit.SimReport;
 import io.balsa.raft.testkit.Simulation;
 import io.balsa.raft.testkit.Simulation.Feature;
@@ -43,6 +44,11 @@ class BulkyMachinesTest {
         final SimReport report = simulation.run(TIGHT_SEED);
         assertTrue(report.acknowledged() > 20, report::toString);
         assertEquals(Optional.of(report), simulation.record(TIGHT_SEED).report());
+    }
+
+    @Test
+    void theManualsCallWidensATightPlanToo() throws InterruptedException {
+        assertTrue(Seeds.play(simulation(300, 0, 0), TIGHT_SEED, 1, progress -> {}).committed() > 20);
     }
 
     @Tag("slow")

@@ -96,7 +96,7 @@ public final class Seeds {
 
     private Void playOne(long seed) {
         try {
-            add(new SimCluster<>(simulation, seed, false).run());
+            add(SimCluster.playFitting(simulation, seed, false, SimCluster::run));
         } catch (Throwable broken) {
             final Replay replay = simulation.record(seed);
             throw new Violation(replay.transcript() + "\n\nseed " + seed + " broke: " + broken.getMessage()

@@ -75,9 +75,15 @@ final class MapFields {
     }
 
     private void add(String place, Object one, Object other, Optional<Pair> holders) {
-        if (one != null && other != null && one != other && !isValue(one) && seen.add(one)) {
+        // Each view of an index shows another part of the same entries.
+        if (one != null && other != null && one != other && !isValue(one)
+            && (seen.add(one) || (one instanceof DigestedEntries && holders.filter(MapFields::isIndex).isPresent()))) {
             open.add(new Pair(place, one, other, holders));
         }
+    }
+
+    private static boolean isIndex(Pair holders) {
+        return holders.one.getClass().getName().equals(INDEX);
     }
 
     private static boolean isValue(Object object) {
@@ -89,7 +95,7 @@ final class MapFields {
         if (pair.one instanceof DigestedEntries one && pair.other instanceof DigestedEntries other) {
             if (!one.isFrozen()) {
                 final Pair holders = pair.holders.orElse(pair);
-                final boolean isIndex = holders.one.getClass().getName().equals(INDEX); // which keeps no digest
+                final boolean isIndex = isIndex(holders); // which keeps no digest
                 found.merge(pair.place, new Twins(holders.one, holders.other,
                     isIndex ? digestOf(holders.one) : one.digest(), isIndex ? digestOf(holders.other) : other.digest()),
                     Twins::plus);

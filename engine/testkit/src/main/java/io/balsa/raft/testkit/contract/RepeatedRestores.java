@@ -103,7 +103,8 @@ final class RepeatedRestores {
                 + (twins.isIndex()
                     ? "let the index's function depend on its key and value alone, and restore its map"
                     : "restore it from the snapshot; if it is an index, let StateMap.index keep it, or update it with"
-                        + " each change and clear and rebuild it in restore; declare a mere cache transient");
+                        + " each change and clear and rebuild it in restore; declare a cache, or an index that is"
+                        + " built at its first use, transient");
         }
     }
 

@@ -24,7 +24,7 @@ import org.agrona.concurrent.UnsafeBuffer;
 final class SimClients<R> {
     /** After this many bytes all commands are short, so that copying does not dominate the run's time. */
     private static final long BYTES_PER_RUN = 2 << 20;
-    /** Commands that stay long may take twice so many bytes: half at once, and half spread over the faults. */
+    /** Commands that stay long get this many bytes at once, and as many again during the faults. */
     private static final long PACED_BYTES = 8 << 20;
     /** How many commands a run without an upgrade draws in search of one that the group's version allows. */
     private static final int MAX_DRAWS = 100;

@@ -158,7 +158,7 @@ class RepeatedRestoresTest {
         assertEquals("Store.lookups[all][0].byValue differs between a machine that has run to entry 2 and a new one"
             + " that was restored at entry 1: the first has 1=1 where the second has 2=2; restore it from the snapshot;"
             + " if it is an index, let StateMap.index keep it, or update it with each change and clear and rebuild it"
-            + " in restore; declare a mere cache transient",
+            + " in restore; declare a cache, or an index that is built at its first use, transient",
             assertThrows(AssertionError.class, () -> check(Slip.NOT_REBUILT)).getMessage());
     }
 
