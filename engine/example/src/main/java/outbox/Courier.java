@@ -3,6 +3,7 @@ package outbox;
 import java.io.IOException;
 import java.lang.System.Logger.Level;
 import java.time.Duration;
+import java.util.concurrent.atomic.AtomicBoolean;
 
 import io.balsa.raft.Events;
 import io.balsa.raft.Events.Cursor;
@@ -25,6 +26,8 @@ final class Courier implements LeaderListener {
     private final Tickets tickets;
     private final Receiver receiver;
     private Thread worker;
+    /** Is new in each term. An interrupt alone would not do, since the receiver may swallow it. */
+    private AtomicBoolean termHasEnded;
 
     Courier(TypedNode<Command, Boolean> node, Tickets tickets, Receiver receiver) {
         this.node = node;
@@ -32,20 +35,28 @@ final class Courier implements LeaderListener {
         this.receiver = receiver;
     }
 
-    @Override public void onReady(long term) { worker = Thread.ofVirtual().start(this::run); }
-    @Override public void onEnded(long term) { worker.interrupt(); }
+    @Override public void onReady(long term) {
+        AtomicBoolean hasEnded = new AtomicBoolean();
+        termHasEnded = hasEnded;
+        worker = Thread.ofVirtual().start(() -> run(hasEnded));
+    }
 
-    private void run() {
-        while (!Thread.currentThread().isInterrupted()) {
+    @Override public void onEnded(long term) {
+        termHasEnded.set(true);
+        worker.interrupt();
+    }
+
+    private void run(AtomicBoolean hasEnded) {
+        while (!hasEnded.get()) {
             try {
-                deliver();
+                deliver(hasEnded);
             } catch (IOException | RuntimeException e) {
                 pauseAfter(e);
             }
         }
     }
 
-    private void deliver() throws IOException {
+    private void deliver(AtomicBoolean hasEnded) throws IOException {
         boolean confirmsByCursor = node.read(() -> tickets.version >= 1, TIMEOUT);
         Cursor oldest = node.read(tickets.outbox::oldestCursor, TIMEOUT);
         if (!(node.events(tickets.outbox, oldest, TIMEOUT) instanceof Events.Batch<String> batch)) {
@@ -55,6 +66,9 @@ final class Courier implements LeaderListener {
         Cursor delivered = oldest;
         try {
             for (Events.Event<String> ticket : batch.events()) {
+                if (hasEnded.get()) {
+                    break;
+                }
                 receiver.receive(clusterId, ticket.cursor().number(), ticket.value());
                 delivered = ticket.cursor();
             }
@@ -71,7 +85,7 @@ final class Courier implements LeaderListener {
             Thread.sleep(200);
             System.getLogger("outbox").log(Level.WARNING, "a delivery failed, and is retried: " + failure);
         } catch (InterruptedException leadsNoMore) {
-            Thread.currentThread().interrupt();
+            // The flag of the term ends the loop.
         }
     }
 }

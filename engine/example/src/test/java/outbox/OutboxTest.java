@@ -120,6 +120,29 @@ class OutboxTest {
     }
 
     @Test
+    void aCourierStopsWithItsTermAlsoIfTheReceiverSwallowsTheInterrupt(@TempDir Path dir) throws InterruptedException {
+        final CompletableFuture<Thread> worker = new CompletableFuture<>();
+        final CompletableFuture<Boolean> ended = new CompletableFuture<>();
+        final Courier.Receiver deaf = (clusterId, number, buyer) -> {
+            worker.complete(Thread.currentThread());
+            ended.join();
+            Thread.interrupted();
+            printer.receive(clusterId, number, buyer);
+        };
+        final Tickets tickets = new Tickets();
+        try (Office office = new Office(TypedNode.start(BalsaNode.development(dir), tickets), tickets)) {
+            List.of("ada", "bob").forEach(office::sell);
+            final Courier courier = new Courier(office.node, tickets, deaf);
+            courier.onReady(1);
+            worker.join();
+            courier.onEnded(1);
+            ended.complete(true);
+            worker.join().join();
+            assertEquals(List.of("ada"), printer.printed());
+        }
+    }
+
+    @Test
     void aNumberThatARestoredGroupIssuesAgainIsPrinted(@TempDir Path dir) {
         final Path backup = dir.resolve("backup");
         try (Office office = Office.start(BalsaNode.development(dir.resolve("old")), printer)) {
