@@ -26,8 +26,11 @@ import io.balsa.harness.Poll;
 import io.balsa.node.BalsaNode;
 import io.balsa.node.LocalGroup;
 import io.balsa.node.Restore;
+import io.balsa.raft.Change;
+import io.balsa.raft.ChangeOutcome;
 import io.balsa.raft.Events;
 import io.balsa.raft.Events.Cursor;
+import io.balsa.raft.Reading;
 import io.balsa.raft.shared.member.Waiters;
 import io.balsa.raft.spi.Codec;
 import io.balsa.raft.spi.RaftException;
@@ -344,6 +347,41 @@ class EventsTest {
     }
 
     @Test
+    void aRemovalEndsTheWaitAndALostMajorityDoesNot() {
+        try (LocalGroup<Member> group = startThree()) {
+            final int leaderId = group.leaderId();
+            final int removedId = (leaderId + 1) % 3;
+            final Member removed = group.member(removedId);
+            final CompletableFuture<Events<Note>> wait = inBackground(() -> removed.events(Cursor.START, Poll.NEVER));
+            removed.awaitWaiters(1);
+            assertInstanceOf(ChangeOutcome.Done.class,
+                group.leader().node.raft().change(Change.remove(removedId), TIMEOUT));
+            assertFails(CompletionException.class, "was removed", wait::join);
+            assertFails(RaftException.class, "was removed", () -> removed.events(Cursor.START, Duration.ZERO));
+
+            group.stop((leaderId + 2) % 3);
+            final Member cutOff = group.member(leaderId);
+            Poll.await("it knows no leader", () -> !cutOff.node.raft().leadership().hasLeader());
+            assertEquals(List.of(), textsOf(cutOff.events(Cursor.START, Duration.ofMillis(20))));
+        }
+    }
+
+    @Test
+    void aStopForADifferingStateEndsTheWait() {
+        try (LocalGroup<Member> group = LocalGroup.start(3, dir, member -> Member
+            .start(member.raft(raft -> raft.stateHashEvery(16)), ClientPort.on(addresses.get(starting++))))) {
+            final Member leader = group.leader();
+            final Member odd = group.member((group.leaderId() + 1) % 3);
+            odd.node.read(() -> odd.notes.offer(new Note("only here")), TIMEOUT);
+            final Cursor last = odd.last();
+            final CompletableFuture<Events<Note>> wait = inBackground(() -> odd.events(last, Poll.NEVER));
+            Poll.await("the wait ends", () -> leader.node.submit(new KeepLast(9), TIMEOUT).orElseThrow()
+                && wait.isDone());
+            assertFails(CompletionException.class, "STOPPED", wait::join);
+        }
+    }
+
+    @Test
     void eventsNeedTheRightToQuery() throws IOException {
         final ClientKey reader = ClientKey.generate();
         final ClientKey other = ClientKey.generate();
@@ -370,6 +408,9 @@ class EventsTest {
                 () -> member.node.events(foreign, Cursor.START, TIMEOUT));
             assertFails(IllegalArgumentException.class, "another state machine",
                 () -> member.port.add(more -> more.events(member.node, NOTES, foreign)));
+
+            assertFails(ClientException.class, "BalsaClient's events", () -> client
+                .query(new Query<>(NOTES.name(), Codec.LONG, Codec.LONG), 1L, Reading.STALE, TIMEOUT));
 
             final EventQuery<Note> renamed = new EventQuery<>("renamed", NOTES.events());
             member.write("ada");

@@ -5,6 +5,7 @@ import java.util.Iterator;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.function.IntFunction;
 
 import io.balsa.raft.Events;
 import io.balsa.raft.Events.Cursor;
@@ -48,8 +49,8 @@ record QueueMaps<E>(RangeMap<Long, E> events, RangeMap<Long, Long> digests) {
         digests.put(number, StateHash.of(last.digest(), QueuePages.lastDigest(PageTree.of(events))));
     }
 
-    /** Returns the answer for any cursor but the last. */
-    Events<E> after(Cursor cursor) {
+    /** Returns the answer for any cursor but the last. {@code valuesFrom} gives the events from a rank on. */
+    <V> Events<V> after(Cursor cursor, IntFunction<Iterator<V>> valuesFrom) {
         final Cursor oldest = oldest();
         if (cursor.number() < oldest.number()) {
             return new Events.Gone<>(Events.Cause.DROPPED, "the cursor is at event " + cursor.number()
@@ -61,11 +62,11 @@ record QueueMaps<E>(RangeMap<Long, E> events, RangeMap<Long, Long> digests) {
                 + " of another history or queue, as after a restore: this queue "
                 + (cursor.number() > last ? "ends at event " + last : "has had other events up to there"), oldest);
         }
-        final int count =
-            QueuePages.countWithin(PageTree.of(events), (int) (cursor.number() - oldest.number()), MAX_BATCH_BYTES);
-        final Iterator<E> values = events.tailMap(cursor.number(), false).values().iterator();
+        final int rank = (int) (cursor.number() - oldest.number());
+        final int count = QueuePages.countWithin(PageTree.of(events), rank, MAX_BATCH_BYTES);
+        final Iterator<V> values = valuesFrom.apply(rank);
         final Iterator<Long> running = digests.tailMap(cursor.number(), false).values().iterator();
-        final List<Events.Event<E>> batch = new ArrayList<>(count);
+        final List<Events.Event<V>> batch = new ArrayList<>(count);
         for (int at = 1; at <= count; at++) {
             batch.add(new Events.Event<>(values.next(), new Cursor(cursor.number() + at, running.next())));
         }

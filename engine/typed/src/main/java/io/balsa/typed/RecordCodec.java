@@ -101,6 +101,28 @@ public final class RecordCodec<T> implements Codec<T> {
         }
     }
 
+    /** Has a class of its own, so that a queue can tell that it holds the bytes of this codec. */
+    record Exact<T>(RecordCodec<T> codec) implements Codec<T> {
+        boolean isOf(JavaType values) {
+            return codec.type.equals(values);
+        }
+
+        @Override
+        public byte[] encode(T value) {
+            return codec.encodeExact(value);
+        }
+
+        @Override
+        public T decode(byte[] bytes) {
+            return codec.decode(bytes);
+        }
+
+        @Override
+        public T decodeStrictly(byte[] bytes) {
+            return codec.decodeStrictly(bytes);
+        }
+    }
+
     RecordCodec(JavaType type) {
         this.type = type;
         name = type.getRawClass().getSimpleName();
@@ -176,7 +198,7 @@ public final class RecordCodec<T> implements Codec<T> {
      * the former form.
      */
     public Codec<T> exact() {
-        return exactWithin(CborOutput::new);
+        return new Exact<>(this);
     }
 
     /** Returns a codec that writes each value whole to one of these outputs, or throws at that output's limit. */

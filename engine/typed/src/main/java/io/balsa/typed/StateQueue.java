@@ -2,10 +2,10 @@ package io.balsa.typed;
 
 import java.util.Objects;
 import java.util.Optional;
-import java.util.function.Supplier;
 
 import io.balsa.raft.Events;
 import io.balsa.raft.shared.member.EventSource;
+import io.balsa.raft.shared.member.FoundEvents;
 import io.balsa.raft.spi.StateHash;
 import io.balsa.typed.internal.tree.PageTree;
 import io.balsa.typed.internal.tree.QueuePages;
@@ -28,7 +28,7 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>A consumer calls {@link TypedNode#events}, or {@code BalsaClient.events} in another process. It sees an event only
  * after {@code apply} has returned. Reading drops nothing, so any number of consumers may read. They hold on to this
- * object, so keep it in a final field.
+ * object, so a member starts only if its field is final.
  *
  * <p>Events are copied in and out, as a {@code StateMap}'s values are. Each cursor has a digest of all events up to it,
  * by the rules of {@link StateMap#hash}. A member that replays its log must arrive at the same digests. So keep the
@@ -90,16 +90,17 @@ public final class StateQueue<E> extends EventSource<E> {
     }
 
     /**
-     * Drops the events up to the cursor that a consumer has confirmed. A cursor before the oldest one, as in a late
-     * confirmation, drops nothing and gives true.
+     * Drops the events up to the cursor that a consumer has confirmed. It drops nothing for a cursor of another
+     * history, or one before the {@linkplain #oldestCursor oldest}.
      *
-     * @return false if the cursor is of another history; nothing was dropped
+     * @return whether the cursor is now the oldest one. False is harmless after a late confirmation, which the queue
+     *     cannot tell from one of another history
      */
     public boolean dropUpTo(Events.Cursor confirmed) {
-        final long oldest = oldestCursor().number();
-        if (confirmed.number() >= oldest && !maps.has(confirmed)) {
+        if (!maps.has(confirmed)) {
             return false;
         }
+        final long oldest = oldestCursor().number();
         if (confirmed.number() > oldest) {
             drop((int) (confirmed.number() - oldest));
         }
@@ -178,11 +179,10 @@ public final class StateQueue<E> extends EventSource<E> {
 
     /** Finds a consumer's answer. Only Balsa calls it. */
     @Override
-    protected Optional<Supplier<Events<E>>> after(Events.Cursor cursor) {
+    protected Optional<FoundEvents<E>> after(Events.Cursor cursor) {
         if (cursor.equals(lastCursor())) {
             return Optional.empty();
         }
-        final QueueMaps<E> frozen = new QueueMaps<>(events.freeze(), digests.freeze());
-        return Optional.of(() -> frozen.after(cursor));
+        return Optional.of(new QueueAnswer<>(new QueueMaps<>(events.freeze(), digests.freeze()), cursor));
     }
 }

@@ -74,7 +74,7 @@ public final class TypedNode<C, R> extends EventOwner implements GuardedNode<R>,
      * Starts a member that runs this state machine. See {@link BalsaNode#start}.
      *
      * @throws IllegalArgumentException when a type of the state machine cannot be stored, or has a {@link Since} above
-     *     its {@code newestVersion}; nothing was opened
+     *     its {@code newestVersion}, or a {@link StateQueue}'s field is not final; nothing was opened
      */
     public static <C, R> TypedNode<C, R> start(BalsaNode member, TypedMachine<C, R, ?> machine) {
         return start(member, machine, SessionLimits.DEFAULT);
@@ -87,10 +87,11 @@ public final class TypedNode<C, R> extends EventOwner implements GuardedNode<R>,
     public static <C, R, S> TypedNode<C, R> start(BalsaNode member, TypedMachine<C, R, S> machine,
                                                   SessionLimits limits) {
         final EncodedMachine<C, R, S> encoded = EncodedMachine.of(machine);
+        final OwnQueues queues = new OwnQueues(machine);
         final StateMachine<R> withSessions = ExactlyOnce.of(encoded, encoded.replies(limits), limits);
         final RaftNode<R> node =
             WarmUp.during(() -> member.start(withSessions), SampleMachine::withSessions, SampleMachine::command);
-        return new TypedNode<>(member, node, encoded, new OwnQueues(machine));
+        return new TypedNode<>(member, node, encoded, queues);
     }
 
     /**

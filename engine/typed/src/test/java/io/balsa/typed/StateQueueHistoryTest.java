@@ -103,7 +103,7 @@ class StateQueueHistoryTest {
 
     private void confirm(Cursor cursor) {
         final boolean isOwn = model.beginsWith(pasts.get(cursor));
-        assertEquals(isOwn || cursor.number() < model.dropped, queue.dropUpTo(cursor));
+        assertEquals(isOwn && cursor.number() >= model.dropped, queue.dropUpTo(cursor));
         if (isOwn) {
             model = new Model(model.all, Math.max(model.dropped, (int) cursor.number()));
         }

@@ -8,15 +8,18 @@ import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import java.io.ByteArrayOutputStream;
+import java.nio.file.Path;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HexFormat;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.function.Supplier;
 
+import io.balsa.node.BalsaNode;
 import io.balsa.raft.Events;
 import io.balsa.raft.Events.Cursor;
+import io.balsa.raft.shared.member.FoundEvents;
 import io.balsa.raft.spi.StateMachine;
 import io.balsa.raft.spi.StorageException;
 import io.balsa.raft.spi.Versioned;
@@ -24,6 +27,7 @@ import io.balsa.typed.internal.codec.ReadResults;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.function.Executable;
+import org.junit.jupiter.api.io.TempDir;
 
 /** Checks a queue's stored form, its batches and its refusals. */
 class StateQueueTest {
@@ -139,6 +143,9 @@ class StateQueueTest {
         sales.keepLast(1);
         assertNotEquals(hash, sales.hash());
         assertFalse(sales.dropUpTo(first));
+        sell("di");
+        sales.keepLast(1);
+        assertFalse(sales.dropUpTo(first), "nor once it is below the oldest");
         assertEquals(1, sales.size());
     }
 
@@ -158,7 +165,7 @@ class StateQueueTest {
     @Test
     void anAnswerIsDecodedFromTheStateOfItsLook() {
         sell("ada", "bob");
-        final Supplier<Events<Sale>> answer = sales.after(Cursor.START).orElseThrow();
+        final FoundEvents<Sale> answer = sales.after(Cursor.START).orElseThrow();
         final Events<Sale> expected = batch(sales, Cursor.START);
         sales.keepLast(1);
         sell("cy");
@@ -250,5 +257,43 @@ class StateQueueTest {
         }
 
         new OwnQueues(new Chain(sales, List.of(shop))).accept(shop.sales);
+
+        record Ordinary(Shop part, List<String> names, Duration pause, @Nullable Sale last,
+                        Map<String, long[]> sums) {
+        }
+
+        final OwnQueues own = new OwnQueues(new Ordinary(shop, List.of(), Duration.ZERO, null, Map.of()));
+        own.accept(shop.sales);
+        assertRefused("belongs to another state machine", () -> own.accept(sales));
+    }
+
+    private static final class Replacing implements TypedMachine<String, Boolean, FrozenQueue<String>> {
+        private StateQueue<String> queue = StateQueue.of(String.class);
+
+        @Override
+        public Boolean apply(String command) {
+            return queue.offer(command);
+        }
+
+        @Override
+        public FrozenQueue<String> snapshot() {
+            return queue.freeze();
+        }
+
+        @Override
+        public void restore(FrozenQueue<String> state) {
+            queue = StateQueue.of(String.class);
+            queue.restore(state);
+        }
+    }
+
+    @Test
+    void aQueueThatCanBeReplacedIsRefusedAtTheStart(@TempDir Path dir) {
+        record Whole(Replacing part) {
+        }
+
+        assertRefused("Replacing.queue is not final",
+            () -> TypedNode.start(BalsaNode.development(dir), new Replacing()).close());
+        assertRefused("Replacing.queue is not final", () -> new OwnQueues(new Whole(new Replacing())).accept(sales));
     }
 }

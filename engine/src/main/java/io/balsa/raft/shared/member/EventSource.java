@@ -4,7 +4,6 @@ import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
-import java.util.function.Supplier;
 
 import io.balsa.raft.Events;
 import io.balsa.raft.spi.RaftException;
@@ -30,11 +29,11 @@ public abstract class EventSource<E> {
     }
 
     /**
-     * Finds the answer for a cursor, between two commands. Any thread may decode it later, by calling the supplier.
+     * Finds the answer for a cursor, between two commands.
      *
      * @return empty if the cursor is that of the last event
      */
-    protected abstract Optional<Supplier<Events<E>>> after(Events.Cursor cursor);
+    protected abstract Optional<FoundEvents<E>> after(Events.Cursor cursor);
 
     /** Lets each waiting consumer look again after the present command, which may yet take its change back. */
     protected final void wakeConsumers() {

@@ -26,7 +26,7 @@ public final class EventWait<E> {
     private final EventSource<E> source;
     private final Events.Cursor cursor;
     private final Function<Supplier<Boolean>, CompletableFuture<LookOutcome<Boolean>>> staleLooks;
-    private final CompletableFuture<Supplier<Events<E>>> found = new CompletableFuture<>();
+    private final CompletableFuture<FoundEvents<E>> found = new CompletableFuture<>();
     private final Runnable waiter = this::lookAgain;
 
     /** Creates a wait. {@code staleLooks} queues a function at the source's member, and must not block. */
@@ -58,10 +58,10 @@ public final class EventWait<E> {
     }
 
     /**
-     * Returns the future of the answer, which its supplier decodes. Cancelling it ends the wait. It is also cancelled
-     * if the member refuses a look, and then the consumer begins anew.
+     * Returns the future of the answer. Cancelling it ends the wait. It is also cancelled if the member refuses a
+     * look, and then the consumer begins anew.
      */
-    public CompletableFuture<Supplier<Events<E>>> found() {
+    public CompletableFuture<FoundEvents<E>> found() {
         return found;
     }
 

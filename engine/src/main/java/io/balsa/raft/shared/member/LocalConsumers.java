@@ -18,12 +18,14 @@ import io.balsa.raft.internal.RetriedRead;
 import io.balsa.raft.spi.RaftException;
 import org.jspecify.annotations.NullMarked;
 
-/** Blocks the consumers in a member's process until they have events, or the member has ended. Any thread. */
+/** Blocks the consumers in a member's process until they have events, or the member has left. Any thread. */
 @NullMarked
 @SuppressWarnings("FutureReturnValueIgnored") // the action only ends waits
 public final class LocalConsumers {
     /** Lets a look outlast its consumer's timeout as at a port, so that a timeout of zero gets what is there. */
     private static final Duration GRACE = Duration.ofSeconds(2);
+    /** A removed member runs on and writes nothing that would wake a wait, so each wait asks at this interval. */
+    private static final long REMOVAL_CHECK_NS = 1_000_000_000;
 
     private final RaftNode<?> node;
     private final Set<EventWait<?>> waits = ConcurrentHashMap.newKeySet();
@@ -52,12 +54,9 @@ public final class LocalConsumers {
             try {
                 RetriedRead.<Boolean>of(left -> node.look(wait::look, reading, left), node::status,
                     timeout.minusNanos(System.nanoTime() - startNs).plus(GRACE));
-                final long leftNs = timeout.toNanos() - (System.nanoTime() - startNs);
-                return Optional.of(wait.found().get(leftNs, TimeUnit.NANOSECONDS).get());
+                return answerOf(wait, startNs, timeout.toNanos());
             } catch (CancellationException refused) {
                 // The next look says why, or succeeds after an overload.
-            } catch (TimeoutException nothing) {
-                return Optional.empty();
             } catch (InterruptedException e) {
                 Thread.currentThread().interrupt();
                 throw new RaftException("the wait for events was interrupted", e);
@@ -66,6 +65,24 @@ public final class LocalConsumers {
             } finally {
                 wait.found().cancel(false);
                 waits.remove(wait);
+            }
+        }
+    }
+
+    private <E> Optional<Events<E>> answerOf(EventWait<E> wait, long startNs, long timeoutNs)
+        throws InterruptedException, ExecutionException {
+        while (true) {
+            final long leftNs = timeoutNs - (System.nanoTime() - startNs);
+            try {
+                return Optional.of(wait.found().get(Math.min(leftNs, REMOVAL_CHECK_NS), TimeUnit.NANOSECONDS).get());
+            } catch (TimeoutException nothing) {
+                if (!node.leadership().hasLeader() && node.status().removed()) { // a status waits for the loop
+                    throw new RaftException("this member was removed from its group, and gets no more events; read"
+                        + " them at another member", nothing);
+                }
+                if (leftNs <= REMOVAL_CHECK_NS) {
+                    return Optional.empty();
+                }
             }
         }
     }

@@ -23,6 +23,8 @@ import org.agrona.concurrent.UnsafeBuffer;
 public final class EventMessages {
     /** Encodes the questions. */
     public static final Codec<Events.Cursor> CURSORS = Codec.of(EventMessages::cursor, EventMessages::readCursor);
+    /** Encodes the answers whose events are encoded already. */
+    public static final Codec<Events<byte[]>> ENCODED_ANSWERS = answers(Codec.of(bytes -> bytes, bytes -> bytes));
     /** Leaves room for the fields around an event that comes alone. */
     static final int MAX_EVENT_BYTES = Result.MAX_BODY - 128;
 

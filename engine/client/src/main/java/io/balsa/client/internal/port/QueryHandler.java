@@ -10,7 +10,6 @@ import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.BiFunction;
 import java.util.function.Function;
-import java.util.function.LongSupplier;
 import java.util.function.Supplier;
 
 import io.balsa.aeron.shared.ClientGrant;
@@ -28,6 +27,7 @@ import io.balsa.raft.Outcome;
 import io.balsa.raft.Reading;
 import io.balsa.raft.shared.member.EventSource;
 import io.balsa.raft.shared.member.EventWait;
+import io.balsa.raft.shared.member.FoundEvents;
 import io.balsa.raft.spi.Codec;
 import org.jspecify.annotations.Nullable;
 
@@ -53,6 +53,9 @@ public final class QueryHandler {
     private final AtomicLong unwatchedRanNs;
     /** Its queries count against {@code underWay} too. */
     private final Computations computations;
+    /** Has the woken waits for events. They come in bursts, so they have their own room and turns in the pool. */
+    private final Computations batches;
+    private final int maxQueries;
     private final QueryPace poolPace;
     private final AtomicLong unwatchedComputedNs;
     private final WaitingQueries waiting;
@@ -63,18 +66,19 @@ public final class QueryHandler {
         CompletableFuture<Result> begin(String caller, PortRequest request, QueryMessages.Asked asked);
     }
 
-    private record Named(PortOperation operation, Start start) {
+    private record Named(PortOperation operation, String clientMethod, Start start) {
     }
 
     /** Offers queries for the group. The long ones run on {@code pool}. */
     public QueryHandler(ServedGroup group, LocalMember<?> member, Executor pool) {
         this.group = group;
         this.member = member;
-        final int maxQueries = Math.clamp(member.config().maxPending() / 4, 1, MAX_QUERIES);
+        maxQueries = Math.clamp(member.config().maxPending() / 4, 1, MAX_QUERIES);
         pace = new QueryPace(group::nowNs);
         underWay = new Quota(maxQueries);
         unwatchedRanNs = new AtomicLong(group.nowNs());
         computations = new Computations(pool);
+        batches = new Computations(pool);
         poolPace = new QueryPace(group::nowNs);
         unwatchedComputedNs = new AtomicLong(group.nowNs());
         waiting = new WaitingQueries(group, member, maxQueries);
@@ -87,7 +91,7 @@ public final class QueryHandler {
     public <Q, A> void add(String name, Codec<Q> questions, Codec<A> answers,
                            Function<? super Q, ? extends @Nullable A> function) {
         final QueryCodecs<Q, A> codecs = new QueryCodecs<>(name, questions, answers);
-        register(name, PortOperation.QUERY, (caller, request, asked) -> overload(request, 0).orElseGet(() -> {
+        register(name, PortOperation.QUERY, "query", (caller, request, asked) -> overload(request, 0).orElseGet(() -> {
             final Q question = codecs.decode(asked.question());
             return look(request, asked, () -> codecs.answer(() -> function.apply(question)));
         }));
@@ -98,7 +102,7 @@ public final class QueryHandler {
                                                            BiFunction<String, ? super Q, S> take,
                                                            BiFunction<S, ? super Q, ? extends @Nullable A> compute) {
         final QueryCodecs<Q, A> codecs = new QueryCodecs<>(name, questions, answers);
-        register(name, PortOperation.QUERY, (caller, request, asked) -> {
+        register(name, PortOperation.QUERY, "query", (caller, request, asked) -> {
             final long poolWaitNs = computations.size() < Computations.THREADS ? 0
                 : poolPace.waitNs(computations.size(), group.nowNs());
             return overload(request, poolWaitNs).orElseGet(() -> {
@@ -115,18 +119,20 @@ public final class QueryHandler {
     public <Q, A> void addWaiting(String name, Codec<Q> questions, Codec<A> answers,
                                   BiFunction<String, ? super Q, CompletableFuture<A>> function) {
         final QueryCodecs<Q, A> codecs = new QueryCodecs<>(name, questions, answers);
-        register(name, PortOperation.POLL, (caller, request, asked) -> {
+        register(name, PortOperation.POLL, "poll", (caller, request, asked) -> {
             final Q question = codecs.decode(asked.question());
             return waiting.begin(request, asked.reading(), codecs, () -> function.apply(caller, question));
         });
     }
 
-    /** Adds a query that waits for the events after a cursor. The pool decodes and encodes them. */
+    /** Adds a query that waits for the events after a cursor. The pool encodes them. */
     public <E> void addEvents(String name, Codec<E> events, EventSource<E> source) {
         final QueryCodecs<Events.Cursor, Events<E>> codecs =
             new QueryCodecs<>(name, EventMessages.CURSORS, EventMessages.answers(events));
-        register(name, PortOperation.POLL, (caller, request, asked) -> {
-            if (underWay.left() <= computations.size()) {
+        final QueryCodecs<Events.Cursor, Events<byte[]>> stored =
+            new QueryCodecs<>(name, EventMessages.CURSORS, EventMessages.ENCODED_ANSWERS);
+        register(name, PortOperation.POLL, "events", (caller, request, asked) -> {
+            if (batches.size() >= maxQueries) { // as many waits may yet follow them
                 return CompletableFuture.completedFuture(TOO_MANY);
             }
             final EventWait<E> wait =
@@ -135,12 +141,16 @@ public final class QueryHandler {
                 wait.look();
                 return Cancellation.passBack(wait.found(), wait.found().<@Nullable Events<E>>thenApply(found -> null));
             });
-            return thenCompute(request, taken, group::nowNs, () -> codecs.answer(wait.found().join()));
+            return thenOn(batches, taken, () -> waiting.encodeForPort(() -> codecs.refusingFailure(() -> {
+                final FoundEvents<E> found = wait.found().join();
+                return found.storedBy(events).map(bytes -> stored.answer(() -> bytes))
+                    .orElseGet(() -> codecs.answer(found::get));
+            })));
         });
     }
 
-    private void register(String name, PortOperation operation, Start start) {
-        if (queries.putIfAbsent(name, new Named(operation, start)) != null) {
+    private void register(String name, PortOperation operation, String clientMethod, Start start) {
+        if (queries.putIfAbsent(name, new Named(operation, clientMethod, start)) != null) {
             throw new IllegalArgumentException("query " + name + " is answered twice; give each its own name");
         }
     }
@@ -156,8 +166,8 @@ public final class QueryHandler {
         }
         if (query.operation.number() != request.operation()) {
             return CompletableFuture.completedFuture(Result.notHere("query " + asked.name() + " of group "
-                + group.name() + (isPoll ? " never waits; ask it with BalsaClient's query"
-                    : " waits for its answer; ask it with BalsaClient's poll")));
+                + group.name() + (isPoll ? " never waits" : " waits for its answer") + "; ask it with BalsaClient's "
+                + query.clientMethod));
         }
         if (member.knowsNoGroup() && !asked.reading().equals(Reading.STALE)) {
             return CompletableFuture.completedFuture(Result.elsewhere("it cannot read now: it knows no leader"));
@@ -196,17 +206,13 @@ public final class QueryHandler {
             rest.set(take.get());
             return TAKEN;
         }));
-        return thenCompute(request, taken, () -> arrivedNs, () -> Objects.requireNonNull(rest.get()).get());
+        return thenOn(computations, taken, () -> compute(request, Objects.requireNonNull(rest.get()), arrivedNs));
     }
 
-    /**
-     * Runs {@code rest} on the pool if {@code taken} has found an answer, and gives the result the index of that look.
-     *
-     * @param sinceNs gives the time from which the query counts as waiting for its turn
-     */
+    /** Queues {@code rest} if {@code taken} has found an answer, and gives the result the index of that look. */
     @SuppressWarnings("FutureReturnValueIgnored") // the action passes both kinds of outcome on
-    private CompletableFuture<Result> thenCompute(PortRequest request, CompletableFuture<Result> taken,
-                                                  LongSupplier sinceNs, Supplier<Result> rest) {
+    private static CompletableFuture<Result> thenOn(Computations queue, CompletableFuture<Result> taken,
+                                                    Supplier<Result> rest) {
         final CompletableFuture<Result> result = new CompletableFuture<>();
         taken.whenComplete((seen, thrown) -> {
             if (thrown != null) {
@@ -214,19 +220,21 @@ public final class QueryHandler {
             } else if (seen.status() != Result.Status.DONE || PollRounds.isNothing(seen)) {
                 result.complete(seen);
             } else {
-                final long arrivedNs = sinceNs.getAsLong();
-                computations.add(() -> compute(request, rest, arrivedNs, seen.index()), result);
+                queue.add(() -> {
+                    final Result computed = rest.get();
+                    return TOO_LATE.equals(computed) ? computed
+                        : new Result(computed.status(), seen.index(), computed.body());
+                }, result);
             }
         });
         return Cancellation.passBack(taken, result);
     }
 
-    private Result compute(PortRequest request, Supplier<Result> function, long arrivedNs, long index) {
+    private Result compute(PortRequest request, Supplier<Result> function, long arrivedNs) {
         if (!isInTime(request, arrivedNs, unwatchedComputedNs)) {
             return TOO_LATE;
         }
-        final Result computed = poolPace.run(() -> run(request, function, unwatchedComputedNs), arrivedNs);
-        return new Result(computed.status(), index, computed.body());
+        return poolPace.run(() -> run(request, function, unwatchedComputedNs), arrivedNs);
     }
 
     /**

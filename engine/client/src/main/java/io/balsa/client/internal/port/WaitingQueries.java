@@ -10,6 +10,7 @@ import java.util.Set;
 import java.util.concurrent.CancellationException;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
+import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Consumer;
 import java.util.function.LongSupplier;
 import java.util.function.Supplier;
@@ -41,8 +42,14 @@ final class WaitingQueries implements ServedGroup.Waits {
     private final LocalMember<?> member;
     private final int maxWaiting;
     private final Set<Wait<?>> waits = Collections.synchronizedSet(new LinkedHashSet<>());
-    /** Counts the answers that await their second look. One command may complete all futures before any look runs. */
+    /**
+     * Counts the answers that await their second look, and the batches of events that await the port's thread. One
+     * command may end all waits at once.
+     */
     private final Quota answerBytes = new Quota(8 << 20);
+    /** Completes at the next sweep, by which the port's thread has moved the answers into its bounded queues. */
+    private final AtomicReference<CompletableFuture<Boolean>> nextSweep =
+        new AtomicReference<>(new CompletableFuture<>());
     private long sweptNs;
 
     WaitingQueries(ServedGroup group, LocalMember<?> member, int maxWaiting) {
@@ -65,8 +72,22 @@ final class WaitingQueries implements ServedGroup.Waits {
         return new Wait<>(request, codecs, function).begin(reading);
     }
 
+    /** Encodes an answer that goes straight to the port's thread, or ends its round if there is no room. Any thread. */
+    @SuppressWarnings("FutureReturnValueIgnored") // the future only frees the bytes
+    Result encodeForPort(Supplier<Result> answer) {
+        if (answerBytes.left() <= 0) {
+            return PollRounds.NOTHING;
+        }
+        final Result encoded = answer.get();
+        answerBytes.hold(encoded.body().length, nextSweep::get);
+        return encoded;
+    }
+
     @Override
     public void sweep() {
+        if (answerBytes.held() > 0) {
+            nextSweep.getAndSet(new CompletableFuture<>()).complete(true);
+        }
         final long nowNs = group.nowNs();
         if (nowNs - sweptNs >= SWEEP_NS && !waits.isEmpty()) {
             sweptNs = nowNs;

@@ -1,5 +1,6 @@
 package io.balsa.raft.shared.member;
 
+import static org.junit.jupiter.api.Assertions.assertArrayEquals;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertThrows;
@@ -14,12 +15,15 @@ import java.util.Queue;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Supplier;
 
+import io.balsa.client.internal.message.EventMessages;
 import io.balsa.raft.Events;
 import io.balsa.raft.Events.Cursor;
 import io.balsa.raft.LookOutcome;
 import io.balsa.raft.Outcome;
 import io.balsa.raft.Reading;
+import io.balsa.raft.spi.Codec;
 import io.balsa.raft.spi.RaftException;
+import io.balsa.typed.RecordCodec;
 import io.balsa.typed.Savepoint;
 import io.balsa.typed.StateQueue;
 import org.junit.jupiter.api.Test;
@@ -56,6 +60,28 @@ class EventWaitTest {
         assertEquals(new Events.Batch<>(List.of(new Events.Event<>("kept", queue.lastCursor())), queue.lastCursor()),
             wait.found().join().get());
         assertEquals(0, Waiters.of(queue));
+    }
+
+    record Sale(String buyer, List<Long> seats) {
+    }
+
+    @Test
+    void onlyTheExactCodecOfItsTypeGetsTheStoredBytes() {
+        final StateQueue<Sale> sales = StateQueue.of(Sale.class);
+        final List<Sale> all =
+            List.of(new Sale("ada", List.of(1L)), new Sale("é".repeat(900), List.of()), new Sale("", List.of(-7L)));
+        sales.offer(new Sale("dropped", List.of()));
+        sales.keepLast(0);
+        sales.offer(new Sale("read", List.of()));
+        final Cursor cursor = sales.lastCursor();
+        all.forEach(sales::offer);
+        final EventSource<Sale> source = sales;
+        final FoundEvents<Sale> found = source.after(cursor).orElseThrow();
+        final Codec<Sale> exact = RecordCodec.of(Sale.class).exact();
+        assertArrayEquals(EventMessages.answers(exact).encode(found.get()),
+            EventMessages.ENCODED_ANSWERS.encode(found.storedBy(exact).orElseThrow()));
+        assertEquals(Optional.empty(), found.storedBy(RecordCodec.of(Sale.class)));
+        assertEquals(Optional.empty(), found.storedBy(Codec.of(exact::encode, exact::decode)));
     }
 
     @Test
@@ -110,7 +136,7 @@ class EventWaitTest {
         final Duration forever = Duration.ofSeconds(Long.MAX_VALUE);
         final Events<String> answer = EventWait.next(ahead, forever, (reading, left) -> {
             readings.add(reading);
-            return reading.equals(Reading.STALE) ? source.after(ahead).map(Supplier::get) : Optional.empty();
+            return reading.equals(Reading.STALE) ? source.after(ahead).map(FoundEvents::get) : Optional.empty();
         });
         assertEquals(new Events.Batch<>(List.of(), ahead), answer);
         assertEquals(List.of(Reading.STALE, Reading.ANYWHERE), readings);
