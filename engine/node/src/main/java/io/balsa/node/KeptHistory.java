@@ -3,6 +3,7 @@ package io.balsa.node;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Optional;
@@ -61,14 +62,13 @@ final class KeptHistory {
         return new LogCorruptException(String.valueOf(damage.getMessage()).replaceFirst("; [^;]*$", "") + "; " + cure);
     }
 
-    /** Refuses a state on disk that holds entries: they cannot be taken back, and it may be the member's own. */
+    /** Refuses a state on disk that has a mark, even that of entry 0: it may be the member's own. */
     static void requireEmptyDatabase(StateMachine<?> machine) {
-        final long index = machine.onDisk().flatMap(StateMark::of).map(StateMark::index).orElse(0L);
-        if (index > 0) {
-            throw new RaftException("the state on disk holds the entries up to " + index + ", and only a rescue without"
-                + " upTo and base continues such a state; give the state machine an empty database, and a backup as"
-                + " base");
-        }
+        machine.onDisk().flatMap(StateMark::of).ifPresent(mark -> {
+            throw new RaftException("the state on disk is in use, at entry " + mark.index() + ", and only a rescue"
+                + " without upTo and base continues such a state; give the state machine an empty database, and a"
+                + " backup as base");
+        });
     }
 
     /** Returns the snapshot that a start of the member would take. */
@@ -139,7 +139,20 @@ final class KeptHistory {
             throw new RaftException(subject + "its entry " + itsIndex + " is of term " + backup.snapshot().term()
                 + ", and the log's of term " + log.termAt(itsIndex) + "; take another member's directory or backup");
         }
+        if (backup.membership()
+            .flatMap(its -> membershipAt(itsIndex).filter(own -> storesDiffer(own, its.membership())))
+            .isPresent()) {
+            throw new RaftException(subject + "its members had other directories, so it is of another founding of that"
+                + " cluster; give a backup of this group");
+        }
         return backup;
+    }
+
+    /** Storage ids are random, so they tell two foundings apart at the levels that have no id of a founding. */
+    private static boolean storesDiffer(Membership one, Membership other) {
+        return one.members().stream().filter(member -> member.store() != Membership.ANY_STORE)
+            .anyMatch(member -> other.find(member.id())
+                .filter(same -> same.store() != Membership.ANY_STORE && same.store() != member.store()).isPresent());
     }
 
     /** Throws if the log ends before {@code index}. */
@@ -156,7 +169,7 @@ final class KeptHistory {
      * of a group's only voter.
      */
     long committedIndex() {
-        final List<Integer> voters = memberships().reversed().stream().limit(1)
+        final List<Integer> voters = membershipAt(log.lastIndex()).stream()
             .flatMap(newest -> newest.members().stream()).filter(member -> member.votes() || member.voted())
             .map(Membership.Member::id).toList();
         if (directory.identity().voter() && voters.equals(List.of(directory.identity().nodeId()))) {
@@ -178,17 +191,22 @@ final class KeptHistory {
 
     private long founding() {
         return directory.founding().id() != Membership.NO_FOUNDING ? directory.founding().id()
-            : memberships().stream().mapToLong(Membership::founding).filter(id -> id != Membership.NO_FOUNDING)
-                .findFirst().orElse(Membership.NO_FOUNDING);
+            : memberships().stream().mapToLong(entry -> entry.membership().founding())
+                .filter(id -> id != Membership.NO_FOUNDING).findFirst().orElse(Membership.NO_FOUNDING);
     }
 
-    /** Returns the membership of the newest snapshot, and then those in the log. The last one is the newest. */
-    private List<Membership> memberships() {
-        final List<Membership> all = new ArrayList<>();
-        connected().reversed().stream().findFirst().flatMap(SnapshotCopy::membership)
-            .ifPresent(entry -> all.add(entry.membership()));
-        log.configurations(
-            (index, term, kind, buffer, offset, length) -> all.add(Membership.decode(buffer, offset, length)));
+    /** Returns the membership as of an entry that the log holds, unless the directory no longer shows it. */
+    private Optional<Membership> membershipAt(long index) {
+        return memberships().stream().filter(entry -> entry.index() <= index)
+            .max(Comparator.comparingLong(Membership.Entry::index)).map(Membership.Entry::membership);
+    }
+
+    /** Returns the memberships of the snapshots that the log continues, and then those in the log. */
+    private List<Membership.Entry> memberships() {
+        final List<Membership.Entry> all = new ArrayList<>();
+        connected().forEach(copy -> copy.membership().ifPresent(all::add));
+        log.configurations((index, term, kind, buffer, offset, length) -> all
+            .add(new Membership.Entry(index, Membership.decode(buffer, offset, length))));
         return all;
     }
 

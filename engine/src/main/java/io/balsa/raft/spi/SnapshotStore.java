@@ -112,6 +112,13 @@ public interface SnapshotStore {
     default void discardUpTo(long index) {
     }
 
+    /**
+     * Announces the snapshot of a stop. Until the store is opened again, a save should delete no snapshot that the log
+     * continues, since a rescue may begin with it. The loop calls this, so it must not wait.
+     */
+    default void onStopping() {
+    }
+
     /** Stores a snapshot while it arrives from the leader. Only the receiving thread may call it. */
     interface Receiving {
         /** Returns how many bytes have arrived, which is where the next ones go. */

@@ -17,6 +17,7 @@ import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicReference;
@@ -26,7 +27,9 @@ import java.util.stream.Stream;
 import io.balsa.harness.Poll;
 import io.balsa.mmap.LogStats;
 import io.balsa.mmap.MmapConfig;
+import io.balsa.mmap.MmapStorage;
 import io.balsa.mmap.SnapshotList;
+import io.balsa.mmap.shared.tools.SnapshotCopy;
 import io.balsa.node.BackupFile;
 import io.balsa.node.BalsaHost;
 import io.balsa.node.BalsaNode;
@@ -35,11 +38,16 @@ import io.balsa.node.Replay;
 import io.balsa.node.Replay.Step;
 import io.balsa.node.Rescue;
 import io.balsa.node.Restore;
+import io.balsa.raft.Change;
+import io.balsa.raft.ChangeOutcome;
 import io.balsa.raft.CommandId;
 import io.balsa.raft.Feed;
 import io.balsa.raft.SubmitOutcome;
+import io.balsa.raft.shared.StateMark;
 import io.balsa.raft.spi.Durability;
+import io.balsa.raft.spi.Levels;
 import io.balsa.raft.spi.LogCorruptException;
+import io.balsa.raft.spi.Membership;
 import io.balsa.raft.spi.RaftException;
 import io.balsa.raft.spi.Timed;
 import io.balsa.raft.spi.Versioned;
@@ -68,6 +76,13 @@ final class ReplayTest {
         private long sum;
         private long now;
         private long refused = -1;
+        private boolean isHashed;
+
+        static Till hashed() {
+            final Till till = new Till();
+            till.isHashed = true;
+            return till;
+        }
 
         static Till loadedWith(long sum) {
             final Till till = new Till();
@@ -82,6 +97,11 @@ final class ReplayTest {
             }
             sum += pay.amount();
             return sum;
+        }
+
+        @Override
+        public long stateHash() {
+            return isHashed ? sum + 1 : 0;
         }
 
         @Override
@@ -149,6 +169,17 @@ final class ReplayTest {
             }
         });
         return sums;
+    }
+
+    private static void fillForSnapshotAtStop(TypedNode<Pay, Long> node) {
+        for (int done = 0; done < 130; done++) {
+            Stream.generate(() -> node.submitAsync(new Pay(1), PATIENCE)).limit(1000).toList()
+                .forEach(CompletableFuture::join);
+        }
+    }
+
+    private List<Long> snapshotIndexes() {
+        return SnapshotList.list(home()).stream().map(item -> ((SnapshotList.Whole) item).index()).toList();
     }
 
     private static void assertRefused(String words, Executable call) {
@@ -412,14 +443,120 @@ final class ReplayTest {
         final BalsaNode member = BalsaNode.development(home()).raft(raft -> raft.keepLogBytes(0));
         try (TypedNode<Pay, Long> node = TypedNode.start(member, new Till())) {
             index = pay(node, 7);
-            for (int done = 0; done < 130; done++) {
-                Stream.generate(() -> node.submitAsync(new Pay(1), PATIENCE)).limit(1000).toList()
-                    .forEach(CompletableFuture::join);
-            }
+            fillForSnapshotAtStop(node);
         }
         assertTrue(((SnapshotList.Whole) SnapshotList.list(home()).getLast()).index() > 130_000);
         assertEquals(1, LogStats.read(home()).firstIndex());
         assertEquals(List.of(0L, 7L), sums(Replay.of(home()).upTo(index)));
+        try (TypedNode<Pay, Long> node = TypedNode.start(member, new Till())) {
+            Poll.await("a compaction", () -> node.raft().status().snapshots().firstIndex() > 130_000);
+        }
+        assertTrue(LogStats.read(home()).firstIndex() > 130_000);
+    }
+
+    @Test
+    void theSnapshotOfAStopDisplacesNoBaseUntilTheNextStart() {
+        final long base;
+        final long index;
+        try (TypedNode<Pay, Long> node = TypedNode.start(member(), new Till())) {
+            pay(node, 1);
+            base = node.raft().takeSnapshot().join();
+            index = pay(node, 2);
+            pay(node, 4);
+            node.raft().takeSnapshot().join();
+            fillForSnapshotAtStop(node);
+        }
+        final List<Long> atStop = snapshotIndexes();
+        assertTrue(atStop.getLast() > 130_000, atStop::toString);
+        assertEquals(List.of(1L, 3L), sums(Replay.of(home()).upTo(index)));
+        TypedNode.start(member(), new Till()).close();
+        assertEquals(atStop.stream().filter(kept -> kept != base).toList(), snapshotIndexes());
+    }
+
+    @Test
+    void aBackupWithoutTheIdOfItsFoundingIsToldByItsStorageIds() throws IOException {
+        try (TypedNode<Pay, Long> node = TypedNode.start(member(), new Till())) {
+            pay(node, 1);
+            node.raft().takeSnapshot().join();
+        }
+        final SnapshotCopy old = SnapshotCopy.of(SnapshotList.list(home()).getLast().file());
+        final Membership.Entry members = old.membership().orElseThrow();
+        try (MmapStorage storage = MmapStorage.open(home(), MmapConfig.defaults())) {
+            storage.snapshots().save(old.snapshot().index(), old.snapshot().term(), 0,
+                new Membership.Entry(members.index(), members.membership().withLevel(Levels.FOUNDING - 1)),
+                out -> out.write(0));
+        }
+        final Path backup = SnapshotList.list(Files.move(home(), dir.resolve("wiped"))).getLast().file();
+        try (TypedNode<Pay, Long> node = TypedNode.start(member(), new Till())) {
+            LongStream.range(0, old.snapshot().index()).forEach(amount -> pay(node, amount));
+        }
+        assertRefused("had other directories", () -> sums(Replay.of(home()).base(backup)));
+    }
+
+    @Test
+    void aBackupWhoseEntryHasAnotherTermIsNoBase() throws IOException {
+        try (TypedNode<Pay, Long> node = TypedNode.start(member(), new Till())) {
+            pay(node, 1);
+        }
+        final Path fork = copy(home());
+        try (TypedNode<Pay, Long> node = TypedNode.start(member(), new Till())) {
+            pay(node, 2);
+        }
+        final Path file = dir.resolve("backup");
+        final BackupFile backup;
+        try (TypedNode<Pay, Long> node = TypedNode.start(member(), new Till())) {
+            pay(node, 4);
+            backup = node.backup(file, PATIENCE);
+        }
+        try (TypedNode<Pay, Long> node = TypedNode.start(BalsaNode.development(fork), new Till())) {
+            LongStream.range(0, backup.index()).forEach(amount -> pay(node, amount));
+        }
+        assertRefused("is of term " + backup.term() + ", and the log's", () -> sums(Replay.of(fork).base(file)));
+    }
+
+    @Test
+    void theMembersMayChangeWithinTheRange() throws IOException {
+        final Path backup = dir.resolve("backup");
+        final int leader;
+        final long[] paid = new long[3];
+        try (LocalGroup<TypedNode<Pay, Long>> group =
+            LocalGroup.start(3, dir, member -> TypedNode.start(member, new Till()))) {
+            leader = group.leaderId();
+            final TypedNode<Pay, Long> node = group.member(leader);
+            paid[0] = pay(node, 1);
+            node.backup(backup, PATIENCE);
+            for (int i = 1; i < paid.length; i++) {
+                assertInstanceOf(ChangeOutcome.Done.class,
+                    node.raft().change(Change.remove((leader + i) % 3), PATIENCE));
+                paid[i] = pay(node, 1L << i);
+            }
+        }
+        final Path stopped = dir.resolve("node" + leader);
+        assertEquals(List.of(0L, 1L, 3L, 7L), sums(Replay.of(stopped)));
+        assertEquals(List.of(1L, 3L, 7L), sums(Replay.of(stopped).base(backup)));
+        for (int i = 0; i < paid.length; i++) {
+            final Till till = new Till();
+            final Path file = dir.resolve("rescued" + i);
+            TypedNode.rescue(Rescue.of(stopped).oldMembersAreStopped(true).upTo(paid[i]), file, till);
+            assertEquals((2L << i) - 1, till.sum);
+            assertEquals(3 - i, SnapshotCopy.of(file).membership().orElseThrow().membership().members().size());
+        }
+    }
+
+    @Test
+    void theRecordedDigestAloneShowsItsEntryToBeCommitted() throws IOException {
+        final long last;
+        try (LocalGroup<TypedNode<Pay, Long>> group =
+            LocalGroup.start(2, dir, member -> TypedNode.start(member, Till.hashed()))) {
+            last = pay(group.member(0), 1);
+        }
+        final Path stopped = dir.resolve("node0");
+        Files.delete(stopped.resolve(".committed"));
+        final Till till = Till.hashed();
+        assertTrue(TypedNode.replay(Replay.of(stopped), till, step -> {}).committedIndex() >= last);
+        assertEquals(1, till.sum);
+        Files.delete(stopped.resolve(".past"));
+        assertTrue(TypedNode.replay(Replay.of(stopped), Till.hashed(), step -> {}).committedIndex() < last);
     }
 
     @Test
@@ -438,6 +575,11 @@ final class ReplayTest {
         assertRefused("empty database", () -> TypedNode.replay(Replay.of(home()), new Sum(database), step -> {}));
         assertRefused("empty database", () -> TypedNode.rescue(rescue, dir.resolve("none"), new Sum(database)));
         assertSame(own, database.get());
+        final StateMark mark = StateMark.decode(own.mark().orElseThrow());
+        final byte[] ofEntryZero = new StateMark(mark.clusterId(), mark.nodeId(), mark.storeId(), 0, 0, 0, 0, 0,
+            Optional.empty(), mark.sessions()).encode();
+        database.set(new Sum.Commit(Optional.of(ofEntryZero), 0));
+        assertRefused("empty database", () -> TypedNode.replay(Replay.of(home()), new Sum(database), step -> {}));
         assertFalse(Files.exists(dir.resolve("none")));
         for (final Replay replay : List.of(Replay.of(home()).from(index), Replay.of(home()).base(backup))) {
             final List<Long> replies = new ArrayList<>();

@@ -331,6 +331,7 @@ public final class Snapshots {
      */
     public CompletableFuture<Long> requestLast(Runnable check) {
         stopCheck = check;
+        store.onStopping();
         return request();
     }
 

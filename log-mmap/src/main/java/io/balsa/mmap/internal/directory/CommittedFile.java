@@ -49,15 +49,14 @@ public final class CommittedFile {
     /** Takes over the note of the run before, unless the directory has lost entries since. */
     public static CommittedFile open(Path dir, Storage.Identity identity, long bootCounter, Disk disk) {
         final CommittedFile file = new CommittedFile(dir, identity.storeId(), bootCounter, disk);
-        if (identity.standing() != Standing.REBUILDING && identity.standing() != Standing.VOTE_LOST) {
-            file.read().ifPresent(file::keep);
-        }
+        peek(dir, identity, bootCounter - 1, disk).ifPresent(file::keep);
         return file;
     }
 
     /** Returns the note that the next start would take over, and writes nothing. */
     public static Optional<Committed> peek(Path dir, Storage.Identity identity, long lastBoot, Disk disk) {
-        return new CommittedFile(dir, identity.storeId(), lastBoot + 1, disk).read();
+        return identity.standing() == Standing.REBUILDING || identity.standing() == Standing.VOTE_LOST
+            ? Optional.empty() : new CommittedFile(dir, identity.storeId(), lastBoot + 1, disk).read();
     }
 
     public Optional<Committed> entry() {

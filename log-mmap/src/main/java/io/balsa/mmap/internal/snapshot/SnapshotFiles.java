@@ -37,7 +37,8 @@ import org.agrona.MutableDirectBuffer;
  * disk did to it since is looked for when the store is opened: all of the newest is read, of others header and footer.
  *
  * <p>It keeps the newest two, and the group's {@linkplain #first first snapshot} while the log holds every entry after
- * it. Once the log has moved on, the next save, discard or start deletes that file.
+ * it. Once the log has moved on, the next save, discard or start deletes that file. The snapshot of a stop displaces
+ * none that the log continues; the next start does.
  *
  * <p>Four locks, taken in this order: a thread saves under one while another receives under the second; under the third
  * either makes its file the newest snapshot; under the fourth files that are kept open are read and closed.
@@ -83,6 +84,7 @@ public final class SnapshotFiles implements SnapshotStore, AutoCloseable {
     private volatile long firstIndex;
     /** The entry before the log's first one; 0 until the log is read. */
     private volatile long logBaseIndex;
+    private volatile boolean isStopping;
     private volatile boolean closed;
     private volatile long reserveBytes;
     /** Only the thread that calls {@link #look()} uses it. */
@@ -189,6 +191,11 @@ public final class SnapshotFiles implements SnapshotStore, AutoCloseable {
     /** Records that the log begins after this entry. Does not wait. */
     public void onLogBase(long index) {
         logBaseIndex = index;
+    }
+
+    @Override
+    public void onStopping() {
+        isStopping = true;
     }
 
     /** Deletes a first snapshot that the recovered log has left behind, unless it is one of the newest two. */
@@ -341,7 +348,7 @@ public final class SnapshotFiles implements SnapshotStore, AutoCloseable {
 
     private void keepNewestOf(List<Kept> all) {
         final List<Kept> retired = all.stream().limit(Math.max(0, all.size() - KEPT)).filter(one -> !isFirst(one))
-            .toList();
+            .filter(one -> !isStopping || one.snapshot.index() < logBaseIndex).toList();
         kept = all.stream().filter(one -> !retired.contains(one)).toList();
         newest = all.getLast().present; // after what lets it be opened
         for (final Kept old : retired) {

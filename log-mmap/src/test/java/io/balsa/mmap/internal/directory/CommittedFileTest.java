@@ -48,6 +48,13 @@ class CommittedFileTest {
     }
 
     @Test
+    void aPeekFindsWhatTheNextStartWould() {
+        assertEquals(Optional.of(NOTE), CommittedFile.peek(dir, OWNER, 5, RealDisk.REAL));
+        assertEquals(Optional.empty(), CommittedFile.peek(dir, OWNER.with(Standing.REBUILDING), 5, RealDisk.REAL));
+        assertEquals(Optional.empty(), CommittedFile.peek(dir, OWNER.with(Standing.VOTE_LOST), 5, RealDisk.REAL));
+    }
+
+    @Test
     void aDamagedOrShortFileIsIgnored() throws IOException {
         final Path file = dir.resolve(".committed");
         final byte[] sound = Files.readAllBytes(file);
