@@ -8,6 +8,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.function.Consumer;
+import java.util.regex.Pattern;
 
 import io.balsa.mmap.internal.directory.NodeFolder;
 import io.balsa.mmap.internal.directory.VoteFile;
@@ -52,6 +53,8 @@ public final class LogDump {
     private static final int PAGE = 4096;
     /** The most characters that are shown of a command, unless its entry is asked for. */
     private static final int EXCERPT = 200;
+    /** Tells a search for a time from one for a number, whose digits many times contain too. */
+    private static final Pattern PART_OF_TIME = Pattern.compile("\\d[:-]\\d\\d");
 
     private final Consumer<String> lines;
     private final Disk disk;
@@ -94,7 +97,8 @@ public final class LogDump {
     }
 
     /**
-     * Dumps the records of one entry, each with its whole command. Where there are several, the last one counts.
+     * Dumps the records of one entry, each with its whole command. Where there are several, the last one counts. A
+     * warning precedes them if the log is damaged.
      *
      * @return whether a record of that entry was found, even one that a truncation or compaction has since dropped
      * @throws RaftException when the directory cannot be read at all
@@ -150,6 +154,10 @@ public final class LogDump {
             firstNeeded = log.get().firstIndex();
         } catch (LogCorruptException | IOException damaged) {
             needed = true; // nobody can say
+            if (!query.isWhole()) {
+                lines.accept("warning: the log is damaged, or was changed while it was read, so entries may be missing"
+                    + " here and truncated ones listed; check it with `balsa log verify`");
+            }
         }
     }
 
@@ -278,8 +286,12 @@ public final class LogDump {
             .isPresent();
     }
 
-    /** A command that is shown in hexadecimal is also searched as UTF-8. */
+    /** A command that is shown in hexadecimal is also searched as UTF-8. A time also finds the entries after it. */
     private boolean matches(SessionText sessions, String lowerCase) {
+        if (date.filter(time -> time.toLowerCase(Locale.ROOT).contains(lowerCase)).isPresent()
+            && PART_OF_TIME.matcher(lowerCase).find()) {
+            return true;
+        }
         final String content = content(sessions, Integer.MAX_VALUE);
         return content.toLowerCase(Locale.ROOT).contains(lowerCase) || (content.contains("h'") && entries.buffer()
             .getStringWithoutLengthUtf8(entries.offset(), entries.length()).toLowerCase(Locale.ROOT)

@@ -6,7 +6,10 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
+import java.util.OptionalLong;
 
+import io.balsa.mmap.shared.tools.DumpQuery;
 import io.balsa.raft.spi.RaftLog;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
@@ -61,5 +64,19 @@ class LogDumpTest {
         final Directories.Place late = records.get(records.size() - 5);
         Directories.flipBit(late.file(), late.payload() + 60);
         assertTrue(count(dumped(), "damaged") > 0, () -> dumped().toString());
+    }
+
+    @Test
+    void aSearchWarnsOfDamage() {
+        final DumpQuery search = new DumpQuery(OptionalLong.empty(), Optional.of("absent"), bytes -> Optional.empty());
+        final List<String> lines = new ArrayList<>();
+        LogDump.dump(dir, search, lines::add);
+        assertEquals(List.of(), lines);
+        final List<Directories.Place> records = Directories.records(dir);
+        final Directories.Place late = records.get(records.size() - 5);
+        Directories.flipBit(late.file(), late.payload() + 60);
+        LogDump.dump(dir, search, lines::add);
+        LogDump.dumpEntry(dir, COUNT + 1, lines::add);
+        assertEquals(2, count(lines, "the log is damaged"), lines::toString);
     }
 }

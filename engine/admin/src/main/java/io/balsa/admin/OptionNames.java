@@ -37,7 +37,9 @@ public final class OptionNames {
     /** As {@link #translate}, for the store, whose services are founded by a command. */
     public static String translateForStore(String message) {
         return translate(message)
-            .replace("raise keepLogBytes", "raise --keep-log").replace(" as base", " as --base")
+            .replace("raise keepLogBytes", "raise --keep-log")
+            .replaceFirst("(give a backup of an entry from \\d+ to \\d+|older snapshot or backup) as base",
+                "$1 as --base")
             .replace(translate(ChangeRefusals.BOOTSTRAP_EACH),
                 "run 'balsa init DIR' at each node, or start each with --bootstrap")
             .replace(translate(BindRule.ADVICE), "make a key with 'balsa keygen' and give it to all nodes with "

@@ -55,6 +55,13 @@ final class OptionNamesTest {
     }
 
     @Test
+    void onlyTheAdviceOfARescueNamesTheOptionForItsBase() {
+        assertEquals("give a backup of an entry from 3 to 9 as --base, or",
+            OptionNames.translateForStore("give a backup of an entry from 3 to 9 as base, or"));
+        assertEquals("give the key as base64", OptionNames.translateForStore("give the key as base64"));
+    }
+
+    @Test
     void theEnginesAdviceForSlowCallsIsRewritten() throws IOException {
         final String advice = "Make the state machine faster";
         final String ofCommands = ", or the commands smaller";

@@ -34,7 +34,7 @@ final class LogCommand extends ParentCommand {
         private Long entry;
 
         @Option(names = "--grep", paramLabel = "TEXT", description = "prints only the entries whose whole command or "
-            + "time contains TEXT, in upper or lower case, each with the time before it")
+            + "time contains TEXT, in upper or lower case, each with its keys, values and time")
         private String text;
 
         @Override
@@ -43,7 +43,7 @@ final class LogCommand extends ParentCommand {
                 throw new UsageException("--entry and --grep exclude each other; give one of them");
             }
             final DumpQuery query = new DumpQuery(entry == null ? OptionalLong.empty() : OptionalLong.of(entry),
-                Optional.ofNullable(text), CommandWords::of);
+                Optional.ofNullable(text), entry == null && text == null ? CommandWords::nameOf : CommandWords::of);
             if (LogDump.dump(dir, query, Results::line) || query.isWhole()) {
                 return ExitStatus.OK;
             }

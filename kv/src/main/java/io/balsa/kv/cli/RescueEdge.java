@@ -16,8 +16,6 @@ import org.agrona.concurrent.UnsafeBuffer;
 
 /** Names the commands on both sides of the entry at which a rescue ends, so that an operator sees a wrong index. */
 final class RescueEdge {
-    private static final int EXCERPT = 200;
-
     private RescueEdge() {
     }
 
@@ -36,10 +34,8 @@ final class RescueEdge {
         for (long at = start; found.isEmpty() && at >= log.firstIndex() && at <= log.lastIndex(); at += step) {
             log.read(at, at, (index, term, kind, buffer, offset, length) -> {
                 if (kind == RaftLog.COMMAND) {
-                    final String words =
-                        CommandWords.of(new UnsafeBuffer(buffer, offset, length)).orElse(length + " bytes");
                     found.add("entry " + index + ", "
-                        + (words.length() <= EXCERPT ? words : words.substring(0, EXCERPT) + "..."));
+                        + CommandWords.nameOf(new UnsafeBuffer(buffer, offset, length)).orElse(length + " bytes"));
                 }
                 return true;
             });

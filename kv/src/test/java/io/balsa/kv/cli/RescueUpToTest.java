@@ -59,19 +59,27 @@ final class RescueUpToTest {
             client.ask("MULTI");
             client.ask("SET", "queued", "\n");
             client.ask("EXEC");
+            client.ask("EVAL", "return redis.call('SET', 'scripted', 'raw\\255\\194\\133\\195')", "0");
             client.ask("SET", "b", "2");
             client.ask("flushall");
             client.ask("SET", "later", "3");
             assertEnds(ExitStatus.OK, "saved", "backup save --cluster " + node.respAddress() + " " + dir + "/late");
         }
         find("needle", "SET a xxx");
-        find("scripted", "SET scripted \"two words\"");
+        find("words", "SET scripted \"two words\"");
+        final String dump = "log dump " + dir.resolve("old");
+        assertEnds(ExitStatus.OK, "raw\\xff\\xc2\\x85\\xc3]", dump + " --entry " + find("raw", "SET scripted raw"));
+        final String whole = assertEnds(ExitStatus.OK, "bytes: SET\n", dump);
+        assertFalse(Pattern.compile("xxx|scripted|words|queued|SET later").matcher(whole).find(), whole);
+        final String flushed = assertEnds(ExitStatus.OK, ", after ", dump + " --grep FLUSHALL").strip();
+        final int time = flushed.lastIndexOf('T');
+        assertEnds(ExitStatus.OK, flushed, dump + " --grep " + flushed.substring(time, time + "T14:03".length()));
         find("queued", "SET queued \\x0a");
         assertEnds(ExitStatus.NEGATIVE, "has no entry with", "log dump " + dir.resolve("old") + " --grep FLUSHDB");
         final long flush = find("FLUSHALL", "bytes: ");
         final String printed =
             assertEnds(ExitStatus.OK, "index " + (flush - 1) + " term 1 keys 4", rescue("before", flush - 1));
-        assertTrue(printed.contains(", SET b 2\n") && printed.contains("left out: entry " + flush + ", "), printed);
+        assertTrue(printed.contains(", SET\n") && printed.contains("left out: entry " + flush + ", "), printed);
         assertEnds(ExitStatus.OK, "keys 0", rescue("after", flush));
         assertEnds(ExitStatus.OK, "keys 4", rescue("based", flush - 1) + " --base " + dir.resolve("early"));
         assertEnds(ExitStatus.FAILED, "give an older backup", rescue("none", flush) + " --base " + dir.resolve("late"));
