@@ -1,7 +1,7 @@
 package io.balsa.benchmarks;
 
-import java.util.UUID;
 import java.util.SplittableRandom;
+import java.util.UUID;
 import java.util.stream.IntStream;
 
 /** Makes the keys of the benchmarks' large states. */
