@@ -413,7 +413,9 @@ public final class BalsaNode {
                     + " start this node with rebuild(true). Only if the whole group is new and has never stored data,"
                     + " start each member on a new directory with bootstrap(true)");
             }
-            return runAfterStart(node.start(machine));
+            final RaftNode<R> started = node.start(machine);
+            RunningMachines.add(started, machine);
+            return runAfterStart(started);
         }
     }
 

@@ -30,6 +30,9 @@ import org.jspecify.annotations.NullMarked;
  */
 @NullMarked
 final class ReplayMember<R> {
+    /** Begins the advice for a snapshot that cannot be restored, which is of no use where no group runs. */
+    private static final String ADVICE_FOR_MEMBERS = ": this node stops; keep the other members running";
+
     private final Path path;
     private final ReplaySnapshots snapshots;
     private final RaftAgent<R> agent;
@@ -92,7 +95,13 @@ final class ReplayMember<R> {
             throw new RaftException("directory " + path + " has not stored the state that its group was founded"
                 + " with; take another member's, or give a machine with a stateHash and the data of that start");
         }
-        agent.doWork(0);
+        try {
+            agent.doWork(0);
+        } catch (RaftException e) {
+            final int advice = String.valueOf(e.getMessage()).indexOf(ADVICE_FOR_MEMBERS);
+            throw advice < 0 ? e : new RaftException(String.valueOf(e.getMessage()).substring(0, advice)
+                + ": give the state machine and the release that ran on " + path, e.getCause());
+        }
     }
 
     /** Throws if a {@code passOver} has withheld no command. {@code failure} begins the message. */

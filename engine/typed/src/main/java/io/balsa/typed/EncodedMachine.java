@@ -15,6 +15,7 @@ import io.balsa.raft.shared.DeclaredHash;
 import io.balsa.raft.shared.StateContents;
 import io.balsa.raft.shared.StoredValues;
 import io.balsa.raft.shared.ThreadGuard;
+import io.balsa.raft.shared.WrapsMachine;
 import io.balsa.raft.spi.Codec;
 import io.balsa.raft.spi.Levels;
 import io.balsa.raft.spi.OnDisk;
@@ -35,7 +36,8 @@ import org.jspecify.annotations.Nullable;
  * Adapts a {@link TypedMachine} to the engine's {@link StateMachine}: it decodes commands, and encodes replies and
  * snapshots in the {@linkplain RecordCodec exact form}.
  */
-class EncodedMachine<C, R, S> implements StateMachine<R>, StoredValues.Source, StateContents.Source, DeclaredHash {
+class EncodedMachine<C, R, S>
+    implements StateMachine<R>, StoredValues.Source, StateContents.Source, DeclaredHash, WrapsMachine {
     private static final ClassValue<Codecs<?, ?, ?>> CODECS = new ClassValue<>() {
         @Override
         protected Codecs<?, ?, ?> computeValue(Class<?> machine) {
@@ -188,6 +190,11 @@ class EncodedMachine<C, R, S> implements StateMachine<R>, StoredValues.Source, S
     @Override
     public int stateHashVersion() {
         return machine.stateHashVersion();
+    }
+
+    @Override
+    public Object wrapped() {
+        return machine;
     }
 
     @Override

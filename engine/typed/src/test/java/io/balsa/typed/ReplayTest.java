@@ -171,6 +171,58 @@ final class ReplayTest {
         return sums;
     }
 
+    @Test
+    void theMachineOfARunningMemberIsRefused() {
+        try (TypedNode<Pay, Long> node = TypedNode.start(member(), new Till())) {
+            pay(node, 5);
+        }
+        final Till live = new Till();
+        try (TypedNode<Pay, Long> node = TypedNode.start(BalsaNode.development(dir.resolve("live")), live)) {
+            pay(node, 1);
+
+            assertEquals("member development-0 runs this " + Till.class.getName() + ", and would lose its state; give"
+                + " a new instance",
+                assertThrows(IllegalArgumentException.class,
+                    () -> TypedNode.replay(Replay.of(home()), live, Step::index)).getMessage());
+            assertThrows(IllegalArgumentException.class,
+                () -> TypedNode.rescue(Rescue.of(home()).oldMembersAreStopped(true), dir.resolve("backup"), live));
+            assertEquals(2, node.submit(new Pay(1), PATIENCE).orElseThrow());
+        }
+        TypedNode.replay(Replay.of(home()), live, Step::index);
+        assertEquals(5, live.sum);
+    }
+
+    @Test
+    void aMachineOfAnotherTypeIsNamedAsTheCause() {
+        try (TypedNode<Pay, Long> node = TypedNode.start(member(), new Till())) {
+            pay(node, 5);
+            node.backup(dir.resolve("backup"), PATIENCE);
+        }
+
+        final String message = assertThrows(RaftException.class,
+            () -> TypedNode.replay(Replay.of(home()).base(dir.resolve("backup")), new Other(), Step::index))
+            .getMessage();
+
+        assertTrue(message.endsWith("): give the state machine and the release that ran on " + home()), message);
+    }
+
+    private static final class Other implements TypedMachine<Pay, Long, Pay> {
+        @Override
+        public Long apply(Pay pay) {
+            return 0L;
+        }
+
+        @Override
+        public Pay snapshot() {
+            return new Pay(0);
+        }
+
+        @Override
+        public void restore(Pay state) {
+            throw new AssertionError("the snapshot holds no Pay");
+        }
+    }
+
     private static void fillForSnapshotAtStop(TypedNode<Pay, Long> node) {
         for (int done = 0; done < 130; done++) {
             Stream.generate(() -> node.submitAsync(new Pay(1), PATIENCE)).limit(1000).toList()
