@@ -367,7 +367,7 @@ public final class BalsaClient implements AutoCloseable {
         final Query<Events.Cursor, Events<E>> asked =
             new Query<>(query.name(), EventMessages.CURSORS, EventMessages.answers(query.events()));
         Objects.requireNonNull(cursor, "cursor");
-        return EventWait.next(cursor, timeout,
+        return EventWait.next(cursor, Objects.requireNonNull(timeout, "timeout"),
             (reading, left) -> Optional.ofNullable(poll(asked, cursor, reading, left)));
     }
 

@@ -3,6 +3,7 @@ package io.balsa.typed;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
+import java.util.Objects;
 
 import io.balsa.typed.internal.codec.MapShape;
 import io.balsa.typed.internal.tree.FrozenShape;
@@ -50,7 +51,7 @@ public final class FrozenMap<K, V> extends RangeMap<K, V> {
     @SuppressWarnings("unchecked") // the codecs decode only keys of K and values of V
     public List<Change<K, V>> changesSince(FrozenMap<K, V> earlier) {
         final List<Change<K, V>> changes = new ArrayList<>();
-        TreeComparison.compare(PageTree.of(earlier), PageTree.of(this),
+        TreeComparison.compare(PageTree.of(Objects.requireNonNull(earlier, "earlier")), PageTree.of(this),
             (key, before, after) -> changes.add(new Change<>((K) key, (V) before, (V) after)));
         return Collections.unmodifiableList(changes);
     }

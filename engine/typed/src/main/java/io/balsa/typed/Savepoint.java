@@ -1,5 +1,6 @@
 package io.balsa.typed;
 
+import java.util.Objects;
 import java.util.function.BooleanSupplier;
 
 import io.balsa.typed.internal.tree.UndoLog;
@@ -30,6 +31,6 @@ public final class Savepoint {
      * @return what {@code block} has returned
      */
     public static boolean atomically(BooleanSupplier block) {
-        return UndoLog.run(block);
+        return UndoLog.run(Objects.requireNonNull(block, "block"));
     }
 }

@@ -88,6 +88,7 @@ public final class StateIndex<I, K> extends EncodedValues<StateIndex.Entry<I, K>
      * exist.
      */
     public StateIndex<I, K> after(Entry<I, K> last) {
+        Objects.requireNonNull(last, "last: the first page is the view itself");
         return new StateIndex<>(range.after(last.indexKey(), last.key()));
     }
 

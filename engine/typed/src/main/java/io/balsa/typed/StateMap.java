@@ -119,6 +119,7 @@ public final class StateMap<K, V> extends RangeMap<K, V> {
     @SuppressWarnings("unchecked") // the codec decodes only keys of K and values of V
     public <I extends Comparable<? super I>> StateIndex<I, K> index(Class<I> type,
                                                                     BiFunction<K, V, ? extends Collection<I>> keysOf) {
+        Objects.requireNonNull(type, "type");
         Objects.requireNonNull(keysOf, "keysOf");
         return new StateIndex<>(Indexes.add(PageTree.of(this), sorted("StateIndex", type),
             (BiFunction<Object, Object, Collection<I>>) keysOf));

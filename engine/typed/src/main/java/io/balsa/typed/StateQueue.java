@@ -46,6 +46,10 @@ public final class StateQueue<E> extends EventSource<E> {
     private final int capacity;
 
     private StateQueue(Class<E> type, int capacity) {
+        if (type.getTypeParameters().length > 0) {
+            throw new IllegalArgumentException("StateQueue.of cannot know the type arguments of " + type.getSimpleName()
+                + "; declare a record around it, as in record Tags(List<String> all)");
+        }
         events = StateMap.of(Long.class, type);
         maps = new QueueMaps<>(events, digests);
         this.capacity = capacity;
@@ -97,6 +101,7 @@ public final class StateQueue<E> extends EventSource<E> {
      *     cannot tell from one of another history
      */
     public boolean dropUpTo(Events.Cursor confirmed) {
+        Objects.requireNonNull(confirmed, "confirmed");
         if (!maps.has(confirmed)) {
             return false;
         }

@@ -29,7 +29,7 @@ import org.junit.jupiter.api.io.TempDir;
 /** Checks that a read is refused if its result holds a {@link StateMap}. */
 class ReadResultsTest {
     private static final String REFUSAL = " holds a StateMap or a view of one, which later commands change; return the"
-        + " map's freeze(), a view of that, or a copy";
+        + " freeze() of that map or index, a view of that, or a copy";
 
     private final StateMap<String, Long> sums = StateMap.of(String.class, Long.class);
 

@@ -121,8 +121,17 @@ public final class EventMessages {
         final List<Events.Event<E>> events = new ArrayList<>(count);
         for (int at = 1; at <= count; at++) {
             final Events.Cursor cursor = new Events.Cursor(before + at, in.buffer().getLong(in.entry(), LITTLE_ENDIAN));
-            events.add(new Events.Event<>(codec.decodeStrictly(in.data()), cursor));
+            events.add(new Events.Event<>(decode(codec, in.data(), cursor), cursor));
         }
         return new Events.Batch<>(events, events.getLast().cursor());
+    }
+
+    private static <E> E decode(Codec<E> codec, byte[] event, Events.Cursor cursor) {
+        try {
+            return codec.decodeStrictly(event);
+        } catch (IllegalArgumentException e) {
+            throw new IllegalArgumentException("event " + cursor.number() + " cannot be read, so check that the"
+                + " EventQuery has the type of its queue: " + e.getMessage(), e);
+        }
     }
 }

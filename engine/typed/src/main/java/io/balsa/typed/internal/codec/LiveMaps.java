@@ -67,6 +67,6 @@ public final class LiveMaps {
 
     static IllegalArgumentException refusal(String subject) {
         return new IllegalArgumentException(subject + " a StateMap or a view of one, which later commands change;"
-            + " return the map's freeze(), a view of that, or a copy");
+            + " return the freeze() of that map or index, a view of that, or a copy");
     }
 }
