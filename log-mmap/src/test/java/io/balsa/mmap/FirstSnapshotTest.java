@@ -75,6 +75,17 @@ class FirstSnapshotTest {
     }
 
     @Test
+    void itStaysAlsoBeforeTheNoteNamesIt() {
+        Directories.use(dir, storage -> {
+            storage.keepFounding(new Founding(0xF0, Founding.UNSTORED, 7, 8));
+            List.of(4, 5, 6).forEach(index -> Snapshots.save(storage.snapshots(), index));
+            storage.keepFounding(FOUNDING);
+            assertEquals(List.of(2L, 5L, 6L), files());
+            assertEquals(Optional.of(first), storage.snapshots().first());
+        });
+    }
+
+    @Test
     void aMarkDisplacesItOnlyOnceTheLogHasMovedOn() {
         Directories.use(dir, storage -> {
             Snapshots.save(storage.snapshots(), 5);

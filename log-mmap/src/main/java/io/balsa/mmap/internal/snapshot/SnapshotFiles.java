@@ -27,6 +27,7 @@ import io.balsa.raft.spi.Membership;
 import io.balsa.raft.spi.RaftException;
 import io.balsa.raft.spi.SnapshotStore;
 import io.balsa.raft.spi.StateMachine;
+import io.balsa.raft.spi.Storage;
 import io.balsa.raft.spi.StorageException;
 import org.agrona.MutableDirectBuffer;
 
@@ -348,13 +349,18 @@ public final class SnapshotFiles implements SnapshotStore, AutoCloseable {
 
     private void keepNewestOf(List<Kept> all) {
         final List<Kept> retired = all.stream().limit(Math.max(0, all.size() - KEPT)).filter(one -> !isFirst(one))
-            .filter(one -> !isStopping || one.snapshot.index() < logBaseIndex).toList();
+            .filter(one -> one.snapshot.index() < logBaseIndex || !(isStopping || mayBeFirst(one, all))).toList();
         kept = all.stream().filter(one -> !retired.contains(one)).toList();
         newest = all.getLast().present; // after what lets it be opened
         for (final Kept old : retired) {
             closeQuietly(old);
             retire(old.file);
         }
+    }
+
+    /** A founder notes the index of its first snapshot only at a tick, and may save further ones before that. */
+    private boolean mayBeFirst(Kept one, List<Kept> all) {
+        return firstIndex == Storage.Founding.UNSTORED && one.equals(all.getFirst());
     }
 
     /** Deletes a displaced snapshot in steps. A failure is only logged, since the newer ones are durable already. */
