@@ -10,6 +10,8 @@ import java.util.concurrent.CancellationException;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Future;
 import java.util.function.BooleanSupplier;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 
 import io.balsa.mmap.shared.tools.SnapshotCopy;
@@ -30,8 +32,9 @@ import org.jspecify.annotations.NullMarked;
  */
 @NullMarked
 final class ReplayMember<R> {
-    /** Begins the advice for a snapshot that cannot be restored, which is of no use where no group runs. */
-    private static final String ADVICE_FOR_MEMBERS = ": this node stops; keep the other members running";
+    /** Matches the advice for a snapshot that cannot be restored, which is of no use where no group runs. */
+    private static final Pattern ADVICE_FOR_MEMBERS =
+        Pattern.compile("this node stops; keep the other members running.*run that release");
 
     private final Path path;
     private final ReplaySnapshots snapshots;
@@ -98,9 +101,9 @@ final class ReplayMember<R> {
         try {
             agent.doWork(0);
         } catch (RaftException e) {
-            final int advice = String.valueOf(e.getMessage()).indexOf(ADVICE_FOR_MEMBERS);
-            throw advice < 0 ? e : new RaftException(String.valueOf(e.getMessage()).substring(0, advice)
-                + ": give the state machine and the release that ran on " + path, e.getCause());
+            final Matcher advice = ADVICE_FOR_MEMBERS.matcher(String.valueOf(e.getMessage()));
+            throw !advice.find() ? e : new RaftException(advice.replaceFirst(
+                Matcher.quoteReplacement("give the state machine and the release that ran on " + path)), e.getCause());
         }
     }
 

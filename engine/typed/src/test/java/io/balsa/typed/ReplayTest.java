@@ -203,7 +203,7 @@ final class ReplayTest {
             () -> TypedNode.replay(Replay.of(home()).base(dir.resolve("backup")), new Other(), Step::index))
             .getMessage();
 
-        assertTrue(message.endsWith("): give the state machine and the release that ran on " + home()), message);
+        assertTrue(message.contains("): give the state machine and the release that ran on " + home()), message);
     }
 
     private static final class Other implements TypedMachine<Pay, Long, Pay> {
