@@ -16,10 +16,4 @@ public interface EncodedEntries extends DigestedEntries {
     /** Returns the digest that {@link MapShape} gives any map with these entries. */
     @Override
     long digest();
-
-    /**
-     * Writes the entries' bytes as a map. If they might nest too deep there, it writes nothing and returns false; only
-     * encoding them anew tells whether they do.
-     */
-    boolean tryCopyTo(CborOutput out);
 }

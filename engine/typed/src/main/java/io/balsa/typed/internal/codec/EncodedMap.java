@@ -22,4 +22,10 @@ public abstract class EncodedMap<K, V> extends AbstractMap<K, V> {
 
     /** Returns this view of the present entries, as one that never changes. It takes constant time. */
     protected abstract Object frozenView();
+
+    /**
+     * Writes the bytes of this view's entries as a map, in the view's order. If they might nest too deep there, it
+     * writes nothing and returns false; only encoding them anew tells whether they do.
+     */
+    protected abstract boolean tryCopyTo(CborOutput out);
 }

@@ -24,13 +24,13 @@ public record MapShape(String place, JavaType type, Shape keys, Shape values,
     implements Shape {
     @Override
     public void writePresent(Object value, CborOutput out) {
-        final EncodedEntries frozen = frozenEntriesOf(value);
-        if (frozen != null && frozen.tryCopyTo(out)) {
-            return;
-        }
         LiveMaps.refuse(place, value);
         if (SortedMap.class.isAssignableFrom(type.getRawClass())) {
             CollectionShape.requireNaturalOrder(place, ((SortedMap<?, ?>) value).comparator());
+        }
+        final EncodedMap<?, ?> frozen = frozenOfOwnTypes(value);
+        if (frozen != null && frozen.tryCopyTo(out)) {
+            return;
         }
         out.begin(Cbor.OPEN_MAP);
         for (final Map.Entry<?, ?> entry : ((Map<?, ?>) value).entrySet()) {
@@ -52,10 +52,11 @@ public record MapShape(String place, JavaType type, Shape keys, Shape values,
 
     @Override
     public long digestPresent(Object value, DigestWalk walk) {
-        final EncodedEntries frozen = frozenEntriesOf(value);
+        // A view is walked: the tree knows only the digest of all its entries, and none for an orderless walk.
+        final EncodedMap<?, ?> frozen = value instanceof FrozenMap ? frozenOfOwnTypes(value) : null;
         if (frozen != null) {
-            walk.countEntries(frozen);
-            return walk.count(frozen.digest());
+            walk.countEntries(frozen.entries);
+            return walk.count(frozen.entries.digest());
         }
         walk.enter(place, value);
         long sum = 0;
@@ -74,16 +75,20 @@ public record MapShape(String place, JavaType type, Shape keys, Shape values,
         return key;
     }
 
-    /** Returns the entries of a {@link FrozenMap} of this shape's types, and null for any other map. */
-    private @Nullable EncodedEntries frozenEntriesOf(Object value) {
-        return value instanceof FrozenMap && value instanceof EncodedMap<?, ?> map
-            && map.entries.hasTypes(type.getKeyType(), type.getContentType()) ? map.entries : null;
+    /** Returns a {@link FrozenMap} or a view of one if it has this shape's types, and null for any other map. */
+    private @Nullable EncodedMap<?, ?> frozenOfOwnTypes(Object value) {
+        return isFrozen(value) && value instanceof EncodedMap<?, ?> map
+            && map.entries.hasTypes(type.getKeyType(), type.getContentType()) ? map : null;
     }
 
-    /** A frozen map stays itself here and in {@link #view}, so that the check of a constructor does not walk it. */
+    private static boolean isFrozen(Object value) {
+        return value instanceof EncodedMap<?, ?> map && map.entries.isFrozen();
+    }
+
+    /** A frozen map or view stays itself here and in {@link #view}, so that a constructor's check does not walk it. */
     @Override
     public Object copy(Object value) {
-        if (value instanceof FrozenMap) {
+        if (isFrozen(value)) {
             return value;
         }
         final Map<Object, @Nullable Object> all = factory.get();
@@ -94,7 +99,7 @@ public record MapShape(String place, JavaType type, Shape keys, Shape values,
     @Override
     public Object view(Object value) {
         final Class<?> declared = type.getRawClass();
-        return !declared.isInterface() || value instanceof FrozenMap ? copy(value) : switch (value) {
+        return !declared.isInterface() || isFrozen(value) ? copy(value) : switch (value) {
             case NavigableMap<?, ?> map when declared != Map.class -> Collections.unmodifiableNavigableMap(map);
             case SortedMap<?, ?> map when declared != Map.class -> Collections.unmodifiableSortedMap(map);
             case SequencedMap<?, ?> map -> Collections.unmodifiableSequencedMap(map);

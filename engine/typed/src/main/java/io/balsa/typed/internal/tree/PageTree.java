@@ -370,26 +370,37 @@ public final class PageTree implements EncodedEntries {
         }
     }
 
-    @Override
-    public boolean tryCopyTo(CborOutput out) {
+    /** Writes the ranks from {@code from} to just before {@code to} as a map, unless they might nest too deep there. */
+    boolean tryCopyTo(CborOutput out, int from, int to, boolean isDescending) {
         if (!out.tryReach(depth)) {
             return false;
         }
         out.begin(Cbor.OPEN_MAP);
-        copy(root, out);
+        copy(root, size, from, to, isDescending, out);
         out.end();
         return true;
     }
 
-    private static void copy(Object page, CborOutput out) {
+    /** Copies those of the {@code size} entries below {@code page} whose ranks within that page lie in the range. */
+    private static void copy(Object page, int size, int from, int to, boolean isDescending, CborOutput out) {
         if (page instanceof Branch branch) {
-            for (final Object child : branch.children) {
-                copy(child, out);
+            int passed = 0;
+            for (int turn = 0; turn < branch.children.length; turn++) {
+                final int index = isDescending ? branch.children.length - 1 - turn : turn;
+                final int count = branch.sizes[index];
+                final int first = isDescending ? size - passed - count : passed;
+                if (first < to && first + count > from) {
+                    copy(branch.children[index], count, from - first, to - first, isDescending, out);
+                }
+                passed += count;
             }
             return;
         }
         final byte[] leaf = (byte[]) page;
-        for (int slot = 0; slot < Leaf.count(leaf); slot++) {
+        final int low = Math.max(from, 0);
+        final int high = Math.min(to, size);
+        for (int turn = low; turn < high; turn++) {
+            final int slot = isDescending ? high - 1 - (turn - low) : turn;
             out.putAll(leaf, Leaf.start(leaf, slot), Leaf.valueEnd(leaf, slot));
         }
     }

@@ -16,6 +16,7 @@ import java.util.function.Function;
 
 import io.balsa.typed.FrozenMap;
 import io.balsa.typed.StateMap;
+import io.balsa.typed.internal.codec.CborOutput;
 import io.balsa.typed.internal.codec.Differences;
 import io.balsa.typed.internal.codec.EncodedMap;
 import org.jspecify.annotations.Nullable;
@@ -48,6 +49,11 @@ public class RangeMap<K, V> extends EncodedMap<K, V> implements NavigableMap<K, 
     @Override
     protected final RangeMap<K, V> frozenView() {
         return new RangeMap<>(tree.freeze(), range, isDescending);
+    }
+
+    @Override
+    protected final boolean tryCopyTo(CborOutput out) {
+        return tree.tryCopyTo(out, range.from(tree), range.to(tree), isDescending);
     }
 
     @Override
