@@ -39,11 +39,15 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Checks what an operator sees when typed members without a hash differ. */
+/**
+ * Checks what an operator sees when typed members without a hash differ. Each has its own fees, since the agreement of
+ * two would bind, and stop the third a second after the warning.
+ */
 @Tag("system")
 final class DifferingMembersTest {
-    private static final String FINDING = ".*the members' states differ after entry \\d+, in fees: nodes \\[0, 1]"
-        + " against \\[2];.*";
+    private static final String PLACE = "in fees: nodes [0] against [1] against [2];";
+    private static final String FINDING = ".*the members' states differ after entry \\d+, " + Pattern.quote(PLACE)
+        + ".*";
 
     private final Map<Integer, String> addresses = Map.of(0, newAddress(), 1, newAddress(), 2, newAddress());
     private final Logger logger = Logger.getLogger(RaftNode.class.getName());
@@ -109,18 +113,18 @@ final class DifferingMembersTest {
         return resource;
     }
 
-    /** Starts three members, of which the last charges {@code lastFee} in place of 1, and commits a sale. */
-    private List<TypedNode<Sale, Long>> sell(IntFunction<BalsaNode> member, long lastFee) {
+    /** Starts three members, whose fees rise by {@code feeStep} from 1, and commits a sale. */
+    private List<TypedNode<Sale, Long>> sell(IntFunction<BalsaNode> member, long feeStep) {
         final List<TypedNode<Sale, Long>> nodes = IntStream.range(0, 3)
             .mapToObj(id -> closeLater(TypedNode.start(member.apply(id).bootstrap(true),
-                new Shop(id == 2 ? lastFee : 1))))
+                new Shop(1 + id * feeStep))))
             .toList();
         assertEquals(5, nodes.getFirst().submit(new Sale(5), Poll.PATIENCE).orElseThrow());
         return nodes;
     }
 
     private static boolean showsFinding(TypedNode<Sale, Long> node) {
-        return node.raft().metrics().stateDifference().filter(text -> text.contains("[0, 1] against [2]")).isPresent();
+        return node.raft().metrics().stateDifference().filter(text -> text.contains(PLACE)).isPresent();
     }
 
     private static String get(MonitorServer http, String path) throws IOException {
@@ -131,8 +135,13 @@ final class DifferingMembersTest {
 
     @Test
     void theLeaderWarnsAndEachGaugeRisesWhileAllStayReady() throws IOException {
-        final List<TypedNode<Sale, Long>> nodes = sell(id -> BalsaNode.of(id, addresses, dir.resolve("n" + id)), 2);
+        final List<TypedNode<Sale, Long>> nodes = sell(id -> BalsaNode.of(id, addresses, dir.resolve("n" + id)), 1);
         Poll.await("the warning", () -> warnings.stream().anyMatch(line -> line.matches(FINDING)));
+        // Only a second round can stop a member.
+        final String first = warnings.stream().filter(line -> line.matches(FINDING)).findFirst().orElseThrow();
+        nodes.getFirst().submit(new Sale(1), Poll.PATIENCE).orElseThrow();
+        Poll.await("a later round", () -> nodes.stream().allMatch(
+            node -> node.raft().metrics().stateDifference().filter(text -> !first.contains(text)).isPresent()));
         final Pattern gauge = Pattern.compile("(?m)^raft_state_differs(\\{.*})? 1");
         for (final TypedNode<Sale, Long> node : nodes) {
             final Monitor monitor = closeLater(Monitor.of(node.raft()).start());
@@ -140,7 +149,7 @@ final class DifferingMembersTest {
             http.serve(monitor, Access.OPEN);
             Poll.await("the gauge", () -> gauge.matcher(get(http, "metrics")).find() && monitor.health().ready());
             assertEquals("ready", get(http, "ready").strip());
-            assertTrue(node.submit(new Sale(1), Poll.PATIENCE).orElseThrow() > 5);
+            assertTrue(node.submit(new Sale(1), Poll.PATIENCE).orElseThrow() > 6);
         }
     }
 
@@ -148,9 +157,9 @@ final class DifferingMembersTest {
     void aHostReportsEachGroupThatDiffersAndNoOther() {
         final List<BalsaHost> hosts = IntStream.range(0, 3)
             .mapToObj(id -> closeLater(BalsaHost.of(id, addresses, dir.resolve("h" + id)).open())).toList();
-        final List<TypedNode<Sale, Long>> sound = sell(id -> hosts.get(id).group("sound"), 1);
+        final List<TypedNode<Sale, Long>> sound = sell(id -> hosts.get(id).group("sound"), 0);
         for (final String name : List.of("north", "south")) {
-            final List<TypedNode<Sale, Long>> odd = sell(id -> hosts.get(id).group(name), 2);
+            final List<TypedNode<Sale, Long>> odd = sell(id -> hosts.get(id).group(name), 1);
             Poll.await("all members of " + name + " show the finding",
                 () -> odd.stream().allMatch(DifferingMembersTest::showsFinding));
             Poll.await("the warning of " + name,
