@@ -414,7 +414,7 @@ public final class BalsaNode {
                     + " start each member on a new directory with bootstrap(true)");
             }
             final RaftNode<R> started = node.start(machine);
-            RunningMachines.add(started, machine);
+            UsedMachines.add(started, machine);
             return runAfterStart(started);
         }
     }

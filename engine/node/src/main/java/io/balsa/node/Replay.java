@@ -131,14 +131,15 @@ public final class Replay {
      *
      * @param machine a new instance of the members' state machine, in {@code ExactlyOnce.of} if theirs is. One that is
      *     {@link io.balsa.raft.spi.OnDisk} needs an empty database
-     * @throws IllegalArgumentException when {@link #from} lies above {@link #upTo}, or a member runs {@code machine}
+     * @throws IllegalArgumentException when {@link #from} lies above {@link #upTo}, a member runs {@code machine}, or
+     *     the replay begins without a snapshot and {@code machine} is not new
      * @throws LogCorruptException when the directory or the backup is damaged
      * @throws RaftException when the member runs, the entries are out of reach, the backup does not fit, the state
      *     machine throws, or the caller is interrupted. The observer has seen all steps before a command that throws
      */
     public <R extends @Nullable Object> Report run(StateMachine<R> machine,
                                                    Consumer<? super Step<byte[], R>> observer) {
-        RunningMachines.refuse(Objects.requireNonNull(machine, "machine"));
+        UsedMachines.refuseRunning(Objects.requireNonNull(machine, "machine"));
         final Steps<R> steps = new Steps<>(Objects.requireNonNull(observer, "observer"));
         if (from.orElse(1) > upTo.orElse(Long.MAX_VALUE)) {
             throw new IllegalArgumentException("from: entry " + from.getAsLong() + " lies above upTo, which is "

@@ -37,6 +37,7 @@ final class ReplayMember<R> {
         Pattern.compile("this node stops; keep the other members running.*run that release");
 
     private final Path path;
+    private final StateMachine<R> machine;
     private final ReplaySnapshots snapshots;
     private final RaftAgent<R> agent;
     private final MemberAccess<R> access;
@@ -53,6 +54,10 @@ final class ReplayMember<R> {
 
     ReplayMember(StoppedDirectory directory, Plan plan, StateMachine<R> machine, BooleanSupplier isCancelled) {
         path = directory.path();
+        if (plan.base().isEmpty() && machine.onDisk().isEmpty()) { // a state on disk says what it has applied
+            UsedMachines.refuseUsed(machine, path);
+        }
+        this.machine = machine;
         this.isCancelled = isCancelled;
         snapshots = new ReplaySnapshots(directory.identity().clusterId(), plan.base(), plan.target());
         final int id = directory.identity().nodeId();
@@ -84,6 +89,7 @@ final class ReplayMember<R> {
 
     /** Restores the base unless that is done, and applies the entries up to {@code index}. */
     void applyUpTo(long index) {
+        UsedMachines.add(machine);
         access.applyUpTo(index);
         while (appliedIndex() < index) {
             runCycle();

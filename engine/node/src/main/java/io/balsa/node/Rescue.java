@@ -103,15 +103,15 @@ public final class Rescue {
      *     that is {@link io.balsa.raft.spi.OnDisk} must be opened on a copy of the survivor's state, which it changes.
      *     With {@link #upTo} or {@link #base} it needs an empty database
      * @throws IllegalStateException without {@link #oldMembersAreStopped}
-     * @throws IllegalArgumentException when {@code file} lies in the survivor's directory, or a member runs
-     *     {@code machine}
+     * @throws IllegalArgumentException when {@code file} lies in the survivor's directory, a member runs
+     *     {@code machine}, or the rescue begins without a snapshot and {@code machine} is not new
      * @throws LogCorruptException when the directory is damaged
      * @throws RaftException when the survivor runs or holds nothing, the state machine throws, a
      *     {@link #passOver} can have no effect, {@link #upTo} is out of reach, {@link #base} does not fit, the disk
      *     fails, or the caller is interrupted
      */
     public BackupFile saveTo(Path file, StateMachine<?> machine) {
-        RunningMachines.refuse(Objects.requireNonNull(machine, "machine"));
+        UsedMachines.refuseRunning(Objects.requireNonNull(machine, "machine"));
         if (!confirmed) {
             throw new IllegalStateException("a rescue may lack acknowledged commands, and the old group must never run"
                 + " again: stop all its members for good, then confirm with oldMembersAreStopped(true)");

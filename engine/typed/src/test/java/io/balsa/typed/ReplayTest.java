@@ -1,5 +1,10 @@
 package io.balsa.typed;
 
+import io.balsa.raft.spi.Codec;
+import io.balsa.raft.ExactlyOnce;
+import org.agrona.DirectBuffer;
+import io.balsa.raft.spi.StateMachine;
+import io.balsa.raft.RaftNode;
 import static io.balsa.harness.Poll.PATIENCE;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
@@ -190,6 +195,40 @@ final class ReplayTest {
         }
         TypedNode.replay(Replay.of(home()), live, Step::index);
         assertEquals(5, live.sum);
+    }
+
+    @Test
+    void aUsedMachineIsRefusedWhereNoSnapshotReplacesItsState() {
+        final Count ofMember = new Count();
+        try (RaftNode<Long> node = BalsaNode.development(home()).start(ofMember.withSessions())) {
+            assertEquals(1, node.submit(new byte[1], PATIENCE).orElseThrow());
+        }
+        final Count ofReplay = new Count();
+        Replay.of(home()).run(ofReplay.withSessions(), Step::index);
+
+        for (final Count used : List.of(ofMember, ofReplay)) {
+            assertEquals("this " + Count.class.getName() + " was used before, and no snapshot in " + home()
+                + " replaces its state before entry 1; give a new instance",
+                assertThrows(IllegalArgumentException.class,
+                    () -> Replay.of(home()).run(used.withSessions(), Step::index)).getMessage());
+            assertThrows(IllegalArgumentException.class,
+                () -> Rescue.of(home()).oldMembersAreStopped(true).saveTo(dir.resolve("backup"), used.withSessions()));
+            assertEquals(1, used.commands);
+        }
+    }
+
+    /** Counts commands, and has no snapshots. */
+    private static final class Count implements StateMachine<Long> {
+        private long commands;
+
+        StateMachine<Long> withSessions() {
+            return ExactlyOnce.of(this, Codec.LONG);
+        }
+
+        @Override
+        public Long apply(long index, long term, DirectBuffer command, int offset, int length) {
+            return ++commands;
+        }
     }
 
     @Test
