@@ -5,24 +5,31 @@ import io.balsa.raft.core.RaftCore;
 
 /**
  * Decides when a leader's new entries leave as a batch. It keeps {@link RaftConfig#batchInterval()} between two
- * batches, so that every member forces less often, and gathers a {@link Burst} while the batch before it is under way.
- * Commands enter the log at once, since reads queue behind them; only their write and their replication wait while the
- * leader <i>holds</i> the batch. Only the loop thread uses it.
+ * batches, so that every member forces less often, gathers a {@link Burst} while the batch before it is under way, and
+ * sends a heavy load in {@link HalfBatches}.
+ *
+ * <p>Commands enter the log at once, since reads queue behind them; only their write and their replication wait while
+ * the leader <i>holds</i> the batch. Only the loop thread uses it.
  */
 final class LeaderBatches {
     private final RaftCore core;
     private final long intervalNs;
+    private final boolean awaitsForces;
     private final Burst burst = new Burst();
+    private final HalfBatches halves = new HalfBatches();
     // The last batch that was released: its last index, the current term then, and the time.
     private long releasedIndex;
     private long releasedTerm;
     private long releasedNs;
     private boolean isGathering;
+    private boolean awaitsHalf;
     private boolean isHolding;
 
-    LeaderBatches(RaftCore core, long intervalNs) {
+    /** @param awaitsForces false under a memory quorum, where holding a batch saves no force */
+    LeaderBatches(RaftCore core, long intervalNs, boolean awaitsForces) {
         this.core = core;
-        this.intervalNs = intervalNs;
+        this.intervalNs = awaitsForces ? intervalNs : 0;
+        this.awaitsForces = awaitsForces;
     }
 
     /**
@@ -34,12 +41,15 @@ final class LeaderBatches {
         final long waiting = core.lastIndex() - releasedIndex;
         isGathering = burst.goesOn(core.lastIndex(), core.commitIndex(), waiting, nowNs) && isLastBatchUnderWay()
             && appliedIndex >= core.commitIndex();
-        isHolding = waiting != 0 && (isGathering || nowNs - releasedNs < intervalNs) && mayWait();
+        halves.onCycle(core.lastIndex() - core.commitIndex(), appliedIndex, nowNs);
+        awaitsHalf = awaitsForces && halves.holds(waiting, nowNs);
+        isHolding = waiting != 0 && (isGathering || awaitsHalf || nowNs - releasedNs < intervalNs) && mayWait();
         if (waiting != 0 && !isHolding) {
             releasedIndex = core.lastIndex();
             releasedTerm = core.currentTerm();
             releasedNs = nowNs;
             burst.onReleased(nowNs);
+            halves.onReleased(waiting, releasedIndex, nowNs);
         }
         core.streamUpTo(isHolding ? releasedIndex : Long.MAX_VALUE);
     }
@@ -63,6 +73,9 @@ final class LeaderBatches {
 
     /** Returns how long the entries still wait, or {@link Long#MAX_VALUE} if there are none. */
     long restNs(long nowNs) {
-        return isHolding ? (isGathering ? burst.endNs() : releasedNs + intervalNs) - nowNs : Long.MAX_VALUE;
+        if (!isHolding) {
+            return Long.MAX_VALUE;
+        }
+        return (awaitsHalf ? halves.endNs() : isGathering ? burst.endNs() : releasedNs + intervalNs) - nowNs;
     }
 }

@@ -24,8 +24,8 @@
  * which runs on a {@code HostRunner}
  * <tr><td>run a cycle <td>{@code DutyCycle} calls the parts, and {@code HostedCycle} fits it to a host; {@code Inbox}
  * feeds the core, and {@code NodeEffects} acts for it
- * <tr><td>time a leader's messages <td>{@code LeaderBatches} and {@code Burst} for entries; {@code CommitNotices} for a
- * commit that no entry follows
+ * <tr><td>time a leader's messages <td>{@code LeaderBatches}, {@code Burst} and {@code HalfBatches} for entries;
+ * {@code CommitNotices} for a commit that no entry follows
  * <tr><td>force the log <td>{@code ForceOrder} chooses the thread and the order; {@code LoopForces} forces on the loop
  * <tr><td>bound memory <td>{@code Resources} holds the sizes; {@code MemberMemory} keeps a member within its host's
  * budgets
