@@ -29,7 +29,7 @@ import java.util.function.Supplier;
 import java.util.random.RandomGenerator;
 
 /** Draws values from the whole range of each plain type, and from each way in which the JDK makes them. */
-final class RandomScalars {
+public final class RandomScalars {
     private static final List<String> ZONES = ZoneId.getAvailableZoneIds().stream().sorted().toList();
     private static final List<Currency> CURRENCIES =
         Currency.getAvailableCurrencies().stream().sorted(Comparator.comparing(Currency::getCurrencyCode)).toList();
@@ -42,11 +42,11 @@ final class RandomScalars {
 
     private final RandomGenerator random;
 
-    RandomScalars(RandomGenerator random) {
+    public RandomScalars(RandomGenerator random) {
         this.random = random;
     }
 
-    Map<Class<?>, Supplier<?>> byType() {
+    public Map<Class<?>, Supplier<?>> byType() {
         final Map<Class<?>, Supplier<?>> all = new LinkedHashMap<>();
         all.put(Boolean.class, random::nextBoolean);
         all.put(Byte.class, () -> (byte) integer());

@@ -27,7 +27,7 @@ public final class Cbor {
     /** Begins a map of indefinite length, which {@code END} closes. */
     public static final int OPEN_MAP = 0xBF;
     static final int FALSE = 0xF4;
-    static final int TRUE = 0xF5;
+    public static final int TRUE = 0xF5;
     static final int NULL = 0xF6;
     static final int FLOAT = 0xFA;
     static final int DOUBLE = 0xFB;

@@ -7,6 +7,7 @@ import java.io.InputStream;
 import java.io.UncheckedIOException;
 import java.nio.ByteBuffer;
 import java.util.Arrays;
+import java.util.UUID;
 
 import org.jspecify.annotations.Nullable;
 
@@ -166,6 +167,15 @@ public final class CborInput {
         }
         final int length = consumeString(Cbor.TEXT, "a text");
         return new String(bytes, at - length, length, UTF_8);
+    }
+
+    /** Reads a text as {@link UUID#fromString} does. The usual one needs no string. */
+    UUID id() {
+        if (limit - at < Ids.BYTES || !Ids.isCanonical(bytes, at)) {
+            return UUID.fromString(text());
+        }
+        at += Ids.BYTES;
+        return Ids.read(bytes, at - Ids.BYTES);
     }
 
     byte[] bytes() {

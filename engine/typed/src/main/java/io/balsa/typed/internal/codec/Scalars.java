@@ -86,7 +86,8 @@ final class Scalars {
         add(new Scalar<>(BigDecimal.class, Scalars::writeDecimal, in -> new BigDecimal(in.text()),
             () -> Stream.of("0", "0.00", "1", "3", "1.500", "-0.01", "1E+30", "-92233720368547758090.1")
                 .map(BigDecimal::new).toList()));
-        addText(UUID.class, UUID::fromString, "0-0-0-0-0", "0-0-0-0-1", "ffffffff-ffff-ffff-ffff-ffffffffffff");
+        add(new Scalar<>(UUID.class, (out, id) -> out.text(id.toString()), CborInput::id,
+            () -> List.of(new UUID(0, 0), new UUID(0, 1), new UUID(-1, -1))));
     }
 
     private static void add(Scalar<?> scalar) {

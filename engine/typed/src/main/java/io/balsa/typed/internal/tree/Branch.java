@@ -23,7 +23,7 @@ final class Branch {
     /** The number of entries below each child. */
     final int[] sizes;
     private final long epoch;
-    /** The {@linkplain KeyOrder#head head} of each first key, by which a search rarely has to load the key itself. */
+    /** The {@linkplain Heads head} of each first key, by which a search rarely has to load the key itself. */
     private final long[] heads;
     /**
      * How many characters all first keys begin with, and so leave out of their heads. It is 0 unless they are texts.
@@ -125,19 +125,19 @@ final class Branch {
         if (index == children.length - 1) { // only the greatest can leave the common prefix
             computeHeads();
         } else {
-            heads[index] = KeyOrder.head(key, prefixLength);
+            heads[index] = Heads.of(key, prefixLength);
         }
     }
 
     /** Returns the index of the child that has {@code key}, or would get it. */
-    @SuppressWarnings("NullAway") // only child 0 lacks a first key
+    @SuppressWarnings("NullAway") // only child 0 lacks a first key, and only texts have a prefix
     int indexOf(Object key) {
         int low = 0;
         int high = children.length - 1;
-        if (prefixLength > 0 && !((String) key).regionMatches(0, (String) firstKeys[1], 0, prefixLength)) {
+        if (prefixLength > 0 && !Heads.textOf(key).regionMatches(0, Heads.textOf(firstKeys[1]), 0, prefixLength)) {
             return KeyOrder.compare(key, firstKeys[1]) < 0 ? low : high;
         }
-        final long head = KeyOrder.head(key, prefixLength);
+        final long head = Heads.of(key, prefixLength);
         while (low < high) {
             final int middle = (low + high + 1) >>> 1;
             if (head == heads[middle] ? KeyOrder.compare(key, firstKeys[middle]) >= 0 : head > heads[middle]) {
@@ -150,14 +150,15 @@ final class Branch {
     }
 
     private void computeHeads() {
-        prefixLength = 0;
-        if (firstKeys[children.length - 1] instanceof String last && firstKeys[1] instanceof String first) {
-            while (prefixLength < first.length() && first.charAt(prefixLength) == last.charAt(prefixLength)) {
-                prefixLength++;
-            }
-        }
+        prefixLength = commonPrefixLength();
         for (int index = 1; index < children.length; index++) {
-            heads[index] = KeyOrder.head(firstKeys[index], prefixLength);
+            heads[index] = Heads.of(firstKeys[index], prefixLength);
         }
+    }
+
+    private int commonPrefixLength() {
+        final String last = Heads.textOf(firstKeys[children.length - 1]);
+        final String first = last == null ? null : Heads.textOf(firstKeys[1]);
+        return first == null || last == null ? 0 : Heads.commonLength(first, last, Integer.MAX_VALUE);
     }
 }

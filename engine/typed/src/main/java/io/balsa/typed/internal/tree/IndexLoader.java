@@ -22,7 +22,7 @@ final class IndexLoader {
 
     private record Item(long head, Object indexKey, Slice entry) implements Comparable<Item> {
         Item(Object indexKey, Slice entry) {
-            this(KeyOrder.head(indexKey, 0), indexKey, entry);
+            this(Heads.of(indexKey, 0), indexKey, entry);
         }
 
         @Override

@@ -1,26 +1,54 @@
 package io.balsa.typed.internal.tree;
 
+import static java.util.Map.entry;
+
+import java.time.Duration;
+import java.time.Instant;
+import java.time.LocalDate;
+import java.time.LocalDateTime;
+import java.time.LocalTime;
+import java.time.Year;
+import java.time.YearMonth;
+import java.util.Map;
+import java.util.UUID;
+
 import io.balsa.typed.internal.codec.Cbor;
 import io.balsa.typed.internal.codec.CborInput;
+import io.balsa.typed.internal.codec.Ids;
 import io.balsa.typed.internal.codec.Shape;
-import org.jspecify.annotations.Nullable;
 
 /** Compares the encoded keys of a {@link Leaf} in their natural order. */
 enum KeyOrder {
     /** Compares as {@link String#compareTo} does, by UTF-16 units, whose order differs from that of UTF-8. */
     TEXT,
     WHOLE_NUMBER,
+    CHARACTER,
+    BOOLEAN,
+    FLOAT,
+    DOUBLE,
+    ID,
+    INSTANT,
+    DURATION,
+    DATE,
+    TIME,
+    DATE_TIME,
+    YEAR,
+    YEAR_MONTH,
     /** Decodes each key that it meets, and calls {@code compareTo}. Keys that compare as equal may then differ. */
     DECODED;
 
     private static final int MAJOR_TYPE_MASK = 0xE0;
-    private static final int MAX_HEAD_CHAR = 0xFF;
+    private static final Map<Class<?>, KeyOrder> OF_SCALARS = Map.ofEntries(entry(String.class, TEXT),
+        entry(Long.class, WHOLE_NUMBER), entry(Integer.class, WHOLE_NUMBER),
+        entry(Short.class, WHOLE_NUMBER), entry(Byte.class, WHOLE_NUMBER),
+        entry(Character.class, CHARACTER), entry(Boolean.class, BOOLEAN), entry(Float.class, FLOAT),
+        entry(Double.class, DOUBLE), entry(UUID.class, ID), entry(Instant.class, INSTANT),
+        entry(Duration.class, DURATION), entry(LocalDate.class, DATE), entry(LocalTime.class, TIME),
+        entry(LocalDateTime.class, DATE_TIME), entry(Year.class, YEAR),
+        entry(YearMonth.class, YEAR_MONTH));
 
     static KeyOrder of(Class<?> type) {
-        if (type == Long.class || type == Integer.class || type == Short.class || type == Byte.class) {
-            return WHOLE_NUMBER;
-        }
-        return type == String.class ? TEXT : DECODED;
+        return OF_SCALARS.getOrDefault(type, DECODED);
     }
 
     /** Compares two decoded keys. The commonest types have their own calls, which the JIT can inline in any program. */
@@ -33,35 +61,68 @@ enum KeyOrder {
             : ((Comparable<Object>) key).compareTo(other);
     }
 
-    /**
-     * Abbreviates a key to a number, so that a greater head means a greater key. Equal heads say nothing. A text gives
-     * a byte for each of the eight characters behind its first {@code skipped}, and a key that is decoded gives 0.
-     */
-    static long head(@Nullable Object key, int skipped) {
-        if (key instanceof String text) {
-            long head = 0;
-            int unit = 0;
-            for (int at = skipped; at < skipped + Long.BYTES; at++) {
-                if (unit < MAX_HEAD_CHAR) { // behind a character that was cut, the rest must not decide
-                    unit = at < text.length() ? Math.min(text.charAt(at), MAX_HEAD_CHAR) : 0;
-                }
-                head = head << Byte.SIZE | unit;
-            }
-            return head + Long.MIN_VALUE;
-        }
-        if (key instanceof IndexKey place) {
-            return head(place.indexKey(), 0);
-        }
-        return key instanceof Long number ? number : key instanceof Integer number ? number : 0;
-    }
-
     /** Compares {@code key} with the one that is encoded at {@code at}. */
     int compareAt(Object key, byte[] leaf, int at, Shape keys) {
         return switch (this) {
             case TEXT -> compareText((String) key, leaf, at);
             case WHOLE_NUMBER -> Long.compare(((Number) key).longValue(), number(leaf, at));
+            case ID -> Ids.compare((UUID) key, leaf, at);
+            case INSTANT -> compareInstant((Instant) key, leaf, at + 1);
             case DECODED -> compare(key, keys.readPresent(new CborInput().wrap(leaf, at, leaf.length - at)));
+            case CHARACTER -> Long.compare((Character) key, number(leaf, at));
+            case BOOLEAN -> Boolean.compare((Boolean) key, leaf[at] == (byte) Cbor.TRUE);
+            case FLOAT -> Float.compare((Float) key, Float.intBitsToFloat((int) argument(leaf, at)));
+            case DOUBLE -> Double.compare((Double) key, Double.longBitsToDouble(argument(leaf, at)));
+            case DURATION -> compareDuration((Duration) key, leaf, at + 1);
+            case DATE -> compareDate((LocalDate) key, leaf, at + 1);
+            case TIME -> compareTime((LocalTime) key, leaf, at + 1);
+            case DATE_TIME -> compareDateTime((LocalDateTime) key, leaf, at + 1);
+            case YEAR -> Long.compare(((Year) key).getValue(), number(leaf, at));
+            case YEAR_MONTH -> compareMonth((YearMonth) key, leaf, at + 1);
         };
+    }
+
+    /** Compares with the numbers from {@code from} on. A time is stored as an array of its fields, greatest first. */
+    private static int compareInstant(Instant key, byte[] leaf, int from) {
+        return compareTwo(key.getEpochSecond(), key.getNano(), leaf, from);
+    }
+
+    @SuppressWarnings("JavaDurationGetSecondsToToSeconds") // the two fields are stored
+    private static int compareDuration(Duration key, byte[] leaf, int from) {
+        return compareTwo(key.getSeconds(), key.getNano(), leaf, from);
+    }
+
+    private static int compareMonth(YearMonth key, byte[] leaf, int from) {
+        return compareTwo(key.getYear(), key.getMonthValue(), leaf, from);
+    }
+
+    private static int compareDate(LocalDate key, byte[] leaf, int from) {
+        final int sign = compareTwo(key.getYear(), key.getMonthValue(), leaf, from);
+        return sign != 0 ? sign : Long.compare(key.getDayOfMonth(), number(leaf, skip(2, leaf, from)));
+    }
+
+    private static int compareTime(LocalTime key, byte[] leaf, int from) {
+        final int sign = compareTwo(key.getHour(), key.getMinute(), leaf, from);
+        return sign != 0 ? sign : compareTwo(key.getSecond(), key.getNano(), leaf, skip(2, leaf, from));
+    }
+
+    private static int compareDateTime(LocalDateTime key, byte[] leaf, int from) {
+        final int sign = compareDate(key.toLocalDate(), leaf, from);
+        return sign != 0 ? sign : compareTime(key.toLocalTime(), leaf, skip(3, leaf, from));
+    }
+
+    private static int compareTwo(long first, long second, byte[] leaf, int from) {
+        final int sign = Long.compare(first, number(leaf, from));
+        return sign != 0 ? sign : Long.compare(second, number(leaf, skip(1, leaf, from)));
+    }
+
+    /** Returns the offset behind {@code count} numbers. */
+    private static int skip(int count, byte[] leaf, int from) {
+        int at = from;
+        for (int left = count; left > 0; left--) {
+            at += 1 + argumentBytes(leaf[at]);
+        }
+        return at;
     }
 
     private static long number(byte[] leaf, int at) {
