@@ -76,13 +76,16 @@ final class Branch {
         final int count = children.size();
         final Branch branch = new Branch(count, epoch);
         for (int index = 0; index < count; index++) {
-            final Subtree child = children.get(index);
-            branch.children[index] = child.page();
-            branch.firstKeys[index] = index == 0 ? null : child.firstKey();
-            branch.sizes[index] = child.size();
+            branch.set(index, children.get(index));
         }
         branch.computeHeads();
         return new Subtree(branch, branch.size(), children.getFirst().firstKey());
+    }
+
+    private void set(int index, Subtree child) {
+        children[index] = child.page();
+        firstKeys[index] = index == 0 ? null : child.firstKey();
+        sizes[index] = child.size();
     }
 
     /** Returns the number of entries below this branch. */
@@ -94,10 +97,10 @@ final class Branch {
         return size;
     }
 
-    /** Returns the children in a new list. {@code firstKey} is that of this branch. */
-    List<Subtree> subtrees(@Nullable Object firstKey) {
-        final List<Subtree> all = new ArrayList<>(children.length + 2);
-        for (int index = 0; index < children.length; index++) {
+    /** Returns a new list of the children from {@code from} to just before {@code to}, given this branch's key. */
+    List<Subtree> subtrees(@Nullable Object firstKey, int from, int to) {
+        final List<Subtree> all = new ArrayList<>(to - from + 2);
+        for (int index = from; index < to; index++) {
             all.add(new Subtree(children[index], sizes[index], index == 0 ? firstKey : firstKeys[index]));
         }
         return all;
@@ -108,19 +111,46 @@ final class Branch {
         return epoch == writerEpoch ? this : new Branch(this, writerEpoch);
     }
 
-    /** Returns a copy in which {@code child} has taken the place of the child at {@code index}. */
-    Branch with(int index, Subtree child, long writerEpoch) {
-        final Branch copy = new Branch(this, writerEpoch);
-        copy.children[index] = child.page();
-        copy.sizes[index] = child.size();
-        if (index > 0 && child.firstKey() != firstKeys[index]) {
-            copy.setFirstKey(index, child.firstKey());
+    /**
+     * Returns the new branches that hold the children of this one, with {@code pages} in the place of those from
+     * {@code from} to just before {@code to}. {@code firstKey} is that of this branch.
+     */
+    List<Subtree> splice(@Nullable Object firstKey, int from, int to, List<Subtree> pages, long writerEpoch) {
+        final int end = from + pages.size();
+        final int count = end + children.length - to;
+        if (pages.isEmpty() || count > MAX_CHILDREN) {
+            final List<Subtree> all = subtrees(firstKey, 0, from);
+            all.addAll(pages);
+            all.addAll(subtrees(firstKey, to, children.length));
+            return group(all, writerEpoch);
         }
-        return copy;
+        final Branch branch = new Branch(count, writerEpoch);
+        copyTo(branch, 0, 0, from);
+        copyTo(branch, to, end, count - end);
+        for (int index = from; index < end; index++) {
+            branch.set(index, pages.get(index - from));
+        }
+        branch.prefixLength = branch.commonPrefixLength();
+        if (branch.prefixLength == prefixLength) { // the other heads still hold, which spares loading their keys
+            branch.computeHeads(from, end);
+        } else {
+            branch.computeHeads(0, count);
+        }
+        return List.of(new Subtree(branch, branch.size(), from == 0 ? pages.getFirst().firstKey() : firstKey));
+    }
+
+    private void copyTo(Branch other, int from, int target, int count) {
+        System.arraycopy(children, from, other.children, target, count);
+        System.arraycopy(firstKeys, from, other.firstKeys, target, count);
+        System.arraycopy(sizes, from, other.sizes, target, count);
+        System.arraycopy(heads, from, other.heads, target, count);
     }
 
     /** Replaces the first key of a child other than child 0 by one that is not smaller. It allocates nothing. */
     void setFirstKey(int index, @Nullable Object key) {
+        if (key == firstKeys[index]) {
+            return;
+        }
         firstKeys[index] = key;
         if (index == children.length - 1) { // only the greatest can leave the common prefix
             computeHeads();
@@ -151,7 +181,11 @@ final class Branch {
 
     private void computeHeads() {
         prefixLength = commonPrefixLength();
-        for (int index = 1; index < children.length; index++) {
+        computeHeads(0, children.length);
+    }
+
+    private void computeHeads(int from, int to) {
+        for (int index = Math.max(1, from); index < to; index++) {
             heads[index] = Heads.of(firstKeys[index], prefixLength);
         }
     }

@@ -16,6 +16,8 @@ public record EntryCodec(EntryType keys, EntryType values, KeyOrder order, @Null
     private static final int MAX_QUOTED_CHARS = 80;
     /** Covers a value that is a little longer than the one it replaces, without growing the buffer. */
     private static final int SPARE_BYTES = 24;
+    /** Bounds the buffer that a small entry wastes after a large one. */
+    private static final int MAX_LIKELY_LENGTH = 2 * Leaf.MAX_SIZE;
 
     /**
      * Holds a new entry.
@@ -92,7 +94,7 @@ public record EntryCodec(EntryType keys, EntryType values, KeyOrder order, @Null
      * @throws IllegalArgumentException that names the key, if the entry would not come back equal
      */
     Encoded encode(Object key, Object value, int likelyLength) {
-        final CborOutput out = new CborOutput(Math.min(likelyLength, Leaf.MAX_SIZE) + SPARE_BYTES, 1);
+        final CborOutput out = newOutput(likelyLength);
         try {
             final Object storedKey = keys.write(key, out);
             final int keyLength = out.length();
@@ -108,11 +110,15 @@ public record EntryCodec(EntryType keys, EntryType values, KeyOrder order, @Null
 
     /** Encodes an entry of an index, or throws {@code IllegalArgumentException} if it would not come back equal. */
     Slice encodeWithoutDigest(Object key, Object value, int likelyLength) {
-        final CborOutput out = new CborOutput(Math.min(likelyLength, Leaf.MAX_SIZE) + SPARE_BYTES, 1);
+        final CborOutput out = newOutput(likelyLength);
         keys.shape().writePresent(key, out);
         final int keyLength = out.length();
         values.shape().writePresent(value, out);
         return Leaf.finishEntry(out, keyLength, 0);
+    }
+
+    private static CborOutput newOutput(int likelyLength) {
+        return new CborOutput(Math.min(likelyLength, MAX_LIKELY_LENGTH) + SPARE_BYTES, 1);
     }
 
     /** Describes the map for messages, as in "a map of String to Long". */

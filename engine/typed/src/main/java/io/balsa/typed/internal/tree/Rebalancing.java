@@ -6,8 +6,9 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Makes a change of a {@link PageTree} that splits, joins or drops a leaf. It builds new pages up to the root and
- * changes no existing one, so the tree stays whole if it throws.
+ * Makes a change of a {@link PageTree} that splits, joins or drops a leaf. It builds new pages up to the first branch
+ * that keeps its number of children. No existing page changes before all are built, so the tree stays whole if it
+ * throws.
  *
  * @param at the entry to replace or remove, or the place of a new one
  * @param entry the new entry, or null for a removal
@@ -15,35 +16,84 @@ import org.jspecify.annotations.Nullable;
 record Rebalancing(EntryCodec codec, long epoch, Position at, @Nullable Slice entry) {
     /** Returns the root of the changed tree. */
     Object applyTo(Object root) {
-        return Branch.rootOf(replace(root, null, at.path()), epoch);
+        final List<Branch> above = new ArrayList<>();
+        for (Object page = root; page instanceof Branch branch; page = branch.children[indexAt(above.size() - 1)]) {
+            above.add(branch);
+        }
+        List<Subtree> pages = newLeaves(firstKeyBelow(above));
+        while (!above.isEmpty()) {
+            if (pages.size() == 1 && pages.getFirst().page() instanceof Branch child
+                && child.children.length >= Branch.MIN_CHILDREN) { // the usual case above the lowest branch
+                return attach(pages.getFirst(), above);
+            }
+            final Branch parent = above.removeLast();
+            pages = replaceChild(parent, firstKeyBelow(above), indexAt(above.size()), pages);
+        }
+        return Branch.rootOf(pages, epoch);
     }
 
-    /** Returns the pages that take the place of {@code page}, which may be none. */
-    private List<Subtree> replace(Object page, @Nullable Object firstKey, long path) {
-        if (!(page instanceof Branch branch)) {
-            final List<Slice> entries = entriesOf(at.leaf());
-            if (at.isFound()) {
-                entries.remove(at.slot());
+    /** Returns the index of the child that the path takes at this level. The root has level 0. */
+    private int indexAt(int level) {
+        return Position.index(at.path() >>> Branch.INDEX_BITS * level);
+    }
+
+    /** Returns the first key of the page to which the path leads through {@code above}, or null on the left edge. */
+    private @Nullable Object firstKeyBelow(List<Branch> above) {
+        for (int level = above.size() - 1; level >= 0; level--) {
+            if (indexAt(level) > 0) {
+                return above.get(level).firstKeys[indexAt(level)];
             }
-            if (entry != null) {
-                entries.add(at.slot(), entry);
+        }
+        return null;
+    }
+
+    /** Returns the leaves that take the place of the changed one, which may be none. */
+    private List<Subtree> newLeaves(@Nullable Object firstKey) {
+        final byte[] leaf = at.leaf();
+        if (entry != null && !at.isFound() && Leaf.count(leaf) == 1) { // the neighbour may be large, and needs no copy
+            final Subtree added = LeafPacker.packEvenly(List.of(entry), codec, epoch).getFirst();
+            return at.slot() == 0 ? List.of(added, new Subtree(leaf, 1, codec.key(leaf, 0)))
+                : List.of(new Subtree(leaf, 1, firstKey), added);
+        }
+        final List<Slice> entries = entriesOf(leaf);
+        if (at.isFound()) {
+            entries.remove(at.slot());
+        }
+        if (entry != null) {
+            entries.add(at.slot(), entry);
+        }
+        return LeafPacker.packEvenly(entries, codec, epoch);
+    }
+
+    /** Returns the branches that take the place of {@code parent} once {@code pages} have replaced one child. */
+    private List<Subtree> replaceChild(Branch parent, @Nullable Object firstKey, int index, List<Subtree> pages) {
+        final int from = Math.max(0, index - 1);
+        final int to = Math.min(parent.children.length, index + 2);
+        final List<Subtree> near = parent.subtrees(firstKey, from, to);
+        near.remove(index - from);
+        near.addAll(index - from, pages);
+        joinSmall(near, index - from, index - from + pages.size());
+        return parent.splice(firstKey, from, to, near, epoch);
+    }
+
+    /** Hangs {@code changed} below the last of {@code above}, and returns the root. Only its first step allocates. */
+    private Object attach(Subtree changed, List<Branch> above) {
+        above.replaceAll(branch -> branch.writable(epoch));
+        final int growth = changed.size() - above.getLast().sizes[indexAt(above.size() - 1)];
+        Object page = changed.page();
+        Object firstKey = changed.firstKey();
+        for (int level = above.size() - 1; level >= 0; level--) {
+            final Branch branch = above.get(level);
+            final int index = indexAt(level);
+            branch.children[index] = page;
+            branch.sizes[index] += growth;
+            if (index > 0 && firstKey != null) {
+                branch.setFirstKey(index, firstKey);
+                firstKey = null; // the branches further up begin with another page
             }
-            return LeafPacker.packEvenly(entries, codec, epoch);
+            page = branch;
         }
-        final int index = Position.index(path);
-        final List<Subtree> replacements =
-            replace(branch.children[index], index == 0 ? firstKey : branch.firstKeys[index], Position.below(path));
-        if (replacements.size() == 1 && replacements.getFirst().page() instanceof Branch child
-            && child.children.length >= Branch.MIN_CHILDREN) { // the usual case above the lowest branch
-            final Branch changed = branch.with(index, replacements.getFirst(), epoch);
-            return List.of(
-                new Subtree(changed, changed.size(), index == 0 ? replacements.getFirst().firstKey() : firstKey));
-        }
-        final List<Subtree> children = branch.subtrees(firstKey);
-        children.remove(index);
-        children.addAll(index, replacements);
-        joinSmall(children, index, index + replacements.size());
-        return Branch.group(children, epoch);
+        return page;
     }
 
     /**
@@ -69,8 +119,8 @@ record Rebalancing(EntryCodec codec, long epoch, Position at, @Nullable Slice en
             if (Math.min(first.children.length, second.children.length) >= Branch.MIN_CHILDREN) {
                 return List.of(left, right);
             }
-            final List<Subtree> children = first.subtrees(left.firstKey());
-            children.addAll(second.subtrees(right.firstKey()));
+            final List<Subtree> children = first.subtrees(left.firstKey(), 0, first.children.length);
+            children.addAll(second.subtrees(right.firstKey(), 0, second.children.length));
             joinSmall(children, first.children.length, first.children.length);
             return Branch.group(children, epoch);
         }

@@ -59,6 +59,27 @@ class StateMapHeapTest {
     }
 
     @Test
+    void aSmallEntryComesAndGoesWithoutACopyOfItsLargeNeighbour() {
+        fill(3, StateMapHeapTest::key, number -> HUGE.repeat(20));
+        for (final String key : List.of("", key(0) + ".lock", key(2) + ".lock")) {
+            assertAtMost(HUGE.length(), allocatedBy(() -> {
+                map.put(key, "");
+                map.remove(key);
+            }));
+        }
+        assertEquals(2, new CheckedPages(map).levels());
+    }
+
+    @Test
+    void aSplitBuildsOnlyItsLeafAndTheBranchAboveIt() {
+        final StateMap<String, byte[]> files = StateMap.of(String.class, byte[].class);
+        final byte[] value = new byte[Leaf.MAX_SIZE];
+        IntStream.range(0, SMALL_ENTRIES).forEach(number -> files.put(key(number), value));
+        assertEquals(4, new CheckedPages(files).levels());
+        assertAtMost(5 * Leaf.MAX_SIZE, allocatedBy(() -> files.put(key(4_000) + files.size(), value)));
+    }
+
+    @Test
     void afterRemovalsOfSmallEntries() {
         // Keeping one in 25 or 50 leaves about one in each leaf.
         for (final int kept : new int[] {2, 4, 25, 50, SMALL_ENTRIES}) {
