@@ -88,6 +88,11 @@ public final class CborOutput {
         }
     }
 
+    /** Drops the buffered bytes, and keeps their array for the next ones. */
+    public void rewind() {
+        length = 0;
+    }
+
     /** Writes the low byte of {@code value}, without a CBOR head. */
     public void put(int value) {
         if (length == bytes.length) {

@@ -75,7 +75,12 @@ final class Index {
             for (int slot = 0; slot < Leaf.count(leaf); slot++, rank++) {
                 final Object key = map.codec.key(leaf, slot);
                 for (final Object indexKey : function.keysOf(key, map.codec.value(leaf, slot))) {
-                    loader.add(indexKey, encode(indexKey, key));
+                    loader.makeRoom();
+                    try {
+                        loader.add(indexKey, leaf, slot);
+                    } catch (IllegalArgumentException e) {
+                        throw refusal(indexKey, key, e);
+                    }
                 }
             }
         }
@@ -97,8 +102,12 @@ final class Index {
             lastEntryLength = entry.length();
             return entry;
         } catch (IllegalArgumentException e) {
-            throw new IllegalArgumentException("the key " + EntryCodec.quote(indexKey) + " of the entry of "
-                + EntryCodec.quote(key) + " cannot be kept in " + name + ": " + e.getMessage(), e);
+            throw refusal(indexKey, key, e);
         }
+    }
+
+    private IllegalArgumentException refusal(Object indexKey, Object key, IllegalArgumentException cause) {
+        return new IllegalArgumentException("the key " + EntryCodec.quote(indexKey) + " of the entry of "
+            + EntryCodec.quote(key) + " cannot be kept in " + name + ": " + cause.getMessage(), cause);
     }
 }

@@ -70,11 +70,16 @@ final class Leaf {
 
     /** Completes an entry whose key and value are all that {@code out} holds. */
     static Slice finishEntry(CborOutput out, int keyLength, long digest) {
+        endEntry(out, keyLength, digest);
+        return new Slice(out.buffer(), 0, out.length());
+    }
+
+    /** Writes what follows the key and the value of an entry. */
+    static void endEntry(CborOutput out, int keyLength, long digest) {
         if (keyLength >= LONG_KEY) {
             out.bits(keyLength >>> 24, keyLength, Integer.BYTES - 1);
         }
         out.bits(Math.min(keyLength, LONG_KEY), digest, Long.BYTES);
-        return new Slice(out.buffer(), 0, out.length());
     }
 
     static int count(byte[] leaf) {
