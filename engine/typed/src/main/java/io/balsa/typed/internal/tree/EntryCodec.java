@@ -16,8 +16,8 @@ public record EntryCodec(EntryType keys, EntryType values, KeyOrder order, @Null
     private static final int MAX_QUOTED_CHARS = 80;
     /** Covers a value that is a little longer than the one it replaces, without growing the buffer. */
     private static final int SPARE_BYTES = 24;
-    /** Bounds the buffer that a small entry wastes after a large one. */
-    private static final int MAX_LIKELY_LENGTH = 2 * Leaf.MAX_SIZE;
+    /** Bounds the first buffer of an entry, which is wasted if the entry is small. */
+    private static final int MAX_LIKELY_LENGTH = 16 * Leaf.MAX_SIZE;
 
     /**
      * Holds a new entry.

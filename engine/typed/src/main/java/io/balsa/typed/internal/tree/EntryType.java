@@ -9,6 +9,7 @@ import java.util.Map;
 import java.util.Set;
 import java.util.WeakHashMap;
 import java.util.function.Function;
+import java.util.function.Predicate;
 import java.util.function.Supplier;
 import java.util.stream.Collectors;
 
@@ -25,6 +26,7 @@ import io.balsa.typed.internal.codec.Jackson;
 import io.balsa.typed.internal.codec.MapShape;
 import io.balsa.typed.internal.codec.OptionalShape;
 import io.balsa.typed.internal.codec.PersistentShape;
+import io.balsa.typed.internal.codec.Scalar;
 import io.balsa.typed.internal.codec.Shape;
 import io.balsa.typed.internal.codec.StorableTypes;
 import org.jspecify.annotations.Nullable;
@@ -42,6 +44,7 @@ public final class EntryType {
     private final @Nullable String arrayRefusal;
     /** Is found at the first use, since the shape of a recursive type is incomplete at first. All threads agree. */
     private @Nullable Boolean hasCollections;
+    private @Nullable Boolean isImmutable;
 
     private EntryType(JavaType type, Shape shape, boolean takesDecodedValues, @Nullable String arrayRefusal) {
         this.type = type;
@@ -179,11 +182,13 @@ public final class EntryType {
         return !takesDecodedValues && hasCollections() ? read(out.buffer(), from) : value;
     }
 
-    private boolean hasCollections() {
-        Boolean known = hasCollections;
+    /** Returns whether a program cannot change a value that it gets. A constructor may make a collection mutable. */
+    boolean isImmutable() {
+        Boolean known = isImmutable;
         if (known == null) {
-            known = hasCollections(shape, Collections.newSetFromMap(new IdentityHashMap<>()));
-            hasCollections = known;
+            known = !hasCollections() && !holds(part -> part instanceof ArrayShape
+                || (part instanceof Scalar<?> scalar && scalar.type() == byte[].class));
+            isImmutable = known;
         }
         return known;
     }
@@ -192,15 +197,26 @@ public final class EntryType {
      * Returns whether a value can hold a collection that needs a guard. A frozen map needs none: it is immutable, and
      * has already decoded what it holds.
      */
-    private static boolean hasCollections(Shape shape, Set<Shape> seen) {
-        return switch (shape) {
-            case CollectionShape collection -> true;
-            case MapShape map -> true;
-            case PersistentShape persistent -> true;
-            case ArrayShape array -> hasCollections(array.element(), seen);
-            case OptionalShape optional -> hasCollections(optional.content(), seen);
+    private boolean hasCollections() {
+        Boolean known = hasCollections;
+        if (known == null) {
+            known = holds(
+                part -> part instanceof CollectionShape || part instanceof MapShape || part instanceof PersistentShape);
+            hasCollections = known;
+        }
+        return known;
+    }
+
+    private boolean holds(Predicate<Shape> isSought) {
+        return holds(shape, isSought, Collections.newSetFromMap(new IdentityHashMap<>()));
+    }
+
+    private static boolean holds(Shape shape, Predicate<Shape> isSought, Set<Shape> seen) {
+        return isSought.test(shape) || switch (shape) {
+            case ArrayShape array -> holds(array.element(), isSought, seen);
+            case OptionalShape optional -> holds(optional.content(), isSought, seen);
             default -> seen.add(shape) && shape.parts().stream().flatMap(part -> part.shape().stream())
-                .anyMatch(inner -> hasCollections(inner, seen));
+                .anyMatch(inner -> holds(inner, isSought, seen));
         };
     }
 }

@@ -99,7 +99,7 @@ final class Index {
     private Slice encode(Object indexKey, Object key) {
         try {
             final Slice entry = tree.codec.encodeWithoutDigest(indexKey, key, lastEntryLength);
-            lastEntryLength = entry.length();
+            lastEntryLength = Math.min(entry.length(), PageTree.MAX_GUESSED_LENGTH);
             return entry;
         } catch (IllegalArgumentException e) {
             throw refusal(indexKey, key, e);

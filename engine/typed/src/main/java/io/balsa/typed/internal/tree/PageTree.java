@@ -25,6 +25,9 @@ import org.jspecify.annotations.Nullable;
  * {@code lastPath} and {@code lastSlot}. Each write tells the {@link UndoLog}, and the tree's {@link Indexes}.
  */
 public final class PageTree implements EncodedEntries {
+    /** Bounds the buffer that a small new entry wastes after a large one. */
+    static final int MAX_GUESSED_LENGTH = 2 * Leaf.MAX_SIZE;
+
     private static final long FROZEN = 0;
     private static final int SAMPLED_ENTRIES = 16;
     private static final AtomicLong EPOCHS = new AtomicLong(FROZEN);
@@ -245,7 +248,7 @@ public final class PageTree implements EncodedEntries {
     /**
      * Adds or replaces the entry of {@code key}, which was searched for, and returns the value as it is handed out.
      *
-     * @param old the replaced value, if it is decoded and no program has had it yet
+     * @param old the replaced value, if it is decoded and no program can have changed it
      */
     Object put(Position at, Object key, Object value, @Nullable Object old) {
         Object keptKey = key;
@@ -256,7 +259,7 @@ public final class PageTree implements EncodedEntries {
             // must fail here, on all of them.
             KeyOrder.compare(key, key);
         }
-        final EntryCodec.Encoded entry = codec.encode(keptKey, value, lastEntryLength);
+        final EntryCodec.Encoded entry = codec.encode(keptKey, value, likelyLength(at));
         if (indexes == null) {
             write(at, entry.slice());
         } else {
@@ -266,6 +269,12 @@ public final class PageTree implements EncodedEntries {
         depth = Math.max(depth, entry.depth());
         lastEntryLength = entry.slice().length();
         return entry.value();
+    }
+
+    /** Expects an entry to be as long as the one that it replaces, and a new one as the last that was put. */
+    private int likelyLength(Position at) {
+        return at.isFound() ? Leaf.end(at.leaf(), at.slot()) - Leaf.start(at.leaf(), at.slot())
+            : Math.min(lastEntryLength, MAX_GUESSED_LENGTH);
     }
 
     /** Removes the entry that was found. {@code old} is as for {@link #put}. */

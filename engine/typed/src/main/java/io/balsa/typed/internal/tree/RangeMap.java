@@ -151,7 +151,8 @@ public class RangeMap<K, V> extends EncodedMap<K, V> implements NavigableMap<K, 
     @Override
     public @Nullable V compute(K key, BiFunction<? super K, ? super @Nullable V, ? extends @Nullable V> function) {
         final Position at = findToWrite(key);
-        return settle(at, key, function.apply(key, valueAt(at)));
+        final V old = valueAt(at);
+        return settle(at, key, old, function.apply(key, old));
     }
 
     @Override
@@ -162,7 +163,7 @@ public class RangeMap<K, V> extends EncodedMap<K, V> implements NavigableMap<K, 
             return valueAt(at);
         }
         final V value = function.apply(key);
-        return value == null ? null : settle(at, key, value);
+        return value == null ? null : settle(at, key, null, value);
     }
 
     @Override
@@ -170,7 +171,7 @@ public class RangeMap<K, V> extends EncodedMap<K, V> implements NavigableMap<K, 
         Objects.requireNonNull(function);
         final Position at = findToWrite(key);
         final V old = valueAt(at);
-        return old == null ? null : settle(at, key, function.apply(key, old));
+        return old == null ? null : settle(at, key, old, function.apply(key, old));
     }
 
     @Override
@@ -179,7 +180,7 @@ public class RangeMap<K, V> extends EncodedMap<K, V> implements NavigableMap<K, 
         Objects.requireNonNull(function);
         final Position at = findToWrite(key);
         final V old = valueAt(at);
-        return settle(at, key, old == null ? value : function.apply(old, value));
+        return settle(at, key, old, old == null ? value : function.apply(old, value));
     }
 
     @Override
@@ -394,14 +395,18 @@ public class RangeMap<K, V> extends EncodedMap<K, V> implements NavigableMap<K, 
         return (V) tree.put(at, key, value, old);
     }
 
-    /** Stores the result of a caller's function, which may have written to the map; null removes the entry. */
-    private @Nullable V settle(Position before, K key, @Nullable V value) {
+    /**
+     * Stores the result of a caller's function; null removes the entry. The function may have written to the map, or
+     * changed the {@code old} value that it got. Otherwise that value spares the indexes a second decoding.
+     */
+    private @Nullable V settle(Position before, K key, @Nullable V old, @Nullable V value) {
         final Position at = before.writes() == tree.writes() ? before : find(key);
+        final V replaced = at.writes() == before.writes() && tree.codec.values().isImmutable() ? old : null;
         if (value != null) {
-            return store(at, key, value, null);
+            return store(at, key, value, replaced);
         }
         if (at.isFound()) {
-            tree.remove(at, null);
+            tree.remove(at, replaced);
         }
         return null;
     }

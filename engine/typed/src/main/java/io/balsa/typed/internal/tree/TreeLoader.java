@@ -64,7 +64,7 @@ public final class TreeLoader {
         final EntryCodec.Encoded entry = tree.codec.encode(key, value, lastEntryLength);
         packer.add(entry.slice());
         lastKey = key;
-        lastEntryLength = entry.slice().length();
+        lastEntryLength = Math.min(entry.slice().length(), PageTree.MAX_GUESSED_LENGTH);
         size = Math.incrementExact(size);
         digestSum += entry.digest();
         depth = Math.max(depth, entry.depth());
