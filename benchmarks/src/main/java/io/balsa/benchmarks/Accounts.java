@@ -13,7 +13,7 @@ interface Accounts<K, S> extends TypedMachine<K, Long, S> {
 
     /** Keeps the accounts in a {@link StateMap}. */
     class InPages<K extends Comparable<K>> implements Accounts<K, FrozenMap<K, Account>> {
-        private final StateMap<K, Account> all;
+        final StateMap<K, Account> all;
 
         InPages(Class<K> keys) {
             all = StateMap.of(keys, Account.class);

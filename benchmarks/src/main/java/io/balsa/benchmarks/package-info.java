@@ -20,6 +20,7 @@
  * ReplayCost         a replay of a million typed commands               beside a restart
  * RoundTrip          one frame there and back                           beside UdpFloor: a plain socket, spinning
  * StateMapCost       changes, snapshots and restores, without a group   beside a TreePMap
+ * StateMapRatios     a get, a view to encode, a restore with an index   beside a TreeMap, Jackson, and no index
  * StatePartsCost     a put in a savepoint or with an index              beside a plain put, and an index by hand
  *
  * default               without --quick       with --quick                                  JMH's option
