@@ -24,6 +24,14 @@ public interface ClientHandler {
     }
 
     /**
+     * Returns whether {@link #afterSending} must follow the next answer promptly. Otherwise the thread that gives a
+     * lone answer may send it, and the link's thread sleeps on. That thread asks before it sleeps.
+     */
+    default boolean awaitsSending() {
+        return false;
+    }
+
+    /**
      * Lets the handler give its last answers when the port is closed. Called once, on the link's thread. Requests still
      * come while those answers are on their way.
      */

@@ -44,10 +44,25 @@ final class Backlogs {
     int send(long nowNs) {
         int sent = 0;
         for (int i = 0; i < publications.size(); i++) {
-            final NetworkPublication publication = publications.get(i);
-            for (int count = 0; count < MAX_DATAGRAMS && trySend(publication, nowNs); count++) {
-                sent++;
+            sent += send(publications.get(i), nowNs);
+        }
+        return sent;
+    }
+
+    /** Does the same for the publication of one session. */
+    int sendOf(int sessionId, long nowNs) {
+        for (int i = 0; i < publications.size(); i++) {
+            if (publications.get(i).sessionId() == sessionId) {
+                return send(publications.get(i), nowNs);
             }
+        }
+        return 0;
+    }
+
+    private int send(NetworkPublication publication, long nowNs) {
+        int sent = 0;
+        while (sent < MAX_DATAGRAMS && trySend(publication, nowNs)) {
+            sent++;
         }
         return sent;
     }

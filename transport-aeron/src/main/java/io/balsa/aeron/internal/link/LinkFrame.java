@@ -34,13 +34,19 @@ public final class LinkFrame {
      */
     public static UnsafeBuffer part(long id, int kind, int port, byte[] message, int from, int length) {
         final UnsafeBuffer frame = new UnsafeBuffer(new byte[HEADER + length]);
+        write(frame, id, kind, port, message, from);
+        return frame;
+    }
+
+    /** Fills {@code frame}, whose capacity gives the length, as {@link #part} does. */
+    static void write(UnsafeBuffer frame, long id, int kind, int port, byte[] message, int from) {
+        final int length = frame.capacity() - HEADER;
         final int begin = from == 0 ? BEGIN : 0;
         final int end = from + length == message.length ? END : 0;
         frame.putLong(0, id, LITTLE_ENDIAN);
         frame.putInt(FLAGS, kind | begin | end, LITTLE_ENDIAN);
         frame.putInt(PORT, port, LITTLE_ENDIAN);
         frame.putBytes(HEADER, message, from, length);
-        return frame;
     }
 
     /** Returns whether a frame has a whole header, with a valid port. */

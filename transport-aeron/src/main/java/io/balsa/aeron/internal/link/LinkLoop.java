@@ -6,10 +6,10 @@ import java.time.Duration;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.Iterator;
+import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
-import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ConcurrentLinkedQueue;
@@ -43,12 +43,14 @@ import io.balsa.raft.shared.ThreadGuard;
 import io.balsa.raft.shared.Threads;
 import io.balsa.raft.shared.TimerSlack;
 import io.balsa.raft.spi.TransportException;
+import org.agrona.LangUtil;
 import org.jspecify.annotations.NullMarked;
 import org.jspecify.annotations.Nullable;
 
 /**
  * Sends and receives the messages of a {@code RequestLink} on one thread, which owns the driver, the peers and the open
- * questions. Any thread may call the public methods, whose contracts {@code RequestLink} states.
+ * questions. While it sleeps, it may {@linkplain DriverLoan lend} them to the sender of a lone message. Any thread may
+ * call the public methods, whose contracts {@code RequestLink} states.
  */
 @NullMarked
 public final class LinkLoop {
@@ -65,6 +67,8 @@ public final class LinkLoop {
     private static final long TRANSFER_PAUSE_NS = TimeUnit.MILLISECONDS.toNanos(500);
     /** How long closing waits for a failed link, whose thread cannot end while the heap is full. */
     private static final long FAILED_CLOSE_NS = TimeUnit.SECONDS.toNanos(5);
+    /** The longest message that its sender sends itself. That thread may be a member's loop, which has other work. */
+    private static final int MAX_LONE_BYTES = 2048;
 
     private final LinkDirectory directory;
     private final LinkRole role;
@@ -83,8 +87,9 @@ public final class LinkLoop {
     /** The routes whose askers have disconnected or lost their key since the last {@link #releaseGone}. */
     private final Set<Route> gone = new HashSet<>();
     /** The questions that await an answer, by request id. */
-    private final Map<Long, Question> questions = new TreeMap<>();
+    private final Map<Long, Question> questions = new LinkedHashMap<>();
     private final ConcurrentLinkedQueue<Outgoing> outgoing = new ConcurrentLinkedQueue<>();
+    private final DriverLoan loan = new DriverLoan();
     private final PortHealth health;
     /** Stands in for the reason while the heap is full, so that the thread that polls {@link #failure} survives. */
     private final Optional<String> failureInFullHeap;
@@ -111,8 +116,14 @@ public final class LinkLoop {
     /** What has stopped the link. Its readers put it into words, since the heap may be full when it is set. */
     private volatile @Nullable Throwable fault;
     private boolean isFaultLogged;
-    /** The question that has left {@code outgoing}, and found no memory to enter {@code questions}. */
+    /** The question that an error may have kept out of both {@code outgoing} and {@code questions}. */
     private @Nullable Question stranded;
+    /** What a borrower has met. It may have torn the driver, so the link's thread throws it when it wakes. */
+    private @Nullable Throwable borrowerFault;
+    // These count since the last sleep: what has arrived, and what the link's thread has queued for its peers.
+    private long arrivedCount;
+    private long arrivedBytes;
+    private long queuedCount;
 
     /**
      * Binds the socket at {@code own}, blocking until it is open, and creates the link's thread without starting it. It
@@ -244,12 +255,44 @@ public final class LinkLoop {
         }
     }
 
-    /** Queues {@code message} for the link's thread, and wakes that thread. Any thread may call this. */
+    /** Sends a lone message at once, or queues it for the link's thread and wakes that. Any thread may call this. */
     private void send(Outgoing message) {
-        outgoing.add(message);
-        if (Thread.currentThread() != thread) { // the loop checks the queue before it sleeps
+        if (Thread.currentThread() == thread) {
+            outgoing.add(message); // the loop checks the queue before it sleeps
+        } else if (message.bytes().length > MAX_LONE_BYTES || !loan.tryTake() || !trySendOnLoan(message)) {
+            outgoing.add(message);
+            aeron.wake(); // after the add, so the cycle that follows the wake-up finds the message
+        }
+    }
+
+    /**
+     * Sends {@code message} on the borrower's thread, and ends the loan. Returns false, without any effect, unless its
+     * peer is connected and nothing waits: a message must not overtake the earlier ones of its sender.
+     */
+    private boolean trySendOnLoan(Outgoing message) {
+        boolean needsLoop = true;
+        try {
+            final LinkPeer peer =
+                peers.get(message instanceof Question question ? routeOf(question) : ((Answer) message).route);
+            if (peer == null || !peer.isReady() || !outgoing.isEmpty()) {
+                return false;
+            }
+            final long nowNs = System.nanoTime();
+            enqueue(message, nowNs);
+            final long maxSleepNs = message instanceof Question question
+                ? Math.max(question.deadlineNs - nowNs, TIMEOUT_CHECK_NS) : Long.MAX_VALUE;
+            needsLoop = !peer.tryOfferOnlyPart(nowNs) || !aeron.trySendOfferedTo(peer.sessionId())
+                || !loan.onSent(aeron.restNs(maxSleepNs), aeron.nowNs());
+        } catch (Throwable e) {
+            borrowerFault = e;
+            stranded = message instanceof Question question ? question : null;
+        } finally {
+            loan.giveBack();
+        }
+        if (needsLoop) { // after the loan's end, so that the link's thread does not wake only to wait for it
             aeron.wake();
         }
+        return true;
     }
 
     /** Runs the link until it is closed. Any error ends it, since the driver and the queues may be torn. */
@@ -311,10 +354,10 @@ public final class LinkLoop {
         long restNs = timeoutsNs + restPeriodNs;
         while (running) {
             final long nowNs = System.nanoTime();
-            int work = sendAll(nowNs);
-            work += aeron.invoke(work > 0);
+            final int sent = sendAll(nowNs);
+            final int driven = aeron.invoke(sent > 0);
             role.handler().afterSending();
-            work += streams.poll();
+            final int received = streams.poll();
             if (nowNs - timeoutsNs >= TIMEOUT_CHECK_NS) {
                 timeoutsNs = nowNs;
                 expireQuestions(nowNs);
@@ -331,10 +374,39 @@ public final class LinkLoop {
                 peers.entrySet().removeIf(peer -> !awaited.contains(peer.getKey()) && peer.getValue().closeIfIdle());
                 transferredWithNs.values().removeIf(seenNs -> nowNs - seenNs >= TRANSFER_PAUSE_NS);
             }
-            if (work == 0 && outgoing.isEmpty()) {
-                aeron.await(sleepNs(nowNs));
+            if (sent == 0 && (driven + received == 0 || hasTakenLoneMessage(driven, received)) && outgoing.isEmpty()) {
+                sleep(aeron.restNs(sleepNs(nowNs)));
                 Thread.interrupted(); // clears the interrupt flag, which would end every wait at once
             }
+        }
+    }
+
+    /**
+     * Returns whether the link may sleep without another turn, which would find the sockets empty. A further datagram
+     * ends the sleep at once, and so does a due NAK. One short message leaves its sender's window open, so its status
+     * message can wait for the next turn.
+     */
+    private boolean hasTakenLoneMessage(int driven, int fragments) {
+        return fragments == 1 && arrivedCount == 1 && arrivedBytes <= MAX_LONE_BYTES && queuedCount == 0
+            && aeron.isCalmAfter(driven);
+    }
+
+    /**
+     * Sleeps, and offers the loan meanwhile if messages come one by one. Under load they are better sent together, and
+     * a handler that waits for room needs a cycle after each answer.
+     */
+    private void sleep(long restNs) {
+        final boolean lends = arrivedCount <= 1 && queuedCount <= 1 && !role.handler().awaitsSending();
+        arrivedCount = 0;
+        arrivedBytes = 0;
+        queuedCount = 0;
+        try {
+            aeron.sleep(lends ? loan.offer(restNs, aeron.nowNs()) : restNs);
+        } finally {
+            loan.reclaim(); // also before a failed or closed link unmaps the buffers that a borrower writes to
+        }
+        if (borrowerFault != null) {
+            LangUtil.rethrowUnchecked(borrowerFault);
         }
     }
 
@@ -407,11 +479,8 @@ public final class LinkLoop {
         int work = 0;
         for (Outgoing message = outgoing.poll(); message != null; message = outgoing.poll()) {
             work++;
-            if (message instanceof Question question) {
-                enqueue(question, nowNs);
-            } else {
-                enqueue((Answer) message, nowNs);
-            }
+            queuedCount++;
+            enqueue(message, nowNs);
         }
         for (final Map.Entry<Route, LinkPeer> peer : peers.entrySet()) {
             try {
@@ -428,6 +497,14 @@ public final class LinkLoop {
             }
         }
         return work;
+    }
+
+    private void enqueue(Outgoing message, long nowNs) {
+        if (message instanceof Question question) {
+            enqueue(question, nowNs);
+        } else {
+            enqueue((Answer) message, nowNs);
+        }
     }
 
     private void enqueue(Question question, long nowNs) {
@@ -464,14 +541,22 @@ public final class LinkLoop {
 
     /** Returns the bytes that wait for all peers, of which each counts with {@code maxBytesOfOne} at most. */
     private long heldByPeers(long maxBytesOfOne) {
-        return peers.values().stream().mapToLong(peer -> Math.min(peer.heldBytes(), maxBytesOfOne)).sum();
+        long bytes = 0;
+        for (final LinkPeer peer : peers.values()) {
+            bytes += Math.min(peer.heldBytes(), maxBytesOfOne);
+        }
+        return bytes;
     }
 
     /** Returns the peer for {@code route}, and creates it if there is none. */
     private LinkPeer peer(Route route) {
-        return peers.computeIfAbsent(route, added -> new LinkPeer(
-            new AddressLookup(added.whom, names, Optional.empty(), System.nanoTime()),
-            new Outbound(aeron, added.stream.id(), true, counters), to -> channel(added, to), giveUpNs));
+        LinkPeer peer = peers.get(route);
+        if (peer == null) {
+            peer = new LinkPeer(new AddressLookup(route.whom, names, Optional.empty(), System.nanoTime()),
+                new Outbound(aeron, route.stream.id(), true, counters), to -> channel(route, to), giveUpNs);
+            peers.put(route, peer);
+        }
+        return peer;
     }
 
     /**
@@ -554,6 +639,8 @@ public final class LinkLoop {
          */
         @Override
         public void onMessage(LinkStream stream, Origin sender, long id, int flags, byte[] message) {
+            arrivedCount++;
+            arrivedBytes += message.length;
             if ((flags & LinkFrame.ANSWER) == 0) {
                 if (sender.pathId() == Origin.NO_PATH) {
                     return;
@@ -622,8 +709,10 @@ public final class LinkLoop {
         }
     }
 
-    /** A message that any thread has queued for the link's thread to send. */
-    private sealed interface Outgoing {}
+    /** A message that any thread has given to the link. */
+    private sealed interface Outgoing {
+        byte[] bytes();
+    }
 
     private record Question(Endpoint whom, byte[] bytes, long deadlineNs, Duration timeout, PendingAnswer answer)
         implements Outgoing {

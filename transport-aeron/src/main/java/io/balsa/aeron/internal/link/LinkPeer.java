@@ -15,7 +15,7 @@ import org.agrona.concurrent.UnsafeBuffer;
 
 /**
  * Sends the messages of a {@code RequestLink} to one other link, and {@linkplain LinkQueue queues} them until Aeron
- * accepts their parts. Only the link's thread uses this class.
+ * accepts their parts. Only the link's thread and the borrower of its {@link DriverLoan} use this class.
  */
 public final class LinkPeer {
     private final AddressLookup lookup;
@@ -89,6 +89,29 @@ public final class LinkPeer {
         }
         outbound.resizeTermBuffers(0, true, nowNs);
         return work;
+    }
+
+    /** Returns whether the peer is connected, and has no pending work that a new message would have to follow. */
+    boolean isReady() {
+        return outbound.isAnswered() && !isWaiting();
+    }
+
+    /**
+     * Offers the one short message that was added since {@link #isReady}, and returns whether Aeron has accepted it.
+     * Unlike {@link #flush}, it asks neither the name service nor the driver for anything.
+     */
+    boolean tryOfferOnlyPart(long nowNs) {
+        final UnsafeBuffer part = queue.peek();
+        if (part == null || outbound.offer(part, 0, part.capacity()) != Transport.ACCEPTED) {
+            return false;
+        }
+        onSent(part, nowNs);
+        return true;
+    }
+
+    /** Returns the Aeron session of the publication, which must be open. */
+    int sessionId() {
+        return outbound.sessionId();
     }
 
     /**

@@ -23,6 +23,8 @@ public final class LinkQueue {
     private static final long SWEEP_NS = 50_000_000;
 
     private final ArrayDeque<Message> messages = new ArrayDeque<>();
+    private final byte[] frameBytes = new byte[LinkFrame.HEADER + PART];
+    private final UnsafeBuffer frame = new UnsafeBuffer(frameBytes);
     private long heldBytes;
     private long parts;
     private long sweptNs;
@@ -34,8 +36,8 @@ public final class LinkQueue {
         final byte[] bytes;
         final CompletableFuture<?> future;
         int sentBytes;
-        /** The next part, kept while the path refuses it. */
-        private @Nullable UnsafeBuffer frame;
+        /** Whether {@code frame} holds the next part, which stays there while the path refuses it. */
+        private boolean isFramed;
 
         Message(long id, int kind, int ownPort, byte[] bytes, CompletableFuture<?> future) {
             this.id = id;
@@ -86,7 +88,7 @@ public final class LinkQueue {
 
     /**
      * Returns the frame of the next part, or null if there is none. It first drops the unwanted messages at the head.
-     * The part stays queued until {@link #onTaken}.
+     * The part stays queued until {@link #onTaken}. The next part overwrites the frame.
      */
     public @Nullable UnsafeBuffer peek() {
         while (!messages.isEmpty() && dropIfUnwanted(messages.element())) {
@@ -96,11 +98,12 @@ public final class LinkQueue {
         if (next == null) {
             return null;
         }
-        if (next.frame == null) {
-            next.frame = LinkFrame.part(next.id, next.kind, next.ownPort, next.bytes, next.sentBytes,
-                Math.min(PART, next.bytes.length - next.sentBytes));
+        if (!next.isFramed) {
+            frame.wrap(frameBytes, 0, LinkFrame.HEADER + Math.min(PART, next.bytes.length - next.sentBytes));
+            LinkFrame.write(frame, next.id, next.kind, next.ownPort, next.bytes, next.sentBytes);
+            next.isFramed = true;
         }
-        return next.frame;
+        return frame;
     }
 
     /**
@@ -114,7 +117,7 @@ public final class LinkQueue {
         final Message message = messages.element();
         if (message.partsLeft() > 1) {
             message.sentBytes += PART;
-            message.frame = null;
+            message.isFramed = false;
             parts--;
             return null;
         }

@@ -103,6 +103,11 @@ public final class Outbound {
         return publication != null;
     }
 
+    /** Returns the Aeron session of the publication, which must exist. */
+    public int sessionId() {
+        return publication.sessionId();
+    }
+
     /** Returns whether the publication is connected to a receiver at the peer's address. */
     public boolean isAnswered() {
         return publication != null && publication.isConnected();
