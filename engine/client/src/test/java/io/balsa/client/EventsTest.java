@@ -414,7 +414,7 @@ class EventsTest {
 
             final EventQuery<Note> renamed = new EventQuery<>("renamed", NOTES.events());
             member.write("ada");
-            assertFails(ClientException.class, "answerLater or events",
+            assertFails(ClientException.class, "answerLater or events, or ask one of " + NOTES.name(),
                 () -> client.events(renamed, Cursor.START, TIMEOUT));
             member.port.add(more -> more.events(member.node, renamed, member.notes));
             assertEquals(List.of("ada"), textsOf(client.events(renamed, Cursor.START, TIMEOUT)));

@@ -25,6 +25,11 @@
  * <p>The link may lose a message and keep its connection: at its bounds, when a peer takes nothing for too long, and
  * when it renews a publication. So each request has its own timer, and a live connection proves nothing of one.
  *
+ * <h2>Threads</h2>
+ * A lone call wakes four threads: the port's link, the member's loop, the client's link and the caller. The caller and
+ * the loop send their short messages themselves, while the links sleep. Under load the links send, in fewer datagrams.
+ * A long or waiting query also passes the member's pool, since code of the program may follow its look.
+ *
  * <h2>Streams and keys</h2>
  * A remote client runs the {@code StreamAgent} of the members, and a port keeps nothing of a stream, so any member can
  * take any batch. Up to four batches are under way: a command leaves at once on a quiet stream, and in the next batch

@@ -6,10 +6,13 @@ import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Supplier;
 
 import io.balsa.raft.ChangeOutcome;
 import io.balsa.raft.CommandId;
+import io.balsa.raft.LookOutcome;
 import io.balsa.raft.RaftNode;
+import io.balsa.raft.Reading;
 import io.balsa.raft.SubmitOutcome;
 import io.balsa.raft.internal.NodeRunner;
 import io.balsa.raft.internal.session.Submission;
@@ -21,7 +24,8 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Gives the client port, the store, the coordinator and typed state machines those calls of a {@link RaftNode} that are
- * no part of the API. Its futures complete on a pooled thread, except those of {@code submitInOrder}.
+ * no part of the API. Its futures complete on a pooled thread, except those of {@code submitInOrder} and
+ * {@code lookFromLoop}.
  *
  * @param <R> the state machine's result
  */
@@ -62,6 +66,17 @@ public final class NodeAccess<R extends @Nullable Object> extends MemberAccess<R
         final List<CompletableFuture<SubmitOutcome<R>>> outcomes = super.submitInOrder(first, checked, timeout);
         runner.wake();
         return outcomes;
+    }
+
+    /**
+     * Looks as {@link RaftNode#lookAsync} does, but completes the future on the loop, which saves waking a pooled
+     * thread. So its dependent actions must be short, and must run no code of the program.
+     */
+    public <T extends @Nullable Object> CompletableFuture<LookOutcome<T>> lookFromLoop(Supplier<? extends T> function,
+                                                                                       Reading reading) {
+        final CompletableFuture<LookOutcome<T>> outcome = parts.looks.ask(function, reading, parts.proposals);
+        runner.wake(); // after the look is queued, so the cycle that follows finds it
+        return outcome;
     }
 
     /** Opens a session as {@link RaftNode#openSession} does, without waiting. */

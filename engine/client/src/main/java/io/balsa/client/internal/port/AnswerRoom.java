@@ -154,6 +154,11 @@ final class AnswerRoom {
         }
     }
 
+    /** Returns whether any request waits for room. */
+    boolean hasWaiting() {
+        return !turns.isEmpty();
+    }
+
     /** Does what {@link #beginWaiting} does, even if no count has changed: a stalled group may have found a leader. */
     void recheckWaiting() {
         fault.throwIfAny();

@@ -194,6 +194,11 @@ public final class Dispatcher implements ClientHandler, PortHealth.Owner {
         answerRoom.beginWaiting();
     }
 
+    @Override
+    public boolean awaitsSending() {
+        return answerRoom.hasWaiting();
+    }
+
     /** Cancels the work for callers whose time is over or who are silent, and begins the commands that have room. */
     @Override
     public void onTime() {

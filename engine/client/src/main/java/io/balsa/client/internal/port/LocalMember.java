@@ -42,6 +42,11 @@ public interface LocalMember<R extends @Nullable Object> {
     /** As {@link RaftNode#lookAsync}. */
     <T> CompletableFuture<LookOutcome<T>> look(Supplier<T> function, Reading reading);
 
+    /** As {@link NodeAccess#lookFromLoop}. By default the future completes as that of {@link #look} does. */
+    default <T> CompletableFuture<LookOutcome<T>> lookFromLoop(Supplier<T> function, Reading reading) {
+        return look(function, reading);
+    }
+
     /** As {@link NodeAccess#openSession}. */
     CompletableFuture<SubmitOutcome<Long>> openSession(Duration timeout);
 
@@ -86,6 +91,11 @@ public interface LocalMember<R extends @Nullable Object> {
             @Override
             public <T> CompletableFuture<LookOutcome<T>> look(Supplier<T> function, Reading reading) {
                 return node.lookAsync(function, reading);
+            }
+
+            @Override
+            public <T> CompletableFuture<LookOutcome<T>> lookFromLoop(Supplier<T> function, Reading reading) {
+                return access.lookFromLoop(function, reading);
             }
 
             @Override

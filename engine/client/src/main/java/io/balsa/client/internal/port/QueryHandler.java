@@ -1,6 +1,7 @@
 package io.balsa.client.internal.port;
 
 import java.util.HashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
@@ -39,6 +40,7 @@ import org.jspecify.annotations.Nullable;
 public final class QueryHandler {
     /** The member's own reads wait behind so many functions at most. */
     private static final int MAX_QUERIES = 4096;
+    private static final int MAX_LISTED_NAMES = 10;
     private static final Result TOO_LATE = Result.overloaded("the query has waited too long for its turn");
     private static final Result TOO_MANY = Result.overloaded("too many queries are under way at its port");
     /** Has a body, since a result without one says that a wait has found nothing. */
@@ -64,6 +66,11 @@ public final class QueryHandler {
     /** Begins a query for the holder of the key {@code caller}. */
     private interface Start {
         CompletableFuture<Result> begin(String caller, PortRequest request, QueryMessages.Asked asked);
+    }
+
+    /** Queues a function at the member. */
+    private interface Looker {
+        CompletableFuture<LookOutcome<Result>> look(Supplier<Result> function, Reading reading);
     }
 
     private record Named(PortOperation operation, String clientMethod, Start start) {
@@ -93,7 +100,8 @@ public final class QueryHandler {
         final QueryCodecs<Q, A> codecs = new QueryCodecs<>(name, questions, answers);
         register(name, PortOperation.QUERY, "query", (caller, request, asked) -> overload(request, 0).orElseGet(() -> {
             final Q question = codecs.decode(asked.question());
-            return look(request, asked, () -> codecs.answer(() -> function.apply(question)));
+            // The answer is encoded within the look, so only the port's own code follows it on the loop.
+            return look(request, asked, member::lookFromLoop, () -> codecs.answer(() -> function.apply(question)));
         }));
     }
 
@@ -162,7 +170,7 @@ public final class QueryHandler {
         if (query == null) {
             return CompletableFuture.completedFuture(Result.notHere("the port answers no query " + asked.name()
                 + " for group " + group.name() + "; add it with ClientPort's "
-                + (isPoll ? "answerLater or events" : "answer")));
+                + (isPoll ? "answerLater or events" : "answer") + servedNames(request.operation())));
         }
         if (query.operation.number() != request.operation()) {
             return CompletableFuture.completedFuture(Result.notHere("query " + asked.name() + " of group "
@@ -173,6 +181,17 @@ public final class QueryHandler {
             return CompletableFuture.completedFuture(Result.elsewhere("it cannot read now: it knows no leader"));
         }
         return query.start.begin(grant.name(), request, asked);
+    }
+
+    /** Lists the queries of one operation. The caller may ask each of them, since the dispatcher has let it pass. */
+    private String servedNames(int operation) {
+        final List<String> names = queries.entrySet().stream()
+            .filter(query -> query.getValue().operation.number() == operation).map(Map.Entry::getKey).sorted().toList();
+        if (names.isEmpty()) {
+            return "";
+        }
+        return ", or ask one of " + String.join(", ", names.subList(0, Math.min(names.size(), MAX_LISTED_NAMES)))
+            + (names.size() > MAX_LISTED_NAMES ? " and " + (names.size() - MAX_LISTED_NAMES) + " more" : "");
     }
 
     /** Returns the refusal of a query that has no room, or would wait too long. */
@@ -188,12 +207,13 @@ public final class QueryHandler {
         return Optional.empty();
     }
 
-    private CompletableFuture<Result> look(PortRequest request, QueryMessages.Asked asked, Supplier<Result> function) {
+    private CompletableFuture<Result> look(PortRequest request, QueryMessages.Asked asked, Looker looker,
+                                           Supplier<Result> function) {
         final long arrivedNs = group.nowNs();
         final Supplier<Result> inTurn = () -> isInTime(request, arrivedNs, unwatchedRanNs)
             ? run(request, function, unwatchedRanNs) : TOO_LATE;
         final CompletableFuture<LookOutcome<Result>> look =
-            underWay.hold(1, () -> member.look(() -> pace.run(inTurn, arrivedNs), asked.reading()));
+            underWay.hold(1, () -> looker.look(() -> pace.run(inTurn, arrivedNs), asked.reading()));
         return Cancellation.passBack(look, look.thenApply(outcome -> result(member, outcome, request.seenIndex())));
     }
 
@@ -202,7 +222,8 @@ public final class QueryHandler {
                                                      QueryCodecs<?, ?> codecs, Supplier<Supplier<Result>> take) {
         final long arrivedNs = group.nowNs();
         final AtomicReference<Supplier<Result>> rest = new AtomicReference<>();
-        final CompletableFuture<Result> taken = look(request, asked, () -> codecs.refusingFailure(() -> {
+        // What follows this look may have to start a thread, which the loop must not wait for.
+        final CompletableFuture<Result> taken = look(request, asked, member::look, () -> codecs.refusingFailure(() -> {
             rest.set(take.get());
             return TAKEN;
         }));
