@@ -1,31 +1,36 @@
 package io.balsa.benchmarks;
 
-import java.io.IOException;
-import java.net.DatagramSocket;
-import java.net.InetSocketAddress;
 import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
+import java.util.Objects;
 import java.util.Queue;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.Function;
+import java.util.stream.LongStream;
 
 import io.balsa.client.BalsaClient;
 import io.balsa.client.ClientPort;
 import io.balsa.client.EventQuery;
+import io.balsa.client.Query;
 import io.balsa.node.LocalGroup;
 import io.balsa.raft.CommandStream;
 import io.balsa.raft.Events;
+import io.balsa.raft.Reading;
 import io.balsa.raft.SubmitOutcome;
+import io.balsa.raft.spi.Codec;
+import io.balsa.typed.FrozenMap;
 import io.balsa.typed.FrozenQueue;
 import io.balsa.typed.RecordCodec;
+import io.balsa.typed.StateMap;
 import io.balsa.typed.StateQueue;
 import io.balsa.typed.TypedMachine;
 import io.balsa.typed.TypedNode;
+import org.jspecify.annotations.Nullable;
 import org.openjdk.jmh.annotations.Benchmark;
 import org.openjdk.jmh.annotations.BenchmarkMode;
 import org.openjdk.jmh.annotations.Level;
@@ -46,6 +51,12 @@ public class EventRate {
     private static final int OUTSTANDING = 1024;
     private static final EventQuery<Posting> POSTINGS =
         new EventQuery<>("postings", RecordCodec.of(Posting.class).exact());
+    private static final Query<Long, Page> PAGE = new Query<>("page", Codec.LONG, RecordCodec.of(Page.class).exact());
+    private static final int PAGE_BYTES = 1 << 20;
+
+    /** Is the answer of a consumer that polls a map. */
+    public record Page(List<Posting> all) {
+    }
 
     /** Is both a command and its event. */
     public record Posting(long account, String memo) {
@@ -84,6 +95,14 @@ public class EventRate {
     }
 
     @Benchmark
+    @Call("the same by hand: StateMap.put and remove")
+    public @Nullable Posting offerByHand(Load load) {
+        final long number = ++load.lastNumber;
+        load.byHand.put(number, load.posting);
+        return load.byHand.remove(number - KEPT);
+    }
+
+    @Benchmark
     @OperationsPerInvocation(KEPT)
     @Call("TypedNode.events, a backlog")
     public Events.Cursor readLocally(Served group) {
@@ -95,6 +114,17 @@ public class EventRate {
     @Call("BalsaClient.events, a backlog")
     public Events.Cursor readRemotely(Served group) {
         return group.readAll(cursor -> group.reader.events(POSTINGS, cursor, Leader.TIMEOUT));
+    }
+
+    @Benchmark
+    @OperationsPerInvocation(KEPT)
+    @Call("the same by hand: a query for pages of a map")
+    public long readByHand(Served group) {
+        long next = 0;
+        while (next < KEPT) {
+            next += Objects.requireNonNull(group.reader.query(PAGE, next, Reading.STALE, Leader.TIMEOUT)).all.size();
+        }
+        return next;
     }
 
     /** Waits for a consumer that falls behind, so the rate is one with which it keeps up. */
@@ -119,6 +149,8 @@ public class EventRate {
         public int bytes;
 
         private final Journal alone = new Journal();
+        private final StateMap<Long, Posting> byHand = StateMap.of(Long.class, Posting.class);
+        private long lastNumber;
         private Posting posting;
 
         @Setup
@@ -154,13 +186,20 @@ public class EventRate {
             NodeLogs.warningsOnly();
             scratch = new Scratch();
             posting = load.posting;
+            final StateMap<Long, Posting> filled = StateMap.of(Long.class, Posting.class);
+            LongStream.range(0, KEPT).forEach(number -> filled.put(number, posting));
+            final FrozenMap<Long, Posting> backlog = filled.freeze();
+            final int perPage = PAGE_BYTES / load.bytes;
             final List<String> ports = new ArrayList<>();
             group = LocalGroup.start(3, scratch.resolve("group"), member -> {
                 final Journal journal = new Journal();
                 final TypedNode<Posting, Boolean> node = TypedNode.start(member, journal);
-                ports.add(freeAddress());
+                ports.add(RemoteCallCost.freeAddress());
                 return new Member(node, journal.postings,
-                    ClientPort.on(ports.getLast()).serve(node).events(node, POSTINGS, journal.postings).start());
+                    ClientPort.on(ports.getLast()).serve(node).events(node, POSTINGS, journal.postings)
+                        .answer(node, PAGE, (caller, from) -> backlog.subMap(from, from + perPage),
+                            (page, from) -> new Page(List.copyOf(page.values())))
+                        .start());
             });
             final int leaderId = group.leaderId();
             leader = group.member(leaderId);
@@ -172,12 +211,6 @@ public class EventRate {
                 submit();
             }
             drain();
-        }
-
-        private static String freeAddress() throws IOException {
-            try (DatagramSocket probe = new DatagramSocket(new InetSocketAddress("127.0.0.1", 0))) {
-                return "127.0.0.1:" + probe.getLocalPort();
-            }
         }
 
         private void submit() {

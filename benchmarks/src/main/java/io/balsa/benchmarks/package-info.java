@@ -17,6 +17,7 @@
  * ReadThroughput     offerRead and typed read, 64 and 1,024 under way   a second
  * LogAppend          one entry appended and forced                      beside FileFloor: plain files, one and three
  * LogRecovery        a start with a million entries                     beside an empty log
+ * RemoteCallCost     a remote query or submit, at a group of one        a second, and CPU time by ThreadCpu
  * ReplayCost         a replay of a million typed commands               beside a restart
  * RoundTrip          one frame there and back                           beside UdpFloor: a plain socket, spinning
  * StateMapCost       changes, snapshots and restores, without a group   beside a TreePMap
