@@ -172,9 +172,18 @@ public final class ChronicleLibrary {
     /** Drops the clean, unmapped pages of a range of {@code file} from the page cache, as a best effort. */
     static void dropCache(Path file, long from, long length) {
         try (FileChannel channel = open(file)) {
-            FileAdvice.LIBC.posix_fadvise(descriptorOf(channel), from, length, POSIX_FADV_DONTNEED);
-        } catch (IOException | LinkageError unavailable) {
+            dropCache(channel, from, length);
+        } catch (IOException unavailable) {
             // forces then write more than they need to
+        }
+    }
+
+    /** Drops the clean, unmapped pages of a range of an open file from the page cache, as a best effort. */
+    static void dropCache(FileChannel channel, long from, long length) {
+        try {
+            FileAdvice.LIBC.posix_fadvise(descriptorOf(channel), from, length, POSIX_FADV_DONTNEED);
+        } catch (RuntimeException | LinkageError | AssertionError unavailable) {
+            // Chronicle throws an AssertionError for a channel that hides its descriptor. The pages then stay.
         }
     }
 

@@ -80,6 +80,13 @@ public interface Disk {
     }
 
     /**
+     * Advises the kernel to take the clean pages between the offsets {@code from} and {@code to} of a file that nobody
+     * maps out of the page cache. The default does nothing.
+     */
+    default void dropCache(FileChannel channel, long from, long to) {
+    }
+
+    /**
      * Advises the kernel to read the missing pages of a range in the background, each as a folio of its own. The
      * default does nothing.
      */

@@ -55,6 +55,11 @@ public abstract class ForwardingDisk implements Disk {
     }
 
     @Override
+    public void dropCache(FileChannel channel, long from, long to) {
+        disk.dropCache(channel, from, to);
+    }
+
+    @Override
     public void loadPages(long mapping, int from, int to) {
         disk.loadPages(mapping, from, to);
     }

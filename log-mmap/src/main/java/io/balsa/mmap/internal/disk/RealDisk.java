@@ -86,6 +86,14 @@ public class RealDisk implements Disk {
         ChronicleLibrary.dropPages(file, mapping, from, to);
     }
 
+    /** Does nothing without native calls. */
+    @Override
+    public void dropCache(FileChannel channel, long from, long to) {
+        if (linux && from < to && FileSpace.canAllocate()) { // the kernel takes a length of 0 for the whole rest
+            ChronicleLibrary.dropCache(channel, from, to - from);
+        }
+    }
+
     @Override
     public void loadPages(long mapping, int from, int to) {
         ChronicleLibrary.loadPages(mapping, from, to);

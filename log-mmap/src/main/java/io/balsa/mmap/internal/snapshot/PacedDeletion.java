@@ -51,8 +51,14 @@ final class PacedDeletion {
         }
     }
 
-    /** Returns null for a short file, and where readers may go unnoticed, as on a network's file system. */
+    /**
+     * Returns null for a short file, and where readers may go unnoticed, as on a network's file system. An interrupted
+     * thread gets null too, since it cannot force the folder.
+     */
     private FileChannel openForSteps(Path file) {
+        if (Thread.currentThread().isInterrupted()) {
+            return null;
+        }
         try {
             return Files.size(file) > 2 * STEP_BYTES && FileSpace.canAllocate()
                 && FileSpace.isReservedOn(disk.fileSystem(file.getParent()))

@@ -71,6 +71,7 @@ public final class SnapshotFiles implements SnapshotStore, AutoCloseable {
     private final long clusterId;
     private final Pace pace;
     private final Disk disk;
+    private final PacedDeletion deletion;
     private final Object saving = new Object();
     private final Object receiving = new Object();
     private final Object keeping = new Object();
@@ -96,6 +97,7 @@ public final class SnapshotFiles implements SnapshotStore, AutoCloseable {
         this.clusterId = clusterId;
         this.pace = pace;
         this.disk = disk;
+        this.deletion = new PacedDeletion(disk, pace, () -> closed);
     }
 
     /**
@@ -117,7 +119,7 @@ public final class SnapshotFiles implements SnapshotStore, AutoCloseable {
     private void recover() throws IOException {
         SnapshotDirectory.makeNamesPlain(directory, disk);
         for (final Path leftover : SnapshotDirectory.leftovers(directory)) {
-            disk.delete(leftover);
+            deletion.delete(leftover);
         }
         final List<Kept> found = new ArrayList<>();
         for (final Path file : SnapshotDirectory.list(directory).reversed()) {
@@ -274,8 +276,9 @@ public final class SnapshotFiles implements SnapshotStore, AutoCloseable {
 
     private Snapshot write(Path unfinished, Header header, StateMachine.View view) throws IOException {
         disk.delete(unfinished);
+        final Disk target = isStopping ? disk : new UncachedWrites(disk); // the next start reads a stop's snapshot
         try (PacedFile file = new PacedFile(disk.open(unfinished, StandardOpenOption.CREATE_NEW,
-            StandardOpenOption.WRITE), reserving(unfinished), pace, () -> closed)) {
+            StandardOpenOption.WRITE), reserving(target, unfinished), pace, () -> closed)) {
             final SnapshotWriter writer = new SnapshotWriter(header, file);
             try {
                 view.writeTo(writer);
@@ -303,8 +306,8 @@ public final class SnapshotFiles implements SnapshotStore, AutoCloseable {
     }
 
     /** A view does not tell its length, so each write looks. */
-    private Disk reserving(Path file) {
-        return new ForwardingDisk(disk) {
+    private Disk reserving(Disk target, Path file) {
+        return new ForwardingDisk(target) {
             @Override
             public int write(FileChannel channel, ByteBuffer source, long position) throws IOException {
                 requireReserve(file, source.remaining());
@@ -330,7 +333,7 @@ public final class SnapshotFiles implements SnapshotStore, AutoCloseable {
             } catch (IOException e) {
                 if (former.isEmpty() || !former.get().file.equals(file)) {
                     // It would do no harm, but nothing would ever read it, nor delete it before the next start.
-                    deleteQuietly(file);
+                    deleteAtOnce(file);
                 }
                 throw e;
             }
@@ -354,7 +357,7 @@ public final class SnapshotFiles implements SnapshotStore, AutoCloseable {
         newest = all.getLast().present; // after what lets it be opened
         for (final Kept old : retired) {
             closeQuietly(old);
-            retire(old.file);
+            deleteQuietly(old.file);
         }
     }
 
@@ -363,10 +366,10 @@ public final class SnapshotFiles implements SnapshotStore, AutoCloseable {
         return firstIndex == Storage.Founding.UNSTORED && one.equals(all.getFirst());
     }
 
-    /** Deletes a displaced snapshot in steps. A failure is only logged, since the newer ones are durable already. */
-    private void retire(Path file) {
+    /** Deletes a file in steps. A failure is only logged, since it costs only space, and the next start tries again. */
+    void deleteQuietly(Path file) {
         try {
-            new PacedDeletion(disk, pace, () -> closed).delete(file);
+            deletion.delete(file);
         } catch (IOException e) {
             if (Files.notExists(file, LinkOption.NOFOLLOW_LINKS)) {
                 LOGGER.log(System.Logger.Level.WARNING, file + " is deleted, but forcing its folder or freeing its "
@@ -395,8 +398,8 @@ public final class SnapshotFiles implements SnapshotStore, AutoCloseable {
         }
     }
 
-    /** What cannot be deleted takes space, and no more: the next start tries again. */
-    void deleteQuietly(Path file) {
+    /** Takes no steps, since after a failed force of the folder a later one cannot prove that the name is gone. */
+    private void deleteAtOnce(Path file) {
         try {
             disk.delete(file);
         } catch (IOException e) {

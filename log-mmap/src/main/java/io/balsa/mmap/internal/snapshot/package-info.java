@@ -8,6 +8,8 @@
  *  SnapshotWriter      a state -----&gt; a file     SnapshotFormat draws it
  *  SnapshotReader      a file ------&gt; a state
  *  PacedFile  Pace     writes in steps, each forced and followed by a rest, so that the log hardly notices
+ *  UncachedWrites      takes each forced step of a save out of the page cache
+ *  PacedDeletion       frees the blocks of a deleted file in steps
  * </pre>
  *
  * <p>A force of the log waits for the step before it, so the size of a step matters more than the rate;

@@ -19,6 +19,8 @@ import io.balsa.mmap.PlainDisk;
 import io.balsa.mmap.SnapshotPace;
 import io.balsa.mmap.internal.disk.FileSpace;
 import io.balsa.mmap.shared.Mounts;
+import io.balsa.raft.spi.SnapshotStore.Snapshot;
+import io.balsa.raft.spi.StorageException;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -29,6 +31,7 @@ import org.junit.jupiter.api.io.TempDir;
 class PacedDeletionTest {
     private static final int STEP = PacedDeletion.STEP_BYTES;
     private static final int LENGTH = 2 * STEP + 1;
+    private static final TreeSet<Integer> MEMBERS = new TreeSet<>(List.of(0));
 
     @TempDir
     private Path dir;
@@ -78,6 +81,18 @@ class PacedDeletionTest {
     }
 
     @Test
+    void anInterruptedThreadDeletesAtOnce() throws IOException {
+        Thread.currentThread().interrupt();
+        try {
+            deletion.delete(file);
+        } finally {
+            assertTrue(Thread.interrupted());
+        }
+        assertEquals(List.of(), calls);
+        assertFalse(Files.exists(file));
+    }
+
+    @Test
     void aReaderKeepsTheWholeFile() throws IOException {
         try (FileChannel reader = FileChannel.open(file)) {
             deletion.delete(file);
@@ -95,27 +110,93 @@ class PacedDeletionTest {
 
     @Test
     void theStoreFreesADisplacedSnapshotInSteps() throws IOException {
-        try (SnapshotFiles files = SnapshotFiles.open(dir, 1, 0, SnapshotPace.unpaced(), disk)) {
+        try (SnapshotFiles files = open()) {
             for (int index = 1; index <= 3; index++) {
                 final byte[] state = new byte[index == 1 ? LENGTH : 1];
-                files.save(index, 1, 0, new TreeSet<>(List.of(0)), out -> out.write(state));
+                files.save(index, 1, 0, MEMBERS, out -> out.write(state));
             }
         }
-        assertEquals("cut to 1", calls.getLast());
+        assertFreedInSteps();
+    }
+
+    @Test
+    void soItFreesOneThatACheckpointCovers() throws IOException {
+        try (SnapshotFiles files = open()) {
+            saveLarge(files, 1);
+            files.discardUpTo(1);
+        }
+        assertFreedInSteps();
+    }
+
+    @Test
+    void soItFreesOneThatIsOvertakenWhileItIsSaved() throws IOException {
+        try (SnapshotFiles files = open()) {
+            files.save(2, 1, 0, MEMBERS, out -> out.write(1));
+            saveLarge(files, 1);
+        }
+        assertFreedInSteps();
+    }
+
+    @Test
+    void soItFreesASaveThatFailed() throws IOException {
+        try (SnapshotFiles files = open()) {
+            assertThrows(StorageException.class, () -> files.save(1, 1, 0, MEMBERS, out -> {
+                out.write(new byte[LENGTH]);
+                throw new IOException("broken");
+            }));
+        }
+        assertFreedInSteps();
+    }
+
+    @Test
+    void soItFreesAnAbandonedReception() throws IOException {
+        try (SnapshotFiles files = open()) {
+            files.receive(new Snapshot(1, 1, 0, 0, LENGTH)).discard();
+        }
+        assertFreedInSteps();
+    }
+
+    @Test
+    void soItFreesWhatACrashHasLeft() throws IOException {
+        Files.move(file, SnapshotDirectory.saving(Files.createDirectory(SnapshotDirectory.of(dir)), 1, 1));
+        open().close();
+        assertFreedInSteps();
+    }
+
+    @Test
+    void aSnapshotWhoseNameCouldNotBeForcedIsNeverShortened() throws IOException {
+        try (SnapshotFiles files = open()) {
+            Files.delete(file);
+            calls.clear();
+            failsForces = true;
+            assertThrows(StorageException.class, () -> saveLarge(files, 1));
+        }
+        assertEquals(List.of("force without the name"), calls, "a second force could succeed without effect");
+        assertEquals(List.of(), SnapshotDirectory.allFiles(SnapshotDirectory.of(dir)));
     }
 
     @Test
     void aFailedForceIsReportedAsSuchAndTheNewSnapshotStays() throws IOException {
         try (LogLines lines = new LogLines(SnapshotFiles.class);
-             SnapshotFiles files = SnapshotFiles.open(dir, 1, 0, SnapshotPace.unpaced(), disk)) {
-            final TreeSet<Integer> members = new TreeSet<>(List.of(0));
-            file = SnapshotDirectory.file(dir.resolve("snapshots"),
-                files.save(1, 1, 0, members, out -> out.write(new byte[LENGTH])));
+             SnapshotFiles files = open()) {
+            file = SnapshotDirectory.file(dir.resolve("snapshots"), saveLarge(files, 1));
             failsForces = true;
-            files.save(2, 1, 0, members, out -> out.write(1));
-            files.save(3, 1, 0, members, out -> out.write(1));
+            files.save(2, 1, 0, MEMBERS, out -> out.write(1));
+            files.save(3, 1, 0, MEMBERS, out -> out.write(1));
             assertEquals(3, files.newest().orElseThrow().index());
             assertTrue(lines.all().getFirst().startsWith(file + " is deleted, but forcing"), lines.all()::toString);
         }
+    }
+
+    private SnapshotFiles open() throws IOException {
+        return SnapshotFiles.open(dir, 1, 0, SnapshotPace.unpaced(), disk);
+    }
+
+    private static Snapshot saveLarge(SnapshotFiles files, long index) {
+        return files.save(index, 1, 0, MEMBERS, out -> out.write(new byte[LENGTH]));
+    }
+
+    private void assertFreedInSteps() {
+        assertEquals(List.of("cut to 2", "cut to 1"), calls.stream().filter(call -> call.startsWith("cut")).toList());
     }
 }
