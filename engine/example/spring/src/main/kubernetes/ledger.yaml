@@ -100,7 +100,7 @@ spec:
             - java
             - "@/opt/ledger/jvm.args"
             - -Xmx1g
-            - -XX:+UseG1GC
+            - -XX:+UseG1GC # from a million accounts on, -XX:+UseZGC with a spare core; see docs/tuning.md
             - -XX:+ExitOnOutOfMemoryError
             - -Djava.security.properties=/etc/ledger/settings/java.security
             - -jar
