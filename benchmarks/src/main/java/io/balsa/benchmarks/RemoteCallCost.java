@@ -129,6 +129,7 @@ public class RemoteCallCost {
 
     @TearDown
     public void stop() {
+        ThreadCpu.sample();
         client.close();
         port.close();
         group.close();
