@@ -100,8 +100,10 @@ public final class QueryHandler {
         final QueryCodecs<Q, A> codecs = new QueryCodecs<>(name, questions, answers);
         register(name, PortOperation.QUERY, "query", (caller, request, asked) -> overload(request, 0).orElseGet(() -> {
             final Q question = codecs.decode(asked.question());
-            // The answer is encoded within the look, so only the port's own code follows it on the loop.
-            return look(request, asked, member::lookFromLoop, () -> codecs.answer(() -> function.apply(question)));
+            // The answer is encoded within the look, so only the port's own code follows it on the loop. Beside other
+            // queries the pool answers, since the loop would wake the link for each.
+            final Looker looker = underWay.held() == 0 ? member::lookFromLoop : member::look;
+            return look(request, asked, looker, () -> codecs.answer(() -> function.apply(question)));
         }));
     }
 
