@@ -6,10 +6,13 @@ package io.balsa.raft.internal;
  * and two halves still keep processors and disks busy at the same time.
  *
  * <p>Where a link, a disk or a state machine limits the load, each wait would cost rate. So entries wait only if some
- * recent batch was <i>quick</i>: applied sooner after its release than the longest wait.
+ * recent batch was <i>quick</i>: applied sooner after its release than the longest wait. Before a state machine that
+ * has just become the limit, entries queue as committed ones, which are no part of the load.
  */
 final class HalfBatches {
     private static final int HEAVY_LOAD = 256;
+    /** A lone command may follow an entry with the time. It is no sign that more will come, and so never waits. */
+    private static final int ENTRIES_OF_ONE = 2;
     private static final long MAX_WAIT_NS = 2_000_000;
     /** How long a quick batch counts. Busy processors make most batches slow. */
     private static final long RECENT_NS = 10_000_000_000L;
@@ -37,10 +40,10 @@ final class HalfBatches {
         }
     }
 
-    /** Returns whether the {@code waiting} entries should wait for more. A lone one is no sign that more follow. */
+    /** Returns whether the {@code waiting} entries should wait for more. */
     boolean holds(long waiting, long nowNs) {
-        return load >= HEAVY_LOAD && waiting > 1 && 2 * waiting < load && nowNs - releasedNs < MAX_WAIT_NS
-            && wasQuick && nowNs - quickNs < RECENT_NS;
+        return load >= HEAVY_LOAD && waiting > ENTRIES_OF_ONE && 2 * waiting < load
+            && nowNs - releasedNs < MAX_WAIT_NS && wasQuick && nowNs - quickNs < RECENT_NS;
     }
 
     void onReleased(long entries, long lastIndex, long nowNs) {

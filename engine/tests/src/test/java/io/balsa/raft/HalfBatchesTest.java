@@ -13,6 +13,7 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Checks what a leader gathers of a heavy load, and when it does not. A cycle lasts 0.1 ms. */
 class HalfBatchesTest {
@@ -50,10 +51,10 @@ class HalfBatchesTest {
         assertEquals(leader.status().lastIndex(), leader.status().appliedIndex());
     }
 
-    /** Returns how many cycles pass before two commands leave, and lets them be applied. */
-    private int cyclesForAPair() {
+    /** Returns how many cycles pass before three commands leave, and lets them be applied. */
+    private int cyclesForThree() {
         int cycles = 0;
-        for (long sent = offer(2); sent == 0; sent = offer(0)) {
+        for (long sent = offer(3); sent == 0; sent = offer(0)) {
             cycles++;
         }
         offerInEach(4, 0);
@@ -77,11 +78,13 @@ class HalfBatchesTest {
         assertEquals(50, offer(50));
     }
 
-    @Test
-    void aLoneCommandAfterAFloodLeavesAtOnce() {
+    /** The command of a timed state machine can be two entries. */
+    @ParameterizedTest
+    @ValueSource(ints = {1, 2})
+    void aLoneCommandAfterAFloodLeavesAtOnce(int entries) {
         flood(1000);
         for (int command = 0; command < 30; command++) {
-            assertEquals(1, offer(1));
+            assertEquals(entries, offer(entries));
             offerInEach(3, 0);
         }
     }
@@ -89,14 +92,14 @@ class HalfBatchesTest {
     @Test
     void theLoopWakesTwoMillisecondsAfterTheLastBatch() {
         flood(320);
-        assertEquals(0, offer(2));
+        assertEquals(0, offer(3));
         assertEquals(1_500_000, leader.restNs());
     }
 
     @Test
     void aFloodThatHasEndedDelaysTwoBatches() {
         flood(1000);
-        assertEquals(List.of(15, 15, 0), List.of(cyclesForAPair(), cyclesForAPair(), cyclesForAPair()));
+        assertEquals(List.of(15, 15, 0), List.of(cyclesForThree(), cyclesForThree(), cyclesForThree()));
     }
 
     @ParameterizedTest
@@ -112,13 +115,22 @@ class HalfBatchesTest {
         offerInEach(25, 0);
         assertEquals(320, offer(320));
         offerInEach(2, 0);
-        assertEquals(2, offer(2));
+        assertEquals(3, offer(3));
+    }
+
+    @Test
+    void aFloodThatQueuesBeforeTheStateMachineDelaysTwoBatches() {
+        flood(10);
+        group.appliesOneInACycle(1);
+        assertEquals(1000, offer(1000));
+        offerInEach(4, 0);
+        assertEquals(List.of(15, 15, 0), List.of(cyclesForThree(), cyclesForThree(), cyclesForThree()));
     }
 
     @Test
     void aReadPassesTheCommandsThatWait() {
         flood(320);
-        assertEquals(0, offer(2));
+        assertEquals(0, offer(3));
         final CompletableFuture<LookOutcome<String>> read = leader.look(() -> "read", Reading.ANYWHERE);
         assertEquals(List.of(0L, 0L, 0L, 0L), offerInEach(4, 0));
         assertInstanceOf(LookOutcome.Seen.class, read.getNow(null));
