@@ -51,14 +51,8 @@ final class PacedDeletion {
         }
     }
 
-    /**
-     * Returns null for a short file, and where readers may go unnoticed, as on a network's file system. An interrupted
-     * thread gets null too, since it cannot force the folder.
-     */
+    /** Returns null for a short file, and where readers may go unnoticed, as on a network's file system. */
     private FileChannel openForSteps(Path file) {
-        if (Thread.currentThread().isInterrupted()) {
-            return null;
-        }
         try {
             return Files.size(file) > 2 * STEP_BYTES && FileSpace.canAllocate()
                 && FileSpace.isReservedOn(disk.fileSystem(file.getParent()))

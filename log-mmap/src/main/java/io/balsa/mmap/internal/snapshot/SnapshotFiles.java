@@ -71,7 +71,6 @@ public final class SnapshotFiles implements SnapshotStore, AutoCloseable {
     private final long clusterId;
     private final Pace pace;
     private final Disk disk;
-    private final PacedDeletion deletion;
     private final Object saving = new Object();
     private final Object receiving = new Object();
     private final Object keeping = new Object();
@@ -97,7 +96,6 @@ public final class SnapshotFiles implements SnapshotStore, AutoCloseable {
         this.clusterId = clusterId;
         this.pace = pace;
         this.disk = disk;
-        this.deletion = new PacedDeletion(disk, pace, () -> closed);
     }
 
     /**
@@ -119,7 +117,7 @@ public final class SnapshotFiles implements SnapshotStore, AutoCloseable {
     private void recover() throws IOException {
         SnapshotDirectory.makeNamesPlain(directory, disk);
         for (final Path leftover : SnapshotDirectory.leftovers(directory)) {
-            deletion.delete(leftover);
+            disk.delete(leftover);
         }
         final List<Kept> found = new ArrayList<>();
         for (final Path file : SnapshotDirectory.list(directory).reversed()) {
@@ -321,7 +319,7 @@ public final class SnapshotFiles implements SnapshotStore, AutoCloseable {
         synchronized (keeping) {
             requireOpen();
             if (newest.isPresent() && newest.get().index() > snapshot.index()) {
-                deleteQuietly(unfinished);
+                retire(unfinished);
                 return;
             }
             final Path file = SnapshotDirectory.file(directory, snapshot);
@@ -333,7 +331,7 @@ public final class SnapshotFiles implements SnapshotStore, AutoCloseable {
             } catch (IOException e) {
                 if (former.isEmpty() || !former.get().file.equals(file)) {
                     // It would do no harm, but nothing would ever read it, nor delete it before the next start.
-                    deleteAtOnce(file);
+                    deleteQuietly(file);
                 }
                 throw e;
             }
@@ -357,7 +355,7 @@ public final class SnapshotFiles implements SnapshotStore, AutoCloseable {
         newest = all.getLast().present; // after what lets it be opened
         for (final Kept old : retired) {
             closeQuietly(old);
-            deleteQuietly(old.file);
+            retire(old.file);
         }
     }
 
@@ -366,10 +364,13 @@ public final class SnapshotFiles implements SnapshotStore, AutoCloseable {
         return firstIndex == Storage.Founding.UNSTORED && one.equals(all.getFirst());
     }
 
-    /** Deletes a file in steps. A failure is only logged, since it costs only space, and the next start tries again. */
-    void deleteQuietly(Path file) {
+    /**
+     * Deletes a displaced snapshot in steps. A failure is only logged, since the newer state is durable already. The
+     * caller holds {@code keeping}, or this force of the folder could take the error that a rename must see.
+     */
+    private void retire(Path file) {
         try {
-            deletion.delete(file);
+            new PacedDeletion(disk, pace, () -> closed).delete(file);
         } catch (IOException e) {
             if (Files.notExists(file, LinkOption.NOFOLLOW_LINKS)) {
                 LOGGER.log(System.Logger.Level.WARNING, file + " is deleted, but forcing its folder or freeing its "
@@ -392,14 +393,14 @@ public final class SnapshotFiles implements SnapshotStore, AutoCloseable {
                 kept = rest;
                 for (final Kept old : covered) {
                     closeQuietly(old);
-                    deleteQuietly(old.file);
+                    retire(old.file);
                 }
             }
         }
     }
 
-    /** Takes no steps, since after a failed force of the folder a later one cannot prove that the name is gone. */
-    private void deleteAtOnce(Path file) {
+    /** What cannot be deleted takes space, and no more: the next start tries again. */
+    void deleteQuietly(Path file) {
         try {
             disk.delete(file);
         } catch (IOException e) {

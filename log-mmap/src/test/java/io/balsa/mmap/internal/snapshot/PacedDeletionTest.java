@@ -81,18 +81,6 @@ class PacedDeletionTest {
     }
 
     @Test
-    void anInterruptedThreadDeletesAtOnce() throws IOException {
-        Thread.currentThread().interrupt();
-        try {
-            deletion.delete(file);
-        } finally {
-            assertTrue(Thread.interrupted());
-        }
-        assertEquals(List.of(), calls);
-        assertFalse(Files.exists(file));
-    }
-
-    @Test
     void aReaderKeepsTheWholeFile() throws IOException {
         try (FileChannel reader = FileChannel.open(file)) {
             deletion.delete(file);
@@ -137,30 +125,18 @@ class PacedDeletionTest {
         assertFreedInSteps();
     }
 
+    /** The disk may be full, and the log then waits for this space. */
     @Test
-    void soItFreesASaveThatFailed() throws IOException {
+    void aSaveThatFailedIsFreedAtOnceAndForcesNoFolder() throws IOException {
         try (SnapshotFiles files = open()) {
+            calls.clear();
             assertThrows(StorageException.class, () -> files.save(1, 1, 0, MEMBERS, out -> {
                 out.write(new byte[LENGTH]);
                 throw new IOException("broken");
             }));
         }
-        assertFreedInSteps();
-    }
-
-    @Test
-    void soItFreesAnAbandonedReception() throws IOException {
-        try (SnapshotFiles files = open()) {
-            files.receive(new Snapshot(1, 1, 0, 0, LENGTH)).discard();
-        }
-        assertFreedInSteps();
-    }
-
-    @Test
-    void soItFreesWhatACrashHasLeft() throws IOException {
-        Files.move(file, SnapshotDirectory.saving(Files.createDirectory(SnapshotDirectory.of(dir)), 1, 1));
-        open().close();
-        assertFreedInSteps();
+        assertEquals(List.of(), calls);
+        assertEquals(List.of(), SnapshotDirectory.allFiles(SnapshotDirectory.of(dir)));
     }
 
     @Test
