@@ -1,9 +1,9 @@
 package io.balsa.node;
 
+import java.lang.ref.WeakReference;
+import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
-import java.nio.file.Path;
-import java.lang.ref.WeakReference;
 import java.util.Map;
 import java.util.WeakHashMap;
 
@@ -41,7 +41,9 @@ final class UsedMachines {
     /** Throws {@code IllegalArgumentException} if a member or a replay has used {@code machine}. */
     static synchronized void refuseUsed(StateMachine<?> machine, Path directory) {
         final Object own = WrapsMachine.innermost(machine);
-        if (USED.stream().anyMatch(used -> used.refersTo(own))) {
+        // A lambda that captures nothing has no state, and its place in the code never gives a new instance.
+        final boolean isStateless = own.getClass().isHidden() && own.getClass().getDeclaredFields().length == 0;
+        if (!isStateless && USED.stream().anyMatch(used -> used.refersTo(own))) {
             throw new IllegalArgumentException("this " + own.getClass().getName() + " was used before, and no snapshot"
                 + " in " + directory + " replaces its state before entry 1; give a new instance");
         }

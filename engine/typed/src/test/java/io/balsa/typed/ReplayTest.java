@@ -1,10 +1,5 @@
 package io.balsa.typed;
 
-import io.balsa.raft.spi.Codec;
-import io.balsa.raft.ExactlyOnce;
-import org.agrona.DirectBuffer;
-import io.balsa.raft.spi.StateMachine;
-import io.balsa.raft.RaftNode;
 import static io.balsa.harness.Poll.PATIENCE;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
@@ -46,17 +41,22 @@ import io.balsa.node.Restore;
 import io.balsa.raft.Change;
 import io.balsa.raft.ChangeOutcome;
 import io.balsa.raft.CommandId;
+import io.balsa.raft.ExactlyOnce;
 import io.balsa.raft.Feed;
+import io.balsa.raft.RaftNode;
 import io.balsa.raft.SubmitOutcome;
 import io.balsa.raft.shared.StateMark;
+import io.balsa.raft.spi.Codec;
 import io.balsa.raft.spi.Durability;
 import io.balsa.raft.spi.Levels;
 import io.balsa.raft.spi.LogCorruptException;
 import io.balsa.raft.spi.Membership;
 import io.balsa.raft.spi.RaftException;
+import io.balsa.raft.spi.StateMachine;
 import io.balsa.raft.spi.Timed;
 import io.balsa.raft.spi.Versioned;
 import io.balsa.raft.testkit.FreePorts;
+import org.agrona.DirectBuffer;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.function.Executable;
@@ -215,6 +215,8 @@ final class ReplayTest {
                 () -> Rescue.of(home()).oldMembersAreStopped(true).saveTo(dir.resolve("backup"), used.withSessions()));
             assertEquals(1, used.commands);
         }
+        final StateMachine<Long> stateless = ExactlyOnce.of((index, term, command, offset, length) -> 1L, Codec.LONG);
+        assertEquals(Replay.of(home()).run(stateless, Step::index), Replay.of(home()).run(stateless, Step::index));
     }
 
     /** Counts commands, and has no snapshots. */
