@@ -59,8 +59,8 @@ public final class StateMap<K, V> extends RangeMap<K, V> {
 
     /**
      * Returns an empty map for two types that {@link RecordCodec} stores. A record that implements {@code Comparable}
-     * makes a key of several parts. Texts, primitives, {@code UUID}s and times without a zone are the quickest keys,
-     * since they are compared without decoding.
+     * makes a key of several parts. Texts, primitives, {@code UUID}s, {@code Instant}s, {@code Duration}s and local
+     * dates and times are the quickest keys, since they are compared without decoding.
      *
      * @throws IllegalArgumentException if a type cannot be stored, is a generic class, or declares a mutable collection
      *     such as {@code ArrayList}, and if the values hold an array other than {@code byte[]}

@@ -3,6 +3,7 @@ package io.balsa.typed;
 import static io.balsa.typed.SampleMaps.assertRefused;
 import static org.junit.jupiter.api.Assertions.assertArrayEquals;
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -84,6 +85,18 @@ class StoredViewsTest {
         final byte[] bytes = codec.encodeExact(page);
         assertEquals(before, CONSTRUCTIONS.get());
         assertEquals(page, codec.decode(bytes));
+    }
+
+    @Test
+    void aConstructorMayLookBeyondTheBoundsOfTheViewThatItKeeps() {
+        record Tail(NavigableMap<Integer, Text> all) {
+            Tail {
+                assertTrue(all.headMap(0, false).isEmpty());
+                all = all.tailMap(10, true);
+            }
+        }
+        final RecordCodec<Tail> codec = RecordCodec.of(Tail.class);
+        assertEquals(frozen.tailMap(10), codec.decode(codec.encodeExact(new Tail(frozen))).all());
     }
 
     @Test

@@ -85,10 +85,10 @@ public record MapShape(String place, JavaType type, Shape keys, Shape values,
         return value instanceof EncodedMap<?, ?> map && map.entries.isFrozen();
     }
 
-    /** A frozen map or view stays itself here and in {@link #view}, so that a constructor's check does not walk it. */
+    /** A frozen map stays itself. A view is copied, since a constructor may ask for keys beyond its bounds. */
     @Override
     public Object copy(Object value) {
-        if (isFrozen(value)) {
+        if (value instanceof FrozenMap) {
             return value;
         }
         final Map<Object, @Nullable Object> all = factory.get();
@@ -98,8 +98,11 @@ public record MapShape(String place, JavaType type, Shape keys, Shape values,
 
     @Override
     public Object view(Object value) {
+        if (isFrozen(value)) {
+            return value; // so that the first check of a constructor does not walk it
+        }
         final Class<?> declared = type.getRawClass();
-        return !declared.isInterface() || isFrozen(value) ? copy(value) : switch (value) {
+        return !declared.isInterface() ? copy(value) : switch (value) {
             case NavigableMap<?, ?> map when declared != Map.class -> Collections.unmodifiableNavigableMap(map);
             case SortedMap<?, ?> map when declared != Map.class -> Collections.unmodifiableSortedMap(map);
             case SequencedMap<?, ?> map -> Collections.unmodifiableSequencedMap(map);

@@ -7,8 +7,8 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Makes a change of a {@link PageTree} that splits, joins or drops a leaf. It builds new pages up to the first branch
- * that keeps its number of children. No existing page changes before all are built, so the tree stays whole if it
- * throws.
+ * that neither splits nor has too few children. No existing page changes before all are built, so the tree stays whole
+ * if it throws.
  *
  * @param at the entry to replace or remove, or the place of a new one
  * @param entry the new entry, or null for a removal
