@@ -23,8 +23,11 @@ import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Supplier;
 import java.util.stream.IntStream;
 
+import io.aeron.Aeron;
+import io.aeron.driver.MediaDriver;
 import io.balsa.aeron.shared.ClientGrant;
 import io.balsa.aeron.shared.ClientHandler;
 import io.balsa.aeron.shared.RequestHandler;
@@ -47,6 +50,41 @@ final class LoneMessagesTest {
     private Path dir;
 
     private final BlockingQueue<RequestHandler.Reply> replies = new LinkedBlockingQueue<>();
+
+    /** Makes a driver whose clock fails on the test's thread, which reads it only during a loan. */
+    private static final class FailingLoans extends PatientLinks {
+        private static final String FAULT = "planted in a loan";
+
+        private final Thread borrower = Thread.currentThread();
+        private boolean isArmed;
+        private boolean hasFailed;
+
+        @Override
+        public void apply(MediaDriver.Context driver, Aeron.Context client) {
+            super.apply(driver, client);
+            driver.nanoClock(() -> {
+                if (borrower.equals(Thread.currentThread()) && isArmed) {
+                    hasFailed = true;
+                    throw new StackOverflowError(FAULT);
+                }
+                return System.nanoTime();
+            });
+        }
+
+        /** Repeats {@code exchange} until it has met the fault, and returns the answer of that round. */
+        CompletableFuture<byte[]> failIn(Supplier<CompletableFuture<byte[]>> exchange) {
+            final List<CompletableFuture<byte[]>> answers = new ArrayList<>();
+            isArmed = true;
+            Poll.await("a loan", () -> {
+                if (answers.isEmpty() || answers.getLast().isDone()) {
+                    answers.add(exchange.get());
+                }
+                return hasFailed;
+            });
+            isArmed = false;
+            return answers.getLast();
+        }
+    }
 
     private RequestLink answering(LinkKind kind, RequestHandler handler) {
         return kind.answering(HOST, RequestLink.ANY_PORT, dir, new PatientLinks(), handler);
@@ -93,6 +131,41 @@ final class LoneMessagesTest {
             for (int round = 0; round < 20; round++) {
                 assertFalse(sendsOwnAnswer(client, port));
             }
+        }
+    }
+
+    @Test
+    void aFaultInTheLoanForAQuestionEndsTheLinkAndItsQuestions() {
+        final FailingLoans loans = new FailingLoans();
+        try (RequestLink port = answering(LinkKind.NO_KEY, (request, reply) -> reply.send(request));
+             RequestLink client = LinkKind.NO_KEY.asking(HOST, dir, loans)) {
+            final Supplier<CompletableFuture<byte[]>> ask = () -> client.ask(port.address(), new byte[1], Poll.NEVER);
+            assertFailsByTheFault(loans.failIn(ask));
+            assertFailsByTheFault(ask.get());
+            assertTrue(client.failure().orElseThrow().contains(FailingLoans.FAULT));
+        }
+    }
+
+    private static void assertFailsByTheFault(CompletableFuture<byte[]> answer) {
+        Poll.await("the question's end", answer::isDone);
+        assertTrue(String.valueOf(assertInstanceOf(TransportException.class, answer.exceptionNow()).getMessage())
+            .contains(FailingLoans.FAULT));
+    }
+
+    @Test
+    void aFaultInTheLoanForAnAnswerEndsTheLinkAndSparesItsSender() {
+        final FailingLoans loans = new FailingLoans();
+        try (RequestLink port = LinkKind.CLIENT_KEY.answering(HOST, RequestLink.ANY_PORT, dir, loans,
+            (request, reply) -> replies.add(reply));
+             RequestLink client = LinkKind.CLIENT_KEY.asking(HOST, dir, new PatientLinks())) {
+            final CompletableFuture<?> unused = loans.failIn(() -> {
+                final CompletableFuture<byte[]> answer = client.ask(port.address(), new byte[1], PATIENCE);
+                Poll.await("the question", () -> !replies.isEmpty());
+                replies.remove().send(new byte[1]);
+                return answer;
+            });
+            Poll.await("the port's end", () -> port.failure().isPresent());
+            assertTrue(port.failure().orElseThrow().contains(FailingLoans.FAULT));
         }
     }
 

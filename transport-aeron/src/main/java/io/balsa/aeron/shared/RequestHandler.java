@@ -32,7 +32,8 @@ public interface RequestHandler {
         void send(byte[] answer);
 
         /**
-         * Sends the answer, and lets the handler cancel it through {@code departure}.
+         * Sends the answer, and lets the handler cancel it through {@code departure}. That may complete on the
+         * calling thread while it has borrowed the link's driver, so its dependent actions must not block.
          *
          * @param departure the link completes it once the answer is sent or lost. If the handler completes it first,
          *                  the link drops what it still holds of the answer. A link that stops may leave it incomplete

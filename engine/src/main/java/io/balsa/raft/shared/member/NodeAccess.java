@@ -6,6 +6,7 @@ import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Predicate;
 import java.util.function.Supplier;
 
 import io.balsa.raft.ChangeOutcome;
@@ -15,6 +16,7 @@ import io.balsa.raft.RaftNode;
 import io.balsa.raft.Reading;
 import io.balsa.raft.SubmitOutcome;
 import io.balsa.raft.internal.NodeRunner;
+import io.balsa.raft.internal.call.Promise;
 import io.balsa.raft.internal.session.Submission;
 import io.balsa.raft.shared.CommandGuard;
 import io.balsa.raft.shared.GroupFate;
@@ -69,14 +71,25 @@ public final class NodeAccess<R extends @Nullable Object> extends MemberAccess<R
     }
 
     /**
-     * Looks as {@link RaftNode#lookAsync} does, but completes the future on the loop, which saves waking a pooled
-     * thread. So its dependent actions must be short, and must run no code of the program.
+     * Looks as {@link RaftNode#lookAsync} does, but completes the future on the loop if the function has returned a
+     * value that {@code isShort} accepts. That saves waking a pooled thread. The dependent actions must be quick for
+     * such a value, and must run no code of the program.
      */
     public <T extends @Nullable Object> CompletableFuture<LookOutcome<T>> lookFromLoop(Supplier<? extends T> function,
-                                                                                       Reading reading) {
+                                                                                       Reading reading,
+                                                                                       Predicate<T> isShort) {
         final CompletableFuture<LookOutcome<T>> outcome = parts.looks.ask(function, reading, parts.proposals);
+        final CompletableFuture<LookOutcome<T>> told = Promise.of(outcome, completion -> {
+            if (!outcome.isCompletedExceptionally() && outcome.join() instanceof LookOutcome.Seen<T> seen
+                && isShort.test(seen.value())) {
+                completion.run();
+            } else {
+                runner.futures().execute(completion);
+            }
+        });
         runner.wake(); // after the look is queued, so the cycle that follows finds it
-        return outcome;
+        final CompletableFuture<?> unused = told.whenComplete((value, failure) -> outcome.cancel(false));
+        return told;
     }
 
     /** Opens a session as {@link RaftNode#openSession} does, without waiting. */

@@ -7,7 +7,8 @@ import java.util.function.Consumer;
 
 /**
  * Tells the operator that this computer refuses to send to a peer, as it does for a firewall or a missing route: once
- * for each host and outage. A datagram that is lost on its way is no error. Loop thread only.
+ * for each host and outage. A datagram that is lost on its way is no error. Only the thread that holds the
+ * driver uses it: the loop, or a sender that has borrowed the driver.
  */
 final class SendTrouble {
     /** The most hosts in trouble that are named at one time. */

@@ -16,8 +16,8 @@ import org.agrona.concurrent.NanoClock;
 
 /**
  * Holds the {@link RunWriter}s of one driver, which send several datagrams by one system call, and flushes them after
- * each {@linkplain EmbeddedAeron batch of driver turns}. Only the loop thread uses it. A run is the datagrams of one
- * such call.
+ * each {@linkplain EmbeddedAeron batch of driver turns}. A run is the datagrams of one such call. Only the thread
+ * that holds the driver uses it: the loop, or a sender that has borrowed the driver.
  */
 public final class UdpOffload {
     /** The interval between retries on a full socket, which does not wake the loop when it has room again. */

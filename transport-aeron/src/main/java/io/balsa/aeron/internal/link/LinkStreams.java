@@ -15,7 +15,10 @@ import io.balsa.aeron.internal.driver.EmbeddedAeron;
 import io.balsa.aeron.shared.ClientGrant;
 import io.balsa.raft.spi.TransportException;
 
-/** Holds the streams on the socket of one link: its own, and one for each client key in force. Loop thread only. */
+/**
+ * Holds the streams on the socket of one link: its own, and one for each client key in force. Only the link's thread
+ * and the borrower of its {@code DriverLoan} use it.
+ */
 public final class LinkStreams {
     private static final long OPEN_TIMEOUT_NS = TimeUnit.SECONDS.toNanos(10);
 

@@ -5,6 +5,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.OptionalInt;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.Predicate;
 import java.util.function.Supplier;
 
 import io.balsa.raft.CommandId;
@@ -43,7 +44,8 @@ public interface LocalMember<R extends @Nullable Object> {
     <T> CompletableFuture<LookOutcome<T>> look(Supplier<T> function, Reading reading);
 
     /** As {@link NodeAccess#lookFromLoop}. By default the future completes as that of {@link #look} does. */
-    default <T> CompletableFuture<LookOutcome<T>> lookFromLoop(Supplier<T> function, Reading reading) {
+    default <T> CompletableFuture<LookOutcome<T>> lookFromLoop(Supplier<T> function, Reading reading,
+                                                               Predicate<T> isShort) {
         return look(function, reading);
     }
 
@@ -94,8 +96,9 @@ public interface LocalMember<R extends @Nullable Object> {
             }
 
             @Override
-            public <T> CompletableFuture<LookOutcome<T>> lookFromLoop(Supplier<T> function, Reading reading) {
-                return access.lookFromLoop(function, reading);
+            public <T> CompletableFuture<LookOutcome<T>> lookFromLoop(Supplier<T> function, Reading reading,
+                                                                      Predicate<T> isShort) {
+                return access.lookFromLoop(function, reading, isShort);
             }
 
             @Override

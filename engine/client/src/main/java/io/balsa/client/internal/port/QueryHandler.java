@@ -41,6 +41,8 @@ public final class QueryHandler {
     /** The member's own reads wait behind so many functions at most. */
     private static final int MAX_QUERIES = 4096;
     private static final int MAX_LISTED_NAMES = 10;
+    /** The longest answer that the member's loop copies into a message. */
+    private static final int MAX_LOOP_BYTES = 2048;
     private static final Result TOO_LATE = Result.overloaded("the query has waited too long for its turn");
     private static final Result TOO_MANY = Result.overloaded("too many queries are under way at its port");
     /** Has a body, since a result without one says that a wait has found nothing. */
@@ -102,9 +104,18 @@ public final class QueryHandler {
             final Q question = codecs.decode(asked.question());
             // The answer is encoded within the look, so only the port's own code follows it on the loop. Beside other
             // queries the pool answers, since the loop would wake the link for each.
-            final Looker looker = underWay.held() == 0 ? member::lookFromLoop : member::look;
-            return look(request, asked, looker, () -> codecs.answer(() -> function.apply(question)));
+            final Looker looker = underWay.held() == 0 ? this::lookAlone : member::look;
+            final CompletableFuture<LookOutcome<Result>> look =
+                look(request, asked, looker, () -> codecs.answer(() -> function.apply(question)));
+            final CompletableFuture<Result> result = resultOf(request, look);
+            // The last dependent runs first, so the query ceases to count before its client can ask the next.
+            final CompletableFuture<?> unused = underWay.hold(1, () -> look);
+            return result;
         }));
+    }
+
+    private CompletableFuture<LookOutcome<Result>> lookAlone(Supplier<Result> function, Reading reading) {
+        return member.lookFromLoop(function, reading, result -> result.body().length <= MAX_LOOP_BYTES);
     }
 
     /** Adds a query that takes a value between two commands, and computes its answer on the pool. */
@@ -209,13 +220,15 @@ public final class QueryHandler {
         return Optional.empty();
     }
 
-    private CompletableFuture<Result> look(PortRequest request, QueryMessages.Asked asked, Looker looker,
-                                           Supplier<Result> function) {
+    private CompletableFuture<LookOutcome<Result>> look(PortRequest request, QueryMessages.Asked asked, Looker looker,
+                                                        Supplier<Result> function) {
         final long arrivedNs = group.nowNs();
         final Supplier<Result> inTurn = () -> isInTime(request, arrivedNs, unwatchedRanNs)
             ? run(request, function, unwatchedRanNs) : TOO_LATE;
-        final CompletableFuture<LookOutcome<Result>> look =
-            underWay.hold(1, () -> looker.look(() -> pace.run(inTurn, arrivedNs), asked.reading()));
+        return looker.look(() -> pace.run(inTurn, arrivedNs), asked.reading());
+    }
+
+    private CompletableFuture<Result> resultOf(PortRequest request, CompletableFuture<LookOutcome<Result>> look) {
         return Cancellation.passBack(look, look.thenApply(outcome -> result(member, outcome, request.seenIndex())));
     }
 
@@ -225,10 +238,11 @@ public final class QueryHandler {
         final long arrivedNs = group.nowNs();
         final AtomicReference<Supplier<Result>> rest = new AtomicReference<>();
         // What follows this look may have to start a thread, which the loop must not wait for.
-        final CompletableFuture<Result> taken = look(request, asked, member::look, () -> codecs.refusingFailure(() -> {
-            rest.set(take.get());
-            return TAKEN;
-        }));
+        final CompletableFuture<Result> taken = resultOf(request,
+            underWay.hold(1, () -> look(request, asked, member::look, () -> codecs.refusingFailure(() -> {
+                rest.set(take.get());
+                return TAKEN;
+            }))));
         return thenOn(computations, taken, () -> compute(request, Objects.requireNonNull(rest.get()), arrivedNs));
     }
 

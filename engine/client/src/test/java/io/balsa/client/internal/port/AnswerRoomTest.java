@@ -124,6 +124,18 @@ class AnswerRoomTest {
     }
 
     @Test
+    void thePortAwaitsSendingOnlyWhileACommandWaitsForRoom() {
+        burst(1, "a", 8);
+        assertFalse(port.awaitsSending());
+        final Command waiting = new Command(1, "a");
+        sent.getFirst().apply(MIB);
+        assertTrue(port.awaitsSending());
+        sent.getFirst().deliver();
+        assertEquals(waiting, begun.getLast());
+        assertFalse(port.awaitsSending());
+    }
+
+    @Test
     void oneShortReplyLetsTheWholeBurstBegin() {
         burst(1, "a", 1000).getFirst().apply(8);
         assertEquals(sent, begun);
