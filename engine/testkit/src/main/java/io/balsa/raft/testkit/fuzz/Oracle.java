@@ -7,6 +7,12 @@ import java.util.stream.Collectors;
 
 /** Judges what a parser does with one input. */
 record Oracle(Fuzzer.Fixture fixture, Predicate<Throwable> isRefusal, long fixedBytes, long bytesPerByte) {
+    /**
+     * A parser's own allocation is the same each time. The JVM adds tens of kilobytes to single calls: when it loads a
+     * path's classes, and when it specializes a method handle, which can hit two calls in a row.
+     */
+    private static final int ATTEMPTS = 5;
+
     /** What a parser did. Two inputs with the same {@code place} count as the same case. */
     sealed interface Verdict {}
 
@@ -24,16 +30,16 @@ record Oracle(Fuzzer.Fixture fixture, Predicate<Throwable> isRefusal, long fixed
 
     Verdict judge(byte[] input) throws Exception {
         final long allowed = fixedBytes + bytesPerByte * input.length;
-        final Trial first = attempt(input);
-        if (first.verdict instanceof Finding || first.allocated <= allowed) {
-            return first.verdict;
+        Trial trial = attempt(input);
+        for (int count = 1; !(trial.verdict instanceof Finding) && trial.allocated > allowed; count++) {
+            if (count == ATTEMPTS) {
+                return new Finding("allocation" + (trial.verdict instanceof Refused refused ? "-" + refused.place : ""),
+                    new AssertionError(
+                        input.length + " bytes allocate " + trial.allocated + ", allowed are " + allowed));
+            }
+            trial = attempt(input);
         }
-        final Trial second = attempt(input); // the first input on a path also pays for loading its classes
-        if (second.allocated <= allowed) {
-            return second.verdict;
-        }
-        return new Finding("allocation" + (second.verdict instanceof Refused refused ? "-" + refused.place : ""),
-            new AssertionError(input.length + " bytes allocate " + second.allocated + ", allowed are " + allowed));
+        return trial.verdict;
     }
 
     private Trial attempt(byte[] input) throws Exception {
