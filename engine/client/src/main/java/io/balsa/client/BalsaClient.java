@@ -311,6 +311,7 @@ public final class BalsaClient implements AutoCloseable {
      *
      * @return null where the member's function returned null
      * @throws ClientException when the time runs out, the ports refuse, or the function throws
+     * @throws IllegalArgumentException when the query's codec refuses the answer
      */
     public <Q, A> @Nullable A query(Query<Q, A> query, Q question, Reading reading, Duration timeout) {
         return look(query, question, reading, timeout).value();
@@ -392,7 +393,12 @@ public final class BalsaClient implements AutoCloseable {
     private static <A> LookOutcome.Seen<@Nullable A> decode(Query<?, A> query,
                                                             LookOutcome.Seen<byte @Nullable []> seen) {
         final byte[] value = seen.value();
-        return new LookOutcome.Seen<>(seen.index(), value == null ? null : query.answers().decodeStrictly(value));
+        try {
+            return new LookOutcome.Seen<>(seen.index(), value == null ? null : query.answers().decodeStrictly(value));
+        } catch (IllegalArgumentException e) {
+            throw new IllegalArgumentException("the answer to query " + query.name() + " cannot be read ("
+                + e.getMessage() + "); the query's codecs must match the port's", e);
+        }
     }
 
     /**

@@ -100,8 +100,11 @@ class WrongCodecsTest {
                 numbers.submitAsync(1L, TIMEOUT).join());
             assertInstanceOf(SubmitOutcome.Unknown.class, texts.submitAsync("nine bytes", TIMEOUT).join());
             assertTrue(texts.failure().orElseThrow().contains("Codec.LONG reads 8 bytes, not 10"));
-            assertThrows(IllegalArgumentException.class,
-                () -> client.query(new Query<>("stock", Codec.LONG, Codec.LONG), 1L, Reading.LEADER, TIMEOUT));
+            final String why = assertThrows(IllegalArgumentException.class,
+                () -> client.query(new Query<>("stock", Codec.LONG, Codec.LONG), 1L, Reading.LEADER, TIMEOUT))
+                .getMessage();
+            assertTrue(why.startsWith("the answer to query stock cannot be read (Codec.LONG reads 8 bytes")
+                && why.endsWith("codecs must match the port's"), why);
             assertThrows(RaftException.class, () -> client.query(new Query<>("stock", Codec.STRING, Codec.STRING),
                 "a long bolt", Reading.LEADER, TIMEOUT));
         }
