@@ -28,6 +28,7 @@ final class Retries {
     private final Request request;
     private final Copies copies;
     private final QueryWindow.@Nullable Place place;
+    @SuppressWarnings("NullAway.Init") // a request has no turn before its start
     private Failover<Endpoint> failover;
     /** How long the request waited for its window. */
     private long queuedNs;
@@ -46,7 +47,6 @@ final class Retries {
         this.copies = copies;
         this.place = place;
         asked = request.only().orElse(context.ports().preferred());
-        failover = new Failover<>(this::rotation, asked, context.electionTimeoutNs(), request.startNs());
     }
 
     /** Returns the port of the latest turn, or before any turn the one that the client preferred. */
@@ -58,8 +58,8 @@ final class Retries {
         queuedNs = nowNs - request.startNs();
         if (place != null) { // the client may have learned more while the request waited
             asked = context.ports().preferred();
-            failover = new Failover<>(this::rotation, asked, context.electionTimeoutNs(), nowNs);
         }
+        failover = new Failover<>(this::rotation, asked, context.electionTimeoutNs(), nowNs);
     }
 
     /** Takes the next turn if it is due, and returns the time until this should be called again. */

@@ -2,7 +2,6 @@ package io.balsa.client.internal.message;
 
 import static io.balsa.client.internal.message.MessageReader.DATA_HEADER;
 import static io.balsa.client.internal.message.MessageReader.FIELDS;
-import static java.nio.ByteOrder.LITTLE_ENDIAN;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import java.util.ArrayList;
@@ -120,7 +119,9 @@ public final class EventMessages {
         }
         final List<Events.Event<E>> events = new ArrayList<>(count);
         for (int at = 1; at <= count; at++) {
-            final Events.Cursor cursor = new Events.Cursor(before + at, in.buffer().getLong(in.entry(), LITTLE_ENDIAN));
+            in.entry();
+            final Events.Cursor cursor =
+                new Events.Cursor(before + at, in.int64(EventAnswerDecoder.EventsDecoder.digestEncodingOffset()));
             events.add(new Events.Event<>(decode(codec, in.data(), cursor), cursor));
         }
         return new Events.Batch<>(events, events.getLast().cursor());

@@ -85,11 +85,10 @@ public final class FeedMessages {
         final int count = in.group(FeedBatchDecoder.EntriesDecoder.sbeBlockLength());
         final List<Feed.Entry<byte[]>> entries = new ArrayList<>(count);
         while (entries.size() < count) {
-            final int entry = in.entry();
-            final long index = in.buffer().getLong(entry, LITTLE_ENDIAN);
-            final long term =
-                in.buffer().getLong(entry + FeedBatchDecoder.EntriesDecoder.termEncodingOffset(), LITTLE_ENDIAN);
-            final boolean isTime = bytes[entry + FeedBatchDecoder.EntriesDecoder.timeEncodingOffset()] != 0;
+            in.entry();
+            final long index = in.int64(FeedBatchDecoder.EntriesDecoder.indexEncodingOffset());
+            final long term = in.int64(FeedBatchDecoder.EntriesDecoder.termEncodingOffset());
+            final boolean isTime = in.uint8(FeedBatchDecoder.EntriesDecoder.timeEncodingOffset()) != 0;
             entries.add(isTime ? time(index, term, in.data()) : new Feed.Command<>(index, term, in.data()));
         }
         return new Feed.Batch<>(entries, position(fields.clusterId(), fields.index(), fields.term()));

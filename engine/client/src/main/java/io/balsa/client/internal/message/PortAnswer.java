@@ -1,14 +1,10 @@
 package io.balsa.client.internal.message;
 
 import static io.balsa.client.internal.message.MessageReader.DATA_HEADER;
-import static io.balsa.client.internal.message.MessageReader.FIELDS;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import io.balsa.client.wire.AnswerDecoder;
 import io.balsa.client.wire.AnswerEncoder;
-import io.balsa.client.wire.MessageHeaderDecoder;
-import io.balsa.client.wire.MessageHeaderEncoder;
-import org.agrona.concurrent.UnsafeBuffer;
 
 /**
  * Carries the result of an operation, and what the member knows of its group.
@@ -61,12 +57,13 @@ public record PortAnswer(Result result, long clusterId, int electionTimeoutMs, R
     public byte[] encode() {
         final byte[] address = leader.getBytes(UTF_8);
         final byte[] body = result.body();
-        final byte[] bytes = new byte[FIELDS + AnswerEncoder.BLOCK_LENGTH + 2 * DATA_HEADER + address.length
-            + body.length + ports.length()];
-        new AnswerEncoder().wrapAndApplyHeader(new UnsafeBuffer(bytes), 0, new MessageHeaderEncoder())
-            .clusterId(clusterId).index(result.index()).electionTimeoutMs(electionTimeoutMs)
-            .status((short) result.status().ordinal()).role((short) role.ordinal())
-            .putLeader(address, 0, address.length).putBody(body, 0, body.length);
+        final byte[] bytes = new MessageWriter(AnswerEncoder.TEMPLATE_ID, AnswerEncoder.BLOCK_LENGTH,
+            2 * DATA_HEADER + address.length + body.length + ports.length())
+            .int64(AnswerEncoder.clusterIdEncodingOffset(), clusterId)
+            .int64(AnswerEncoder.indexEncodingOffset(), result.index())
+            .int32(AnswerEncoder.electionTimeoutMsEncodingOffset(), electionTimeoutMs)
+            .uint8(AnswerEncoder.statusEncodingOffset(), result.status().ordinal())
+            .uint8(AnswerEncoder.roleEncodingOffset(), role.ordinal()).data(address).data(body).bytes();
         ports.writeAtEnd(bytes);
         return bytes;
     }
@@ -74,11 +71,13 @@ public record PortAnswer(Result result, long clusterId, int electionTimeoutMs, R
     /** Reads a message, or throws {@link MalformedException}. */
     public static PortAnswer decode(byte[] bytes) {
         final MessageReader in = new MessageReader(bytes, AnswerDecoder.TEMPLATE_ID, AnswerDecoder.BLOCK_LENGTH);
-        final AnswerDecoder fields = new AnswerDecoder().wrapAndApplyHeader(in.buffer(), 0, new MessageHeaderDecoder());
-        MessageReader.require(fields.status() < STATUSES.length && fields.role() < ROLES.length, "status");
+        final int status = in.uint8(AnswerDecoder.statusEncodingOffset());
+        final int role = in.uint8(AnswerDecoder.roleEncodingOffset());
+        MessageReader.require(status < STATUSES.length && role < ROLES.length, "status");
         final String leader = in.text(PortRequest.MAX_NAME);
-        return new PortAnswer(new Result(STATUSES[fields.status()], fields.index(), in.data()), fields.clusterId(),
-            fields.electionTimeoutMs(), ROLES[fields.role()], leader, PortList.read(in));
+        return new PortAnswer(new Result(STATUSES[status], in.int64(AnswerDecoder.indexEncodingOffset()), in.data()),
+            in.int64(AnswerDecoder.clusterIdEncodingOffset()),
+            in.int32(AnswerDecoder.electionTimeoutMsEncodingOffset()), ROLES[role], leader, PortList.read(in));
     }
 
     /** Returns whether a message is readable, and its result {@link Result#provesNoEffect}. */

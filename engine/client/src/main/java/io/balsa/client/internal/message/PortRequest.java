@@ -1,16 +1,12 @@
 package io.balsa.client.internal.message;
 
 import static io.balsa.client.internal.message.MessageReader.DATA_HEADER;
-import static io.balsa.client.internal.message.MessageReader.FIELDS;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import java.util.OptionalLong;
 
-import io.balsa.client.wire.MessageHeaderDecoder;
-import io.balsa.client.wire.MessageHeaderEncoder;
 import io.balsa.client.wire.RequestDecoder;
 import io.balsa.client.wire.RequestEncoder;
-import org.agrona.concurrent.UnsafeBuffer;
 
 /**
  * Asks a port to carry out one operation.
@@ -50,32 +46,32 @@ public record PortRequest(int operation, String group, OptionalLong clusterId, l
     /** Returns the message. */
     public byte[] encode() {
         final byte[] name = group.getBytes(UTF_8);
-        final int blockLength = isWatched() ? RequestEncoder.BLOCK_LENGTH : WITHOUT_TICKET;
-        final byte[] bytes =
-            new byte[FIELDS + blockLength + 2 * DATA_HEADER + name.length + body.length + lastList.length()];
-        final MessageHeaderEncoder header = new MessageHeaderEncoder();
-        final RequestEncoder fields = new RequestEncoder().wrapAndApplyHeader(new UnsafeBuffer(bytes), 0, header)
-            .clusterId(clusterId.orElse(0)).seenIndex(seenIndex).operation(operation)
-            .pinned((short) (clusterId.isPresent() ? 1 : 0));
+        final MessageWriter out =
+            new MessageWriter(RequestEncoder.TEMPLATE_ID, isWatched() ? RequestEncoder.BLOCK_LENGTH : WITHOUT_TICKET,
+                2 * DATA_HEADER + name.length + body.length + lastList.length())
+                .int64(RequestEncoder.clusterIdEncodingOffset(), clusterId.orElse(0))
+                .int64(RequestEncoder.seenIndexEncodingOffset(), seenIndex)
+                .uint16(RequestEncoder.operationEncodingOffset(), operation)
+                .uint8(RequestEncoder.pinnedEncodingOffset(), clusterId.isPresent() ? 1 : 0).data(name).data(body);
         if (isWatched()) {
-            fields.client(ticket.client()).number(ticket.number()).leftNs(ticket.leftNs());
+            out.int64(RequestEncoder.clientEncodingOffset(), ticket.client())
+                .int64(RequestEncoder.numberEncodingOffset(), ticket.number())
+                .int64(RequestEncoder.leftNsEncodingOffset(), ticket.leftNs());
         }
-        header.blockLength(blockLength);
-        fields.limit(FIELDS + blockLength);
-        fields.putGroup(name, 0, name.length).putBody(body, 0, body.length);
-        lastList.writeAtEnd(bytes);
-        return bytes;
+        lastList.writeAtEnd(out.bytes());
+        return out.bytes();
     }
 
     /** Reads a message, or throws {@link MalformedException}. */
     public static PortRequest decode(byte[] bytes) {
         final MessageReader in = new MessageReader(bytes, RequestDecoder.TEMPLATE_ID, WITHOUT_TICKET);
-        final MessageHeaderDecoder header = new MessageHeaderDecoder();
-        final RequestDecoder fields = new RequestDecoder().wrapAndApplyHeader(in.buffer(), 0, header);
-        final Ticket ticket = header.blockLength() < RequestDecoder.BLOCK_LENGTH || fields.client() == 0 ? Ticket.NONE
-            : new Ticket(fields.client(), fields.number(), fields.leftNs());
-        return new PortRequest(fields.operation(), in.text(MAX_NAME),
-            fields.pinned() == 0 ? OptionalLong.empty() : OptionalLong.of(fields.clusterId()), fields.seenIndex(),
-            in.data(), ticket, PortList.read(in));
+        final long client =
+            in.blockLength() < RequestDecoder.BLOCK_LENGTH ? 0 : in.int64(RequestDecoder.clientEncodingOffset());
+        final Ticket ticket = client == 0 ? Ticket.NONE : new Ticket(client,
+            in.int64(RequestDecoder.numberEncodingOffset()), in.int64(RequestDecoder.leftNsEncodingOffset()));
+        final OptionalLong clusterId = in.uint8(RequestDecoder.pinnedEncodingOffset()) == 0 ? OptionalLong.empty()
+            : OptionalLong.of(in.int64(RequestDecoder.clusterIdEncodingOffset()));
+        return new PortRequest(in.uint16(RequestDecoder.operationEncodingOffset()), in.text(MAX_NAME), clusterId,
+            in.int64(RequestDecoder.seenIndexEncodingOffset()), in.data(), ticket, PortList.read(in));
     }
 }

@@ -2,7 +2,6 @@ package io.balsa.client.internal.message;
 
 import static io.balsa.client.internal.message.MessageReader.DATA_HEADER;
 import static io.balsa.client.internal.message.MessageReader.FIELDS;
-import static java.nio.ByteOrder.LITTLE_ENDIAN;
 
 import java.util.ArrayList;
 import java.util.List;
@@ -11,7 +10,6 @@ import io.balsa.client.wire.CommandsDecoder;
 import io.balsa.client.wire.CommandsEncoder;
 import io.balsa.client.wire.GroupSizeEncodingEncoder;
 import io.balsa.client.wire.MessageHeaderDecoder;
-import io.balsa.client.wire.MessageHeaderEncoder;
 import io.balsa.client.wire.RepliesDecoder;
 import io.balsa.client.wire.RepliesEncoder;
 import io.balsa.client.wire.SessionDecoder;
@@ -19,7 +17,6 @@ import io.balsa.client.wire.SessionEncoder;
 import io.balsa.raft.CommandId;
 import io.balsa.raft.shared.Bounds;
 import io.balsa.raft.shared.member.StreamAgent;
-import org.agrona.concurrent.UnsafeBuffer;
 
 /** Writes and reads the bodies of a stream's requests and results. Reading throws {@link MalformedException}. */
 public final class StreamMessages {
@@ -59,10 +56,10 @@ public final class StreamMessages {
     }
 
     public static byte[] opened(Opened opened) {
-        final byte[] bytes = new byte[FIELDS + SessionEncoder.BLOCK_LENGTH];
-        new SessionEncoder().wrapAndApplyHeader(new UnsafeBuffer(bytes), 0, new MessageHeaderEncoder())
-            .session(opened.session).maxCommandBytes(opened.maxCommandBytes).window(opened.window);
-        return bytes;
+        return new MessageWriter(SessionEncoder.TEMPLATE_ID, SessionEncoder.BLOCK_LENGTH, 0)
+            .int64(SessionEncoder.sessionEncodingOffset(), opened.session)
+            .int32(SessionEncoder.maxCommandBytesEncodingOffset(), opened.maxCommandBytes)
+            .int32(SessionEncoder.windowEncodingOffset(), opened.window).bytes();
     }
 
     public static Opened readOpened(byte[] bytes) {
@@ -75,19 +72,19 @@ public final class StreamMessages {
     }
 
     public static byte[] batch(Batch batch) {
-        int length = FIELDS + CommandsEncoder.BLOCK_LENGTH + GroupSizeEncodingEncoder.ENCODED_LENGTH;
+        int length = GroupSizeEncodingEncoder.ENCODED_LENGTH;
         for (final byte[] command : batch.commands) {
             length += DATA_HEADER + command.length;
         }
-        final byte[] bytes = new byte[length];
-        final CommandsEncoder.EntriesEncoder entries = new CommandsEncoder()
-            .wrapAndApplyHeader(new UnsafeBuffer(bytes), 0, new MessageHeaderEncoder())
-            .session(batch.first.session()).sequence(batch.first.sequence())
-            .firstUnanswered(batch.first.firstUnanswered()).entriesCount(batch.commands.size());
+        final MessageWriter out = new MessageWriter(CommandsEncoder.TEMPLATE_ID, CommandsEncoder.BLOCK_LENGTH, length)
+            .int64(CommandsEncoder.sessionEncodingOffset(), batch.first.session())
+            .int64(CommandsEncoder.sequenceEncodingOffset(), batch.first.sequence())
+            .int64(CommandsEncoder.firstUnansweredEncodingOffset(), batch.first.firstUnanswered())
+            .group(0, batch.commands.size());
         for (final byte[] command : batch.commands) {
-            entries.next().putCommand(command, 0, command.length);
+            out.entry().data(command);
         }
-        return bytes;
+        return out.bytes();
     }
 
     /** Returns the number of commands in an encoded {@link Batch}, without reading them. */
@@ -97,35 +94,35 @@ public final class StreamMessages {
 
     public static Batch readBatch(byte[] bytes) {
         final MessageReader in = new MessageReader(bytes, CommandsDecoder.TEMPLATE_ID, CommandsDecoder.BLOCK_LENGTH);
-        final CommandsDecoder fields =
-            new CommandsDecoder().wrapAndApplyHeader(in.buffer(), 0, new MessageHeaderDecoder());
+        final long session = in.int64(CommandsDecoder.sessionEncodingOffset());
+        final long sequence = in.int64(CommandsDecoder.sequenceEncodingOffset());
+        final long firstUnanswered = in.int64(CommandsDecoder.firstUnansweredEncodingOffset());
         final int count = in.group(0);
         MessageReader.require(count >= 1 && count <= StreamAgent.WINDOW, "number of commands");
-        MessageReader.require(Bounds.isCommandId(fields.sequence(), fields.firstUnanswered())
-            && fields.sequence() < Long.MAX_VALUE - count, "sequence");
+        MessageReader.require(Bounds.isCommandId(sequence, firstUnanswered) && sequence < Long.MAX_VALUE - count,
+            "sequence");
         final List<byte[]> commands = new ArrayList<>(count);
         while (commands.size() < count) {
             in.entry();
             commands.add(in.data());
         }
-        return new Batch(new CommandId(fields.session(), fields.sequence(), fields.firstUnanswered()), commands);
+        return new Batch(new CommandId(session, sequence, firstUnanswered), commands);
     }
 
     @SuppressWarnings("EnumOrdinal") // the order is part of the messages
     public static byte[] replies(Replies replies) {
-        int length = REPLIES_HEADER;
+        int length = GroupSizeEncodingEncoder.ENCODED_LENGTH;
         for (final Reply reply : replies.applied) {
             length += REPLY_HEADER + reply.value.length;
         }
-        final byte[] bytes = new byte[length];
-        final RepliesEncoder.EntriesEncoder entries = new RepliesEncoder()
-            .wrapAndApplyHeader(new UnsafeBuffer(bytes), 0, new MessageHeaderEncoder())
-            .expired((short) (replies.expired ? 1 : 0)).entriesCount(replies.applied.size());
+        final MessageWriter out = new MessageWriter(RepliesEncoder.TEMPLATE_ID, RepliesEncoder.BLOCK_LENGTH, length)
+            .uint8(RepliesEncoder.expiredEncodingOffset(), replies.expired ? 1 : 0)
+            .group(RepliesEncoder.EntriesEncoder.sbeBlockLength(), replies.applied.size());
         for (final Reply reply : replies.applied) {
-            entries.next().index(reply.index).kind((short) reply.kind.ordinal())
-                .putValue(reply.value, 0, reply.value.length);
+            out.entry().int64(RepliesEncoder.EntriesEncoder.indexEncodingOffset(), reply.index)
+                .uint8(RepliesEncoder.EntriesEncoder.kindEncodingOffset(), reply.kind.ordinal()).data(reply.value);
         }
-        return bytes;
+        return out.bytes();
     }
 
     /** Returns the number of replies in encoded {@link Replies}, lost ones included, without reading them. */
@@ -135,15 +132,16 @@ public final class StreamMessages {
 
     public static Replies readReplies(byte[] bytes) {
         final MessageReader in = new MessageReader(bytes, RepliesDecoder.TEMPLATE_ID, RepliesDecoder.BLOCK_LENGTH);
+        final boolean expired = in.uint8(RepliesDecoder.expiredEncodingOffset()) != 0;
         final int count = in.group(RepliesDecoder.EntriesDecoder.sbeBlockLength());
         final List<Reply> applied = new ArrayList<>(count);
         while (applied.size() < count) {
-            final int entry = in.entry();
-            final int kind = bytes[entry + RepliesDecoder.EntriesDecoder.kindEncodingOffset()];
-            MessageReader.require(kind >= 0 && kind < KINDS.length, "kind of a reply");
-            applied.add(new Reply(in.buffer().getLong(entry, LITTLE_ENDIAN), KINDS[kind], in.data()));
+            in.entry();
+            final int kind = in.uint8(RepliesDecoder.EntriesDecoder.kindEncodingOffset());
+            MessageReader.require(kind < KINDS.length, "kind of a reply");
+            applied.add(
+                new Reply(in.int64(RepliesDecoder.EntriesDecoder.indexEncodingOffset()), KINDS[kind], in.data()));
         }
-        return new Replies(applied,
-            new RepliesDecoder().wrapAndApplyHeader(in.buffer(), 0, new MessageHeaderDecoder()).expired() != 0);
+        return new Replies(applied, expired);
     }
 }
