@@ -114,6 +114,20 @@ final class LoneMessagesTest {
     }
 
     @Test
+    void theLoansResumeAfterABurst() {
+        try (RequestLink port = answering(LinkKind.NO_KEY, (request, reply) -> replies.add(reply));
+             RequestLink client = LinkKind.NO_KEY.asking(HOST, dir, new PatientLinks())) {
+            final List<CompletableFuture<byte[]>> burst =
+                IntStream.range(0, ROUNDS).mapToObj(round -> client.ask(port.address(), new byte[1], PATIENCE))
+                    .toList();
+            Poll.await("the questions", () -> replies.size() == ROUNDS);
+            burst.forEach(asked -> replies.remove().send(new byte[1]));
+            burst.forEach(CompletableFuture::join);
+            Poll.await("an answer from its own thread", () -> sendsOwnAnswer(client, port));
+        }
+    }
+
+    @Test
     void aHandlerThatWaitsForRoomLeavesEachAnswerToTheLink() {
         final ClientHandler waiting = new ClientHandler() {
             @Override

@@ -39,7 +39,7 @@ final class QueryThreadsTest {
 
     private final Dispatcher port = new Dispatcher(List.of());
     /** Holds the functions back, since the asking thread itself would send an answer that is ready at once. */
-    private final CompletableFuture<Boolean> gate = new CompletableFuture<>();
+    private volatile CompletableFuture<Boolean> gate = new CompletableFuture<>();
     private LocalGroup<TypedNode<Tally.Add, Long>> members;
 
     private record Answer(Thread sender, Result result) {
@@ -87,6 +87,15 @@ final class QueryThreadsTest {
         final CompletableFuture<Answer> second = ask(1);
         assertFalse(isFromPool(lone));
         assertTrue(isFromPool(second));
+    }
+
+    @Test
+    void theLoopAnswersAgainFromTheSecondQueryAfterABurst() {
+        List.of(ask(1), ask(1)).forEach(this::isFromPool);
+        gate = new CompletableFuture<>();
+        assertTrue(isFromPool(ask(1)));
+        gate = new CompletableFuture<>();
+        assertFalse(isFromPool(ask(1)));
     }
 
     @Test

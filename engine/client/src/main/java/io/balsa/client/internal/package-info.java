@@ -28,8 +28,8 @@
  * <h2>Threads</h2>
  * A lone call wakes four threads: the port's link, the member's loop, the client's link and the caller. The caller and
  * the loop send their short messages themselves, while the links sleep. Under load the links send, in fewer datagrams.
- * A query also passes the member's pool if it runs beside another or its answer is long, which spares the loop a
- * wake-up or a copy. So does a long or waiting query, since code of the program may follow its look.
+ * A query also passes the member's pool if it or the one before it runs beside another, or if its answer is long. That
+ * spares the loop a wake-up or a copy. So does a long or waiting query, since code of the program may follow its look.
  *
  * <h2>Streams and keys</h2>
  * A remote client runs the {@code StreamAgent} of the members, and a port keeps nothing of a stream, so any member can

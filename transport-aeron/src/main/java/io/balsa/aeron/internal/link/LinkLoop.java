@@ -69,6 +69,8 @@ public final class LinkLoop {
     private static final long FAILED_CLOSE_NS = TimeUnit.SECONDS.toNanos(5);
     /** The longest message that its sender sends itself. That thread may be a member's loop, which has other work. */
     private static final int MAX_LONE_BYTES = 2048;
+    /** The sleeps without a loan after several messages came together. Even a heavy load has short lulls. */
+    private static final int SLEEPS_AFTER_LOAD = 8;
 
     private final LinkDirectory directory;
     private final LinkRole role;
@@ -124,6 +126,7 @@ public final class LinkLoop {
     private long arrivedCount;
     private long arrivedBytes;
     private long queuedCount;
+    private int sleepsWithoutLoan;
 
     /**
      * Binds the socket at {@code own}, blocking until it is open, and creates the link's thread without starting it. It
@@ -396,7 +399,9 @@ public final class LinkLoop {
      * a handler that waits for room needs a cycle after each answer.
      */
     private void sleep(long restNs) {
-        final boolean lends = arrivedCount <= 1 && queuedCount <= 1 && !role.handler().awaitsSending();
+        sleepsWithoutLoan =
+            arrivedCount > 1 || queuedCount > 1 ? SLEEPS_AFTER_LOAD : Math.max(0, sleepsWithoutLoan - 1);
+        final boolean lends = sleepsWithoutLoan == 0 && !role.handler().awaitsSending();
         arrivedCount = 0;
         arrivedBytes = 0;
         queuedCount = 0;

@@ -64,6 +64,8 @@ public final class QueryHandler {
     private final AtomicLong unwatchedComputedNs;
     private final WaitingQueries waiting;
     private final Map<String, Named> queries = new HashMap<>();
+    /** Only the port's thread uses it. */
+    private boolean didLastOverlap;
 
     /** Begins a query for the holder of the key {@code caller}. */
     private interface Start {
@@ -104,7 +106,7 @@ public final class QueryHandler {
             final Q question = codecs.decode(asked.question());
             // The answer is encoded within the look, so only the port's own code follows it on the loop. Beside other
             // queries the pool answers, since the loop would wake the link for each.
-            final Looker looker = underWay.held() == 0 ? this::lookAlone : member::look;
+            final Looker looker = comesAlone() ? this::lookAlone : member::look;
             final CompletableFuture<LookOutcome<Result>> look =
                 look(request, asked, looker, () -> codecs.answer(() -> function.apply(question)));
             final CompletableFuture<Result> result = resultOf(request, look);
@@ -112,6 +114,16 @@ public final class QueryHandler {
             final CompletableFuture<?> unused = underWay.hold(1, () -> look);
             return result;
         }));
+    }
+
+    /**
+     * Returns whether this query and the one before it found no other under way. The first query of a burst finds none
+     * either, and its answer should leave with the rest.
+     */
+    private boolean comesAlone() {
+        final boolean followsOverlap = didLastOverlap;
+        didLastOverlap = underWay.held() > 0;
+        return !didLastOverlap && !followsOverlap;
     }
 
     private CompletableFuture<LookOutcome<Result>> lookAlone(Supplier<Result> function, Reading reading) {
