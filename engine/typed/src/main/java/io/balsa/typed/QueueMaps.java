@@ -13,7 +13,6 @@ import io.balsa.raft.spi.StateHash;
 import io.balsa.typed.internal.tree.PageTree;
 import io.balsa.typed.internal.tree.QueuePages;
 import io.balsa.typed.internal.tree.RangeMap;
-import org.jspecify.annotations.Nullable;
 
 /**
  * Numbers and digests the events of a queue, live or frozen. Both maps are keyed by number, without a gap.
@@ -24,15 +23,12 @@ record QueueMaps<E>(RangeMap<Long, E> events, RangeMap<Long, Long> digests) {
     private static final int MAX_BATCH_BYTES = 1 << 20;
 
     Cursor oldest() {
-        return digests.size() == events.size() ? Cursor.START : cursorOf(digests.firstEntry());
+        final Map.Entry<Long, Long> dropped = digests.size() == events.size() ? null : digests.firstEntry();
+        return dropped == null ? Cursor.START : new Cursor(dropped.getKey(), dropped.getValue());
     }
 
     Cursor last() {
-        return cursorOf(digests.lastEntry());
-    }
-
-    private static Cursor cursorOf(Map.@Nullable Entry<Long, Long> digest) {
-        return digest == null ? Cursor.START : new Cursor(digest.getKey(), digest.getValue());
+        return QueuePages.lastCursor(PageTree.of(digests));
     }
 
     /** Returns whether {@code cursor} is the oldest cursor, or that of an event. */
@@ -45,8 +41,8 @@ record QueueMaps<E>(RangeMap<Long, E> events, RangeMap<Long, Long> digests) {
     void append(E event) {
         final Cursor last = last();
         final Long number = Math.incrementExact(last.number());
-        events.put(number, event);
-        digests.put(number, StateHash.of(last.digest(), QueuePages.lastDigest(PageTree.of(events))));
+        final long digest = QueuePages.append(PageTree.of(events), number, event);
+        QueuePages.append(PageTree.of(digests), number, StateHash.of(last.digest(), digest));
     }
 
     /** Returns the answer for any cursor but the last. {@code valuesFrom} gives the events from a rank on. */

@@ -135,7 +135,7 @@ public final class StateQueue<E> extends EventSource<E> {
 
     /** Takes time for the smaller part, since a consumer that keeps up confirms nearly all. */
     private static <V> void keepLast(StateMap<Long, V> map, int kept) {
-        if (kept < map.size() / 3) { // copying an entry costs up to two removals
+        if (kept < map.size() / 32) { // copying an entry costs about thirty removals
             final FrozenMap<Long, V> all = map.freeze();
             map.restore(all.tailMap(all.lastKey() - kept, false));
         } else {

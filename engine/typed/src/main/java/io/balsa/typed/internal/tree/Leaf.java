@@ -51,12 +51,22 @@ final class Leaf {
 
     /** Returns a new leaf of these entries. */
     static byte[] of(List<Slice> entries, long epoch) {
+        return of(entries, epoch, SPARE_BYTES);
+    }
+
+    /** Returns a new leaf of one entry, with room for as many of its length as a leaf holds. */
+    static byte[] beginningWith(Slice entry, long epoch) {
+        final int size = sizeOfEntry(entry.length());
+        return of(List.of(entry), epoch, Math.max(0, MAX_SIZE / size - 1) * size + SPARE_BYTES);
+    }
+
+    private static byte[] of(List<Slice> entries, long epoch, int spareBytes) {
         int used = 0;
         for (final Slice entry : entries) {
             used += entry.length();
         }
         final int base = base(entries.size());
-        final byte[] leaf = new byte[base + used + SPARE_BYTES];
+        final byte[] leaf = new byte[base + used + spareBytes];
         writeHeader(leaf, epoch, used, entries.size());
         int offset = 0;
         for (int slot = 0; slot < entries.size(); slot++) {
@@ -119,17 +129,27 @@ final class Leaf {
         return (long) LONGS.get(leaf, end(leaf, slot) - Long.BYTES);
     }
 
+    /** Returns the sum of the digests of the first {@code count} entries. */
+    static long sumOfDigests(byte[] leaf, int count) {
+        long sum = 0;
+        for (int slot = 0; slot < count; slot++) {
+            sum += digest(leaf, slot);
+        }
+        return sum;
+    }
+
     static Slice entry(byte[] leaf, int slot) {
         return new Slice(leaf, start(leaf, slot), end(leaf, slot));
     }
 
     /**
-     * Removes {@code removed} entries at {@code slot}, which is 0 or 1, and puts {@code entry} there unless it is null.
-     * The result must be a valid leaf.
+     * Removes {@code removed} entries at {@code slot}, and puts {@code entry} there unless it is null. It replaces one
+     * entry at most, and the result must be a valid leaf.
      *
+     * @param mayTrim whether a leaf that has become half empty gets a shorter array
      * @return {@code leaf} itself if it is of this epoch and has a fitting length, and otherwise a changed copy
      */
-    static byte[] splice(byte[] leaf, int slot, int removed, @Nullable Slice entry, long epoch) {
+    static byte[] splice(byte[] leaf, int slot, int removed, @Nullable Slice entry, long epoch, boolean mayTrim) {
         final int count = count(leaf);
         final int used = used(leaf);
         final int newCount = count - removed + (entry == null ? 0 : 1);
@@ -139,7 +159,7 @@ final class Leaf {
         final int base = base(count);
         final int newBase = base(newCount);
         final int needed = newBase + used + growth;
-        final boolean isTrimmed = growth < 0 && leaf.length / 2 > needed;
+        final boolean isTrimmed = mayTrim && growth < 0 && leaf.length / 2 > needed;
 
         // Trimming allocates after the change, so it works on a copy: a full heap must leave the leaf as it was.
         byte[] page = leaf;
@@ -150,7 +170,7 @@ final class Leaf {
         }
         if (newCount < count) {
             for (int at = slot; at < newCount; at++) {
-                setOffset(page, at, offset(page, at + 1) + growth);
+                setOffset(page, at, offset(page, at + removed) + growth);
             }
             System.arraycopy(page, base, page, newBase, from);
             System.arraycopy(page, base + to, page, newBase + from, used - to);

@@ -211,7 +211,7 @@ public final class PageTree implements EncodedEntries {
             lastPath = path;
             lastSlot = slot;
         }
-        return new Position(leaf, slot, found >= 0, path, writes);
+        return new Position(leaf, slot, found >= 0, path, writes, false);
     }
 
     /** Returns the position of the entry with this rank, which must exist. */
@@ -228,7 +228,19 @@ public final class PageTree implements EncodedEntries {
             path |= (long) index << shift;
             page = branch.children[index];
         }
-        return new Position((byte[]) page, rest, true, path, writes);
+        return new Position((byte[]) page, rest, true, path, writes, false);
+    }
+
+    /** Returns the place behind the last entry, for a queue's next one. */
+    Position end() {
+        requireAccess();
+        Object page = root;
+        long path = 0;
+        for (int shift = 0; page instanceof Branch branch; shift += Branch.INDEX_BITS) {
+            path |= (branch.children.length - 1L) << shift;
+            page = branch.children[branch.children.length - 1];
+        }
+        return new Position((byte[]) page, Leaf.count((byte[]) page), false, path, writes, true);
     }
 
     /** Returns the number of keys before {@code key}, and with {@code countsEqual} also of that key. */
@@ -286,6 +298,39 @@ public final class PageTree implements EncodedEntries {
         }
     }
 
+    /**
+     * Removes the first {@code count} entries, and tells neither a savepoint nor an index. It leaves the first leaf
+     * small, since a queue will soon drop the rest of it.
+     */
+    void cutFirst(int count) {
+        for (int left = count; left > 0;) {
+            final Position first = at(0);
+            final byte[] leaf = first.leaf();
+            long digests = 0;
+            int cut = 0;
+            if (left < Leaf.count(leaf) || root == leaf) {
+                cut = left;
+                digests = Leaf.sumOfDigests(leaf, cut);
+                changeWithinLeaf(first, null, -cut);
+            } else {
+                Branch parent = (Branch) root;
+                while (parent.children[0] instanceof Branch child) {
+                    parent = child;
+                }
+                int leaves = 0;
+                for (; leaves < parent.sizes.length && parent.sizes[leaves] <= left - cut; leaves++) {
+                    cut += parent.sizes[leaves];
+                    digests += Leaf.sumOfDigests((byte[]) parent.children[leaves], parent.sizes[leaves]);
+                }
+                root = new Rebalancing(codec, epoch, first, null).dropFirstLeaves(root, leaves);
+            }
+            size -= cut;
+            digestSum -= digests;
+            shifts = ++writes;
+            left -= cut;
+        }
+    }
+
     private @Nullable Object valueAt(Position at, @Nullable Object decoded) {
         return decoded == null && at.isFound() ? codec.value(at.leaf(), at.slot()) : decoded;
     }
@@ -328,10 +373,8 @@ public final class PageTree implements EncodedEntries {
         final boolean joins = sizeAfter < Leaf.MIN_SIZE && sizeAfter < sizeBefore && root != leaf;
         if (splits || joins) {
             root = new Rebalancing(codec, epoch, at, entry).applyTo(root);
-        } else if (root instanceof Branch top) {
-            changeWithinLeaf(top, at, entry, growth);
         } else {
-            root = Leaf.splice(leaf, at.slot(), at.isFound() ? 1 : 0, entry, epoch);
+            changeWithinLeaf(at, entry, growth);
         }
         size = newSize;
         digestSum -= oldDigest;
@@ -341,8 +384,15 @@ public final class PageTree implements EncodedEntries {
         }
     }
 
-    private void changeWithinLeaf(Branch top, Position at, @Nullable Slice entry, int growth) {
-        final Object nextKey = entry == null && at.slot() == 0 && at.path() != 0 ? codec.key(at.leaf(), 1) : null;
+    /** Changes a leaf that neither splits nor joins. A {@code growth} below -1 removes further entries. */
+    private void changeWithinLeaf(Position at, @Nullable Slice entry, int growth) {
+        final int removed = (entry == null ? 0 : 1) - growth;
+        if (!(root instanceof Branch top)) {
+            root = Leaf.splice(at.leaf(), at.slot(), removed, entry, epoch, true);
+            return;
+        }
+        final Object nextKey =
+            entry == null && at.slot() == 0 && at.path() != 0 ? codec.key(at.leaf(), removed) : null;
 
         // An unchanged reference is not stored again, since each store into an old object is work for the collector.
         Branch parent = top.writable(epoch);
@@ -357,7 +407,8 @@ public final class PageTree implements EncodedEntries {
             }
             parent = writable;
         }
-        final byte[] changed = Leaf.splice(at.leaf(), at.slot(), at.isFound() ? 1 : 0, entry, epoch);
+        final boolean mayTrim = entry != null || at.path() != 0; // the first leaf of a queue will soon be gone
+        final byte[] changed = Leaf.splice(at.leaf(), at.slot(), removed, entry, epoch, mayTrim);
         if (changed != at.leaf()) {
             parent.children[Position.index(rest)] = changed;
         }

@@ -5,9 +5,10 @@ package io.balsa.typed.internal.tree;
  *
  * @param path the index of the child at each branch above the leaf, with the root's in the lowest bits
  * @param writes the tree's count of writes; the next write makes the position invalid
+ * @param isAppend says that this is the end of a queue, whose leaves are filled once and then never grow
  */
 @SuppressWarnings("ArrayRecordComponent") // never compared
-record Position(byte[] leaf, int slot, boolean isFound, long path, int writes) {
+record Position(byte[] leaf, int slot, boolean isFound, long path, int writes, boolean isAppend) {
     /** Returns the index at the top branch of {@code path}. */
     static int index(long path) {
         return (int) path & (Branch.MAX_CHILDREN - 1);

@@ -3,23 +3,43 @@ package io.balsa.typed.internal.tree;
 import java.util.Iterator;
 
 import com.fasterxml.jackson.databind.JavaType;
+import io.balsa.raft.Events.Cursor;
 import io.balsa.typed.internal.codec.Cbor;
 
-/** Does what a queue of events needs of a {@link PageTree}, without decoding an entry. */
+/** Does what a queue of events needs of a {@link PageTree}, without decoding an event. */
 public final class QueuePages {
+    /** Up to here, a savepoint's copies of the entries cost less than the copies of pages that follow a freeze. */
+    private static final int MAX_UNDONE_SINGLY = 8;
+
     private QueuePages() {
     }
 
-    /** Returns the digest of the last entry's key and value. That entry must exist. */
-    public static long lastDigest(PageTree tree) {
-        final Position last = tree.at(tree.size() - 1);
-        return Leaf.digest(last.leaf(), last.slot());
+    /** Adds an entry whose key is greater than all others, and returns the digest of its key and value. */
+    public static long append(PageTree tree, Long key, Object value) {
+        tree.put(tree.end(), key, value, null);
+        final Position end = tree.end();
+        return Leaf.digest(end.leaf(), end.slot() - 1);
     }
 
-    /** Removes the first {@code count} entries. */
+    /** Returns the last entry of a queue's running digests. */
+    public static Cursor lastCursor(PageTree digests) {
+        final Position end = digests.end();
+        final int slot = end.slot() - 1;
+        return slot < 0 ? Cursor.START
+            : new Cursor((Long) digests.codec.key(end.leaf(), slot), (Long) digests.codec.value(end.leaf(), slot));
+    }
+
+    /** Removes the first {@code count} entries of a tree without an index. */
     public static void removeFirst(PageTree tree, int count) {
-        for (int left = count; left > 0; left--) {
-            tree.remove(tree.at(0), null);
+        if (tree.undoSteps() == null) {
+            tree.cutFirst(count);
+        } else if (count > MAX_UNDONE_SINGLY) {
+            tree.replaceBy(tree.freeze()); // the savepoint keeps the present pages
+            tree.cutFirst(count);
+        } else {
+            for (int left = count; left > 0; left--) {
+                tree.remove(tree.at(0), null);
+            }
         }
     }
 

@@ -377,7 +377,7 @@ public class RangeMap<K, V> extends EncodedMap<K, V> implements NavigableMap<K, 
     private Position find(@Nullable Object key) {
         final Object checked = tree.codec.requireKey(key);
         final Position at = tree.find(checked);
-        return range.contains(checked) ? at : new Position(at.leaf(), at.slot(), false, at.path(), at.writes());
+        return range.contains(checked) ? at : new Position(at.leaf(), at.slot(), false, at.path(), at.writes(), false);
     }
 
     private Position findToWrite(@Nullable Object key) {

@@ -16,11 +16,37 @@ import org.jspecify.annotations.Nullable;
 record Rebalancing(EntryCodec codec, long epoch, Position at, @Nullable Slice entry) {
     /** Returns the root of the changed tree. */
     Object applyTo(Object root) {
+        final List<Branch> above = branchesOnPath(root);
+        if (entry == null || !at.isAppend() || above.isEmpty()) {
+            return replaceUpwards(above, newLeaves(firstKeyBelow(above)));
+        }
+        // A split would leave half of a queue's leaf unused, and the other half to grow by copies.
+        final byte[] leaf = Leaf.beginningWith(entry, epoch);
+        final Branch parent = above.removeLast();
+        final int end = parent.children.length;
+        return replaceUpwards(above,
+            parent.splice(firstKeyBelow(above), end, end, List.of(new Subtree(leaf, 1, codec.key(leaf, 0))), epoch));
+    }
+
+    /** Returns the root of a tree without its first {@code count} leaves, which have one parent. */
+    Object dropFirstLeaves(Object root, int count) {
+        final List<Branch> above = branchesOnPath(root);
+        final Branch parent = above.removeLast();
+        final int to = Math.min(count + 1, parent.children.length); // the next leaf loses its first key
+        return replaceUpwards(above, parent.splice(null, 0, to, parent.subtrees(null, count, to), epoch));
+    }
+
+    private List<Branch> branchesOnPath(Object root) {
         final List<Branch> above = new ArrayList<>();
         for (Object page = root; page instanceof Branch branch; page = branch.children[indexAt(above.size() - 1)]) {
             above.add(branch);
         }
-        List<Subtree> pages = newLeaves(firstKeyBelow(above));
+        return above;
+    }
+
+    /** Puts {@code changed} in the place of the page below the last of {@code above}, and returns the root. */
+    private Object replaceUpwards(List<Branch> above, List<Subtree> changed) {
+        List<Subtree> pages = changed;
         while (!above.isEmpty()) {
             if (pages.size() == 1 && pages.getFirst().page() instanceof Branch child
                 && child.children.length >= Branch.MIN_CHILDREN) { // the usual case above the lowest branch
