@@ -35,6 +35,7 @@ final class Leaf {
     private static final int USED = Long.BYTES;
     private static final int COUNT = USED + Integer.BYTES;
     private static final int OFFSETS = COUNT + Character.BYTES;
+    private static final int CACHE_LINE = 64;
     private static final int LONG_KEY = 255;
     /** The room of a new leaf for values that grow. One that has outgrown its array gets up to the maximum. */
     private static final int SPARE_BYTES = 16;
@@ -90,6 +91,21 @@ final class Leaf {
             out.bits(keyLength >>> 24, keyLength, Integer.BYTES - 1);
         }
         out.bits(Math.min(keyLength, LONG_KEY), digest, Long.BYTES);
+    }
+
+    /**
+     * Reads a byte of each cache line, so that the processor fetches all lines at once. A search alone would wait for
+     * one after the other.
+     */
+    static void prefetch(byte[] leaf) {
+        final int end = count(leaf) > 1 ? leaf.length : 0;
+        int sum = 0;
+        for (int at = CACHE_LINE; at < end; at += CACHE_LINE) {
+            sum += leaf[at];
+        }
+        if (sum == Integer.MIN_VALUE) { // Java has no prefetch, and the JIT drops a read whose result is unused
+            throw new AssertionError("the bytes of a leaf cannot add up to " + sum);
+        }
     }
 
     static int count(byte[] leaf) {

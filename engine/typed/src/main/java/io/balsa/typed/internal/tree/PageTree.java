@@ -205,6 +205,9 @@ public final class PageTree implements EncodedEntries {
             page = branch.children[index];
         }
         final byte[] leaf = (byte[]) page;
+        if (path != lastPath) {
+            Leaf.prefetch(leaf);
+        }
         final int found = codec.search(leaf, key, path == lastPath ? lastSlot : -1);
         final int slot = found < 0 ? ~found : found;
         if (!isFrozen()) { // its readers would contend for the cache line
