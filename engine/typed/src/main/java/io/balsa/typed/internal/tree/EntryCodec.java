@@ -90,13 +90,19 @@ public record EntryCodec(EntryType keys, EntryType values, KeyOrder order, @Null
     /**
      * Encodes an entry.
      *
+     * @param keyBytes is null unless the map holds {@code key}, which then needs neither encoding nor checking again
      * @param likelyLength sizes the buffer
      * @throws IllegalArgumentException that names the key, if the entry would not come back equal
      */
-    Encoded encode(Object key, Object value, int likelyLength) {
+    Encoded encode(Object key, @Nullable Slice keyBytes, Object value, int likelyLength) {
         final CborOutput out = newOutput(likelyLength);
         try {
-            final Object storedKey = keys.write(key, out);
+            Object storedKey = key;
+            if (keyBytes == null) {
+                storedKey = keys.write(key, out);
+            } else {
+                out.putAll(keyBytes.bytes(), keyBytes.from(), keyBytes.to());
+            }
             final int keyLength = out.length();
             final Object stored = values.write(value, out);
             final long digest = ValueDigest.pair(keys.shape().digestPresent(storedKey, DigestWalk.NONE),

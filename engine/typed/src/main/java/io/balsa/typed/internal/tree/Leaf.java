@@ -154,6 +154,10 @@ final class Leaf {
         return sum;
     }
 
+    static Slice key(byte[] leaf, int slot) {
+        return new Slice(leaf, start(leaf, slot), valueStart(leaf, slot));
+    }
+
     static Slice entry(byte[] leaf, int slot) {
         return new Slice(leaf, start(leaf, slot), end(leaf, slot));
     }

@@ -274,7 +274,8 @@ public final class PageTree implements EncodedEntries {
             // must fail here, on all of them.
             KeyOrder.compare(key, key);
         }
-        final EntryCodec.Encoded entry = codec.encode(keptKey, value, likelyLength(at));
+        final Slice keyBytes = at.isFound() ? Leaf.key(at.leaf(), at.slot()) : null;
+        final EntryCodec.Encoded entry = codec.encode(keptKey, keyBytes, value, likelyLength(at));
         if (indexes == null) {
             write(at, entry.slice());
         } else {

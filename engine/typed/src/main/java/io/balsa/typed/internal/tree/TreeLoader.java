@@ -61,7 +61,7 @@ public final class TreeLoader {
         if (tree.codec.order() == KeyOrder.DECODED) {
             KeyOrder.compare(key, key); // as PageTree.put does
         }
-        final EntryCodec.Encoded entry = tree.codec.encode(key, value, lastEntryLength);
+        final EntryCodec.Encoded entry = tree.codec.encode(key, null, value, lastEntryLength);
         packer.add(entry.slice());
         lastKey = key;
         lastEntryLength = Math.min(entry.slice().length(), PageTree.MAX_GUESSED_LENGTH);
