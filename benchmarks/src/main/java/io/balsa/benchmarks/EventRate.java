@@ -48,6 +48,7 @@ import org.openjdk.jmh.annotations.TearDown;
 @OutputTimeUnit(TimeUnit.SECONDS)
 public class EventRate {
     private static final int KEPT = 32_768;
+    private static final int CONFIRMED = 256;
     private static final int OUTSTANDING = 1024;
     private static final EventQuery<Posting> POSTINGS =
         new EventQuery<>("postings", RecordCodec.of(Posting.class).exact());
@@ -100,6 +101,26 @@ public class EventRate {
         final long number = ++load.lastNumber;
         load.byHand.put(number, load.posting);
         return load.byHand.remove(number - KEPT);
+    }
+
+    @Benchmark
+    @OperationsPerInvocation(CONFIRMED)
+    @Call("StateQueue.offer, and keepLast after 256")
+    public void dropMany(Load load) {
+        for (int left = CONFIRMED; left > 0; left--) {
+            load.alone.postings.offer(load.posting);
+        }
+        load.alone.postings.keepLast(KEPT);
+    }
+
+    @Benchmark
+    @OperationsPerInvocation(CONFIRMED)
+    @Call("the same by hand: StateMap.put, and headMap.clear")
+    public void dropManyByHand(Load load) {
+        for (int left = CONFIRMED; left > 0; left--) {
+            load.byHand.put(++load.lastNumber, load.posting);
+        }
+        load.byHand.headMap(load.lastNumber - KEPT, true).clear();
     }
 
     @Benchmark

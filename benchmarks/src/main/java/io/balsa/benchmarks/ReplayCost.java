@@ -30,6 +30,10 @@ public class ReplayCost {
     @Param("1000000")
     public int entries;
 
+    /** Bytes that each command's name has beyond its number. */
+    @Param("0")
+    public int padding;
+
     private Scratch scratch;
     private Path dir;
 
@@ -41,10 +45,14 @@ public class ReplayCost {
         try (TypedNode<Tally.Command, Long> node = TypedNode.start(member(), new Tally())) {
             for (int done = 0; done < entries; done += WINDOW) {
                 IntStream.range(0, WINDOW)
-                    .mapToObj(key -> node.submitAsync(new Tally.Add("k" + key, 1), Leader.TIMEOUT))
+                    .mapToObj(key -> node.submitAsync(new Tally.Add(name(key), 1), Leader.TIMEOUT))
                     .toList().forEach(CompletableFuture::join);
             }
         }
+    }
+
+    private String name(int key) {
+        return "k" + key + "-".repeat(padding);
     }
 
     private BalsaNode member() {
@@ -61,7 +69,7 @@ public class ReplayCost {
     public void replay(Blackhole steps) {
         final Tally tally = new Tally();
         TypedNode.replay(Replay.of(dir), tally, steps::consume);
-        requireAll(tally.snapshot().get("k0"));
+        requireAll(tally.snapshot().get(name(0)));
     }
 
     @Benchmark
@@ -69,7 +77,7 @@ public class ReplayCost {
     public void restart() {
         final Tally tally = new Tally();
         try (TypedNode<Tally.Command, Long> node = TypedNode.start(member(), tally)) {
-            requireAll(node.read(() -> tally.snapshot().get("k0"), Leader.TIMEOUT));
+            requireAll(node.read(() -> tally.snapshot().get(name(0)), Leader.TIMEOUT));
         }
     }
 
