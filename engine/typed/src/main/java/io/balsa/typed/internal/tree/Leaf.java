@@ -61,6 +61,12 @@ final class Leaf {
         return of(List.of(entry), epoch, Math.max(0, MAX_SIZE / size - 1) * size + SPARE_BYTES);
     }
 
+    /** Returns {@code leaf} itself, or a shorter copy if over a quarter of it is unused. */
+    static byte[] trimmed(byte[] leaf) {
+        final int needed = base(count(leaf)) + used(leaf) + SPARE_BYTES;
+        return needed < leaf.length - leaf.length / 4 ? Arrays.copyOf(leaf, needed) : leaf;
+    }
+
     private static byte[] of(List<Slice> entries, long epoch, int spareBytes) {
         int used = 0;
         for (final Slice entry : entries) {

@@ -22,10 +22,12 @@ record Rebalancing(EntryCodec codec, long epoch, Position at, @Nullable Slice en
         }
         // A split would leave half of a queue's leaf unused, and the other half to grow by copies.
         final byte[] leaf = Leaf.beginningWith(entry, epoch);
+        // The former last leaf may have kept room for entries that were shorter than this one.
+        final Subtree former = new Subtree(Leaf.trimmed(at.leaf()), Leaf.count(at.leaf()), firstKeyBelow(above));
         final Branch parent = above.removeLast();
         final int end = parent.children.length;
-        return replaceUpwards(above,
-            parent.splice(firstKeyBelow(above), end, end, List.of(new Subtree(leaf, 1, codec.key(leaf, 0))), epoch));
+        return replaceUpwards(above, parent.splice(firstKeyBelow(above), end - 1, end,
+            List.of(former, new Subtree(leaf, 1, codec.key(leaf, 0))), epoch));
     }
 
     /** Returns the root of a tree without its first {@code count} leaves, which have one parent. */

@@ -74,6 +74,16 @@ class QueuePagesTest {
     }
 
     @Test
+    void aShortEntryBeforeALongOneKeepsNoRoom() {
+        repeat(1_000, () -> {
+            append("e".repeat(10));
+            append("e".repeat(1_100));
+        });
+        final long bytesOfAPair = new CheckedPages(map).heapBytes() / 1_000;
+        assertTrue(bytesOfAPair < 1_450, bytesOfAPair + " bytes");
+    }
+
+    @Test
     void aLeafIsFilledAndEmptiedWithoutACopy() {
         final Runnable append = () -> append("e".repeat(64));
         repeat(300, append);
