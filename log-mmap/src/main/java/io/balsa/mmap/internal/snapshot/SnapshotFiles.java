@@ -340,7 +340,7 @@ public final class SnapshotFiles implements SnapshotStore, AutoCloseable {
                 all.remove(one);
                 closeQuietly(one); // what is open is the file that was there before
                 if (!one.file.equals(file)) {
-                    deleteQuietly(one.file);
+                    retire(one.file);
                 }
             });
             all.add(new Kept(snapshot, file));
