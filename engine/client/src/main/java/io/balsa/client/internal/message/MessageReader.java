@@ -87,10 +87,9 @@ public final class MessageReader {
         return (int) count;
     }
 
-    /** Begins the group's next entry, and returns where its fixed fields are. */
-    public int entry() {
+    /** Begins the group's next entry. */
+    public void entry() {
         block = take(entryLength);
-        return block;
     }
 
     /** Returns a copy of the next field of variable length. */
