@@ -9,6 +9,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
 
 import io.balsa.harness.Poll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 final class DriverLoanTest {
@@ -32,6 +33,7 @@ final class DriverLoanTest {
     }
 
     @Test
+    @Tag("system")
     void anInterruptedOwnerStillWaitsForTheBorrower() throws Exception {
         final CompletableFuture<Boolean> taken = new CompletableFuture<>();
         final CompletableFuture<Boolean> reclaimed = new CompletableFuture<>();
