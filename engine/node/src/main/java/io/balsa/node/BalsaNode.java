@@ -394,6 +394,8 @@ public final class BalsaNode {
      * <p>The JVM's first start of a state machine with sessions also warms up the engine's code, on a second thread.
      * {@code -Dbalsa.warmUp=false} turns that off.
      *
+     * @param machine a new instance for each start. One that has run on this directory is refused, unless a snapshot
+     *     replaces its state
      * @throws IllegalArgumentException when the configuration cannot work: nothing was changed
      * @throws RaftException when the member cannot start: one line that says what to do
      */
@@ -413,9 +415,7 @@ public final class BalsaNode {
                     + " start this node with rebuild(true). Only if the whole group is new and has never stored data,"
                     + " start each member on a new directory with bootstrap(true)");
             }
-            final RaftNode<R> started = node.start(machine);
-            UsedMachines.add(started, machine);
-            return runAfterStart(started);
+            return runAfterStart(node.start(machine));
         }
     }
 

@@ -113,6 +113,7 @@ public final class OpenNode implements AutoCloseable {
         SerialCollector.warnOnce(name);
         try {
             requireFirstState(machine);
+            requireUnused(machine);
         } catch (RaftException refusal) {
             close();
             throw sole.advise(refusal);
@@ -132,6 +133,7 @@ public final class OpenNode implements AutoCloseable {
             }
             throw e;
         }
+        UsedMachines.add(node, machine, dir);
         final WriterChoice choice = storage.writerChoice();
         LOGGER.log(System.Logger.Level.DEBUG, name + ": uses the log writer '"
             + choice.writer().name().toLowerCase(Locale.ROOT) + "', because " + choice.reason());
@@ -152,6 +154,14 @@ public final class OpenNode implements AutoCloseable {
             throw new LogCorruptException("the log in " + dir + " builds on the group's first state, but the snapshot"
                 + " of entry " + firstIndex + " that held it is lost; start this node with BalsaNode.rebuild(true), so"
                 + " that its peers restore it");
+        }
+    }
+
+    /** Refuses a machine that would get its commands again, from this log or, if that is empty, from the leader's. */
+    private void requireUnused(StateMachine<?> machine) {
+        if (UsedMachines.wasUsedOn(machine, dir) && storage.snapshots().newest().isEmpty() && machine.onDisk().isEmpty()
+            && (storage.log().lastIndex() == 0 || holdsFirstCommand(storage.log()))) {
+            throw new RaftException(UsedMachines.refusal(machine, dir));
         }
     }
 

@@ -89,7 +89,7 @@ final class ReplayMember<R> {
 
     /** Restores the base unless that is done, and applies the entries up to {@code index}. */
     void applyUpTo(long index) {
-        UsedMachines.add(machine);
+        UsedMachines.add(machine, path);
         access.applyUpTo(index);
         while (appliedIndex() < index) {
             runCycle();

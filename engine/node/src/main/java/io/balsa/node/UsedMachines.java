@@ -1,11 +1,15 @@
 package io.balsa.node;
 
 import java.lang.ref.WeakReference;
+import java.lang.reflect.Modifier;
 import java.nio.file.Path;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.WeakHashMap;
+import java.util.stream.Stream;
 
 import io.balsa.raft.RaftNode;
 import io.balsa.raft.shared.WrapsMachine;
@@ -13,40 +17,70 @@ import io.balsa.raft.spi.StateMachine;
 import org.jspecify.annotations.NullMarked;
 
 /**
- * Keeps a replay or rescue away from state machines that are not new. It would overwrite the state of a running member,
- * and without a snapshot to restore it would add its commands to those that a machine has already applied.
+ * Refuses state machines that are not new, where that matters. A replay or rescue would overwrite the state of a
+ * running member. Without a snapshot to restore, it would add its commands to those that a machine has already applied,
+ * and so would a restart.
  */
 @NullMarked
 final class UsedMachines {
     /** Both sides are weak, since a machine may refer to its node. */
     private static final Map<RaftNode<?>, WeakReference<Object>> STARTED = new WeakHashMap<>();
     /** A list, since a machine's own {@code hashCode} may follow its state. */
-    private static final List<WeakReference<Object>> USED = new ArrayList<>();
+    private static final List<Use> USES = new ArrayList<>();
+
+    /** Says that a machine may have applied the commands of a directory. */
+    private record Use(WeakReference<Object> machine, Path directory) {
+        boolean isOf(Object own, Path other) {
+            return machine.refersTo(own) && directory.equals(other);
+        }
+    }
 
     private UsedMachines() {
     }
 
-    static synchronized void add(RaftNode<?> node, StateMachine<?> machine) {
+    static synchronized void add(RaftNode<?> node, StateMachine<?> machine, Path directory) {
         STARTED.put(node, new WeakReference<>(WrapsMachine.innermost(machine)));
-        add(machine);
+        add(machine, directory);
     }
 
     /** Notes that {@code machine} may hold more than its first state. */
-    static synchronized void add(StateMachine<?> machine) {
+    static synchronized void add(StateMachine<?> machine, Path directory) {
         final Object own = WrapsMachine.innermost(machine);
-        USED.removeIf(used -> used.refersTo(null) || used.refersTo(own));
-        USED.add(new WeakReference<>(own));
+        final Path path = directory.toAbsolutePath().normalize();
+        USES.removeIf(use -> use.machine.refersTo(null) || use.isOf(own, path));
+        if (hasFields(own)) {
+            USES.add(new Use(new WeakReference<>(own), path));
+        }
+    }
+
+    /** A lambda that captures nothing has no state, and its place in the code never gives a new instance. */
+    private static boolean hasFields(Object own) {
+        return Stream.<Class<?>>iterate(own.getClass(), Objects::nonNull, Class::getSuperclass)
+            .flatMap(type -> Arrays.stream(type.getDeclaredFields()))
+            .anyMatch(field -> !Modifier.isStatic(field.getModifiers()));
     }
 
     /** Throws {@code IllegalArgumentException} if a member or a replay has used {@code machine}. */
     static synchronized void refuseUsed(StateMachine<?> machine, Path directory) {
         final Object own = WrapsMachine.innermost(machine);
-        // A lambda that captures nothing has no state, and its place in the code never gives a new instance.
-        final boolean isStateless = own.getClass().isHidden() && own.getClass().getDeclaredFields().length == 0;
-        if (!isStateless && USED.stream().anyMatch(used -> used.refersTo(own))) {
-            throw new IllegalArgumentException("this " + own.getClass().getName() + " was used before, and no snapshot"
-                + " in " + directory + " replaces its state before entry 1; give a new instance");
+        if (USES.stream().anyMatch(use -> use.machine.refersTo(own))) {
+            throw new IllegalArgumentException(refusal(machine, directory));
         }
+    }
+
+    /**
+     * Returns whether {@code machine} has been used on this directory. For a start, other directories do not count,
+     * since members may share an object that keeps no state, and a used machine may hold a new group's first state.
+     */
+    static synchronized boolean wasUsedOn(StateMachine<?> machine, Path directory) {
+        final Object own = WrapsMachine.innermost(machine);
+        final Path path = directory.toAbsolutePath().normalize();
+        return USES.stream().anyMatch(use -> use.isOf(own, path));
+    }
+
+    static String refusal(StateMachine<?> machine, Path directory) {
+        return "this " + WrapsMachine.innermost(machine).getClass().getName() + " was used before, and no snapshot in "
+            + directory + " replaces its state before entry 1; give a new instance";
     }
 
     /** Throws {@code IllegalArgumentException} if a member that has not ended runs {@code machine}. */
