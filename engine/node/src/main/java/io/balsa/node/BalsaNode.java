@@ -394,8 +394,8 @@ public final class BalsaNode {
      * <p>The JVM's first start of a state machine with sessions also warms up the engine's code, on a second thread.
      * {@code -Dbalsa.warmUp=false} turns that off.
      *
-     * @param machine a new instance for each start. One that has run on this directory is refused, unless a snapshot
-     *     replaces its state
+     * @param machine a new instance for each start. One that may have applied this directory's commands is refused,
+     *     unless a snapshot replaces its state
      * @throws IllegalArgumentException when the configuration cannot work: nothing was changed
      * @throws RaftException when the member cannot start: one line that says what to do
      */

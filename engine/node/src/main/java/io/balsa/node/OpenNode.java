@@ -3,6 +3,7 @@ package io.balsa.node;
 import java.nio.file.Path;
 import java.util.Locale;
 import java.util.Optional;
+import java.util.OptionalLong;
 import java.util.SortedMap;
 import java.util.TreeMap;
 
@@ -133,7 +134,7 @@ public final class OpenNode implements AutoCloseable {
             }
             throw e;
         }
-        UsedMachines.add(node, machine, dir);
+        UsedMachines.add(node, machine, dir, storage.identity().storeId());
         final WriterChoice choice = storage.writerChoice();
         LOGGER.log(System.Logger.Level.DEBUG, name + ": uses the log writer '"
             + choice.writer().name().toLowerCase(Locale.ROOT) + "', because " + choice.reason());
@@ -157,10 +158,14 @@ public final class OpenNode implements AutoCloseable {
         }
     }
 
-    /** Refuses a machine that would get its commands again, from this log or, if that is empty, from the leader's. */
+    /** Refuses a machine that would get its commands again: from this log, or after a wipe from the leader's. */
     private void requireUnused(StateMachine<?> machine) {
-        if (UsedMachines.wasUsedOn(machine, dir) && storage.snapshots().newest().isEmpty() && machine.onDisk().isEmpty()
-            && (storage.log().lastIndex() == 0 || holdsFirstCommand(storage.log()))) {
+        final OptionalLong storeId = UsedMachines.storeIdAtUse(machine, dir);
+        if (storeId.isEmpty() || storage.snapshots().newest().isPresent() || machine.onDisk().isPresent()) {
+            return;
+        }
+        final boolean wasWiped = storeId.getAsLong() != storage.identity().storeId();
+        if (wasWiped || (storage.log().lastIndex() > 0 && holdsFirstCommand(storage.log()))) {
             throw new RaftException(UsedMachines.refusal(machine, dir));
         }
     }

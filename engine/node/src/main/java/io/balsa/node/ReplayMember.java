@@ -37,6 +37,7 @@ final class ReplayMember<R> {
         Pattern.compile("this node stops; keep the other members running.*run that release");
 
     private final Path path;
+    private final long storeId;
     private final StateMachine<R> machine;
     private final ReplaySnapshots snapshots;
     private final RaftAgent<R> agent;
@@ -54,6 +55,7 @@ final class ReplayMember<R> {
 
     ReplayMember(StoppedDirectory directory, Plan plan, StateMachine<R> machine, BooleanSupplier isCancelled) {
         path = directory.path();
+        storeId = directory.identity().storeId();
         if (plan.base().isEmpty() && machine.onDisk().isEmpty()) { // a state on disk says what it has applied
             UsedMachines.refuseUsed(machine, path);
         }
@@ -89,7 +91,7 @@ final class ReplayMember<R> {
 
     /** Restores the base unless that is done, and applies the entries up to {@code index}. */
     void applyUpTo(long index) {
-        UsedMachines.add(machine, path);
+        UsedMachines.add(machine, path, storeId);
         access.applyUpTo(index);
         while (appliedIndex() < index) {
             runCycle();

@@ -8,6 +8,7 @@ import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.OptionalLong;
 import java.util.WeakHashMap;
 import java.util.stream.Stream;
 
@@ -29,7 +30,7 @@ final class UsedMachines {
     private static final List<Use> USES = new ArrayList<>();
 
     /** Says that a machine may have applied the commands of a directory. */
-    private record Use(WeakReference<Object> machine, Path directory) {
+    private record Use(WeakReference<Object> machine, Path directory, long storeId) {
         boolean isOf(Object own, Path other) {
             return machine.refersTo(own) && directory.equals(other);
         }
@@ -38,18 +39,18 @@ final class UsedMachines {
     private UsedMachines() {
     }
 
-    static synchronized void add(RaftNode<?> node, StateMachine<?> machine, Path directory) {
+    static synchronized void add(RaftNode<?> node, StateMachine<?> machine, Path directory, long storeId) {
         STARTED.put(node, new WeakReference<>(WrapsMachine.innermost(machine)));
-        add(machine, directory);
+        add(machine, directory, storeId);
     }
 
     /** Notes that {@code machine} may hold more than its first state. */
-    static synchronized void add(StateMachine<?> machine, Path directory) {
+    static synchronized void add(StateMachine<?> machine, Path directory, long storeId) {
         final Object own = WrapsMachine.innermost(machine);
         final Path path = directory.toAbsolutePath().normalize();
         USES.removeIf(use -> use.machine.refersTo(null) || use.isOf(own, path));
         if (hasFields(own)) {
-            USES.add(new Use(new WeakReference<>(own), path));
+            USES.add(new Use(new WeakReference<>(own), path, storeId));
         }
     }
 
@@ -69,13 +70,14 @@ final class UsedMachines {
     }
 
     /**
-     * Returns whether {@code machine} has been used on this directory. For a start, other directories do not count,
-     * since members may share an object that keeps no state, and a used machine may hold a new group's first state.
+     * Returns the storage id that this directory had when {@code machine} was last used on it, or empty if it never
+     * was. For a start, other directories do not count, since members may share an object that keeps no state, and a
+     * used machine may hold a new group's first state.
      */
-    static synchronized boolean wasUsedOn(StateMachine<?> machine, Path directory) {
+    static synchronized OptionalLong storeIdAtUse(StateMachine<?> machine, Path directory) {
         final Object own = WrapsMachine.innermost(machine);
         final Path path = directory.toAbsolutePath().normalize();
-        return USES.stream().anyMatch(use -> use.isOf(own, path));
+        return USES.stream().filter(use -> use.isOf(own, path)).mapToLong(Use::storeId).findAny();
     }
 
     static String refusal(StateMachine<?> machine, Path directory) {

@@ -7,12 +7,14 @@ import static org.junit.jupiter.api.Assertions.assertThrows;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.Map;
 
 import io.balsa.raft.ExactlyOnce;
 import io.balsa.raft.RaftNode;
 import io.balsa.raft.spi.Codec;
 import io.balsa.raft.spi.RaftException;
 import io.balsa.raft.spi.StateMachine;
+import io.balsa.raft.testkit.FreePorts;
 import org.agrona.DirectBuffer;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -66,7 +68,20 @@ final class UsedMachinesTest {
         Files.move(dir.resolve("a"), dir.resolve("aside"));
 
         assertThrows(RaftException.class, () -> start("a", used));
+        assertThrows(RaftException.class, () -> start("a", used), "the first attempt has formatted the directory");
         assertEquals(1, runOnce("a", new Count()));
+    }
+
+    @Test
+    void aMemberThatGotNoEntryMayStartAgainWithItsObject() {
+        final Map<Integer, String> members =
+            Map.of(0, "127.0.0.1:" + FreePorts.neighbours(2), 1, "127.0.0.1:" + FreePorts.neighbours(2));
+        final Count waiting = new Count();
+        for (int start = 0; start < 2; start++) {
+            try (RaftNode<Long> node = BalsaNode.of(0, members, dir.resolve("a")).bootstrap(true).start(waiting)) {
+                assertEquals(0, node.status().lastIndex());
+            }
+        }
     }
 
     @Test
