@@ -1,4 +1,4 @@
-# Three members of the ledger, for Kubernetes 1.28 or newer. Balsa's docs/embedding.md has the steps.
+# Three members of the ledger, for Kubernetes 1.28 or newer. Balsa's docs/deployment.md has the steps.
 apiVersion: v1
 kind: ConfigMap
 metadata:

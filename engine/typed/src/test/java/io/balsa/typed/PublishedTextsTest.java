@@ -45,7 +45,7 @@ class PublishedTextsTest {
         final String embedIt = all("(?s)\n## Embed it\n(.*?)\n## ", read("README.md")).getFirst();
         final String pages = embedIt + read("docs/embedding.md") + read("docs/api.md") + read("docs/testing.md")
             + read("docs/state-machines.md") + read("docs/recovery.md") + read("docs/byte-api.md")
-            + read("docs/clocks.md");
+            + read("docs/clocks.md") + read("docs/deployment.md");
         all("(?s)```java\n(.*?)\n```", pages).forEach(snippet -> assertTrue(sources.contains(snippet), snippet));
     }
 
