@@ -11,6 +11,10 @@ package io.balsa.raft.core;
  *
  * <p>All followers get a true hint at about the same time, and would split the vote. So each grants only to a server
  * that ranks above it, and a candidate needs the grant of every voter that seems up.
+ *
+ * <p>A hint is void if it is older than the leadership, or if the leader is still sending a heartbeat interval later.
+ * Otherwise a lasting false hint would depose leader after leader. A member that is not ready, or has recently stalled,
+ * does not campaign.
  */
 final class EarlyPreVote implements Rows.Table {
     /** How long the leader must have been silent, since a hint can overtake its last messages. */

@@ -6,6 +6,9 @@ package io.balsa.raft.internal;
  *
  * <p>Only a share of the recent load is worth waiting for. If all callers waited in one batch, processors and disks
  * would take turns in place of working at the same time. So a few callers never wait for each other.
+ *
+ * <p>That share is a quarter, and it waits for {@code MAX_WAIT_NS} at most. If the loop sleeps meanwhile, that can add
+ * another millisecond, the resolution of its timers.
  */
 final class Burst {
     /** A pause of this length between two commands ends a burst. */

@@ -4,6 +4,12 @@ package io.balsa.raft.internal;
  * Decides in each cycle which thread forces the log's new entries, and whether the force or the apply goes first. A
  * commit should wait for the quickest majority and one apply, and for nothing else. No choice affects safety: an entry
  * counts only once the log reports it. Only the loop thread uses this class.
+ *
+ * <p>A force on the loop saves two wake-ups, but a stalled disk then blocks the loop until the watcher takes over. So
+ * the log thread serves a host, a leader whose other voters form a majority, and a member with recent callers or reads.
+ *
+ * <p>A follower acknowledges a short batch before it applies, unless its own commands, reads or feeds wait. Listeners
+ * of its state machine do not count. With a long batch, it applies during the force.
  */
 final class ForceOrder {
     /**

@@ -8,6 +8,9 @@ package io.balsa.raft.internal;
  * <p>Where a link, a disk or a state machine limits the load, each wait would cost rate. So entries wait only if some
  * recent batch was <i>quick</i>: applied sooner after its release than the longest wait. Before a state machine that
  * has just become the limit, entries queue as committed ones, which are no part of the load.
+ *
+ * <p>The rule holds from {@code HEAVY_LOAD} uncommitted entries on, for three or more entries, and until
+ * {@code MAX_WAIT_NS} after the last batch. Each wait in vain halves the load. A memory quorum does without it.
  */
 final class HalfBatches {
     private static final int HEAVY_LOAD = 256;

@@ -9,6 +9,8 @@ import org.jspecify.annotations.Nullable;
  * Finds room on the heap for a member's shutdown. A file or socket whose close has failed midway stays open for good,
  * so the shutdown first waits for the program to free memory. If none comes, as when the member's own state fills the
  * heap, it gets a reserve that the members of the JVM share.
+ *
+ * <p>A failed force also waits for room, to set its flag before it is reported.
  */
 @NullMarked
 public final class HeapReserve {

@@ -16,6 +16,9 @@ import io.balsa.raft.internal.status.StateChecks;
  * <p>The check must follow the last change of the state that the member has caught up with. Where the log has no such
  * check, the member asks its leader for a {@link FreshCheck}. Only the member knows of its start, so the request
  * survives elections, and an election alone causes none.
+ *
+ * <p>The member waits an election timeout first, in which a busy group reaches the check by its commands. It then asks
+ * by naming the check's index without a hash in its answers to the leader, so the request needs no new level.
  */
 public final class StartCheck {
     /** Bounds the unready time, in election timeouts. */

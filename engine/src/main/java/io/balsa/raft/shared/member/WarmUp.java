@@ -27,6 +27,9 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>A command of a session passes several hundred methods. Under load the interpreter falls behind, and the busy
  * threads then take the CPU from the compiler that would relieve them.
+ *
+ * <p>The warm-up commits some 3,000 commands. It takes snapshots because the members of a real group would all run that
+ * code for the first time at the same entry.
  */
 @NullMarked
 public final class WarmUp {

@@ -32,6 +32,10 @@ import io.balsa.raft.spi.StorageException;
  * Names and lists the log's files in {@code dir}, a node's directory. A <i>segment</i> is one numbered file of records.
  * A <i>run</i> lasts from opening the log to closing it, and has a directory for its segments that is named by the boot
  * counter.
+ *
+ * <p>Segment numbers never restart in a directory. From number 2,097,152 onward, a stock Chronicle tailer throws
+ * {@code ArithmeticException}. Reaching that number takes 128 TiB of log with segments of 64 MiB, and 4 TiB with a
+ * hosted log's 2 MiB. The member and {@code log dump} are unaffected.
  */
 public final class SegmentFiles {
     public static final String SUFFIX = ".cq4";

@@ -22,6 +22,9 @@ import io.balsa.mmap.snapshot.Pace;
  *
  * <p>With a journal, ext4 discards at its next commit, which may join the steps again. Forcing each step has its own
  * cost: every commit would discard the free blocks next to the step once more.
+ *
+ * <p>The steps are taken on Linux with ext4 or XFS. A file that a backup links to stays whole. A failed save or an
+ * abandoned transfer is freed at once, since the disk may be full.
  */
 final class PacedDeletion {
     static final int STEP_BYTES = 4 << 20;
