@@ -55,9 +55,10 @@
  *
  * <h2>A throttled client</h2>
  * The client sends commands, queries the leader, and reads the feed in calls of 1 MiB, all on one link. Its calls are
- * not part of the checked history, and {@code drill.log} has those that failed.
+ * not part of the checked history, and {@code drill.log} has those that failed. With shards, it calls the first one.
  *
  * <h2>Shards</h2>
+ * Each host has one {@code ClientPort}, and a key belongs to the shard of its number modulo the number of shards.
  * Each shard has two callers, padding and a consumer of the feed, all on one client's link. Above seven shards they
  * pause longer between calls. A shard that never shows a write fails the drill, and the service is healthy when every
  * shard is. Each fault names a shard, which decides who counts as the leader. {@code hand-over}, {@code overload},

@@ -25,6 +25,11 @@ import org.junit.platform.engine.discovery.DiscoverySelectors;
  * Runs Jazzer on one target, in a JVM whose other end is {@link JazzerTarget}. The folder {@code target/fuzz/NAME} has
  * its output, the {@code suspects} of this run, and the {@code inputs} that reach new code, from which the next run
  * goes on.
+ *
+ * <p>A suspect counts as a finding only if it fails again without Jazzer's agent. The agent allocates too, so Jazzer
+ * suspects an input only above 16 times the target's bound on allocation. Below that, only the inputs that reach new
+ * code are checked against the bound itself. The test also fails if Jazzer ends with an error, as when one input
+ * exceeds its time in the slower, instrumented code.
  */
 final class JazzerRun {
     private static final String MAIN = "com.code_intelligence.jazzer.Jazzer";
