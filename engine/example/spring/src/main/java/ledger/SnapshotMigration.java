@@ -56,11 +56,6 @@ final class SnapshotMigration implements StateMachine<Reply>, Timed.Delegate {
     }
 
     @Override
-    public String describe(DirectBuffer command, int offset, int length) {
-        return machine.describe(command, offset, length);
-    }
-
-    @Override
     public Optional<View> freeze() {
         return machine.freeze();
     }

@@ -59,6 +59,7 @@ class EncodedMachine<C, R, S>
     /** The group's {@linkplain Levels level} as of the present call, so in a restore the snapshot's. */
     private int level = Levels.EXACT_RECORDS;
     private boolean storesAnyVersion;
+    private boolean quotesCommands;
 
     private record Codecs<C, R, S>(RecordCodec<C> commands, RecordCodec<R> replies, RecordCodec<S> states,
                                    StableCopy replyCopies) {
@@ -81,6 +82,11 @@ class EncodedMachine<C, R, S>
     /** Lets snapshots hold a state that uses a {@link Since} above its version. */
     void storeAnyVersion() {
         storesAnyVersion = true;
+    }
+
+    /** Lets {@link #describe} give a command's values. Only tests should, since a member logs that text. */
+    void quoteCommands() {
+        quotesCommands = true;
     }
 
     RecordCodec<C> commands() {
@@ -153,7 +159,11 @@ class EncodedMachine<C, R, S>
 
     @Override
     public String describe(DirectBuffer command, int offset, int length) {
-        return String.valueOf(decode(command, offset, length, new CborInput()));
+        final C decoded = decode(command, offset, length, new CborInput());
+        if (quotesCommands) {
+            return String.valueOf(decoded);
+        }
+        return decoded instanceof Enum<?> constant ? constant.name() : decoded.getClass().getSimpleName();
     }
 
     /** Returns a replay's step with its command decoded anew, since {@code apply} may have changed its own copy. */

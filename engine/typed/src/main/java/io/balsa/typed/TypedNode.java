@@ -118,10 +118,13 @@ public final class TypedNode<C, R> extends EventOwner implements GuardedNode<R>,
     /**
      * Adapts {@code machine} to a {@link StateMachine} of bytes, for the simulator and the contract suites. The result
      * takes commands that {@link RecordCodec} has encoded. It has no sessions. A wrapper of the result must forward
-     * {@link StateMachine#versioned}.
+     * {@link StateMachine#versioned}. Its {@link StateMachine#describe} gives a command's {@code toString}, which a
+     * wrapper that serves real data should keep out of the log.
      */
     public static <C, R, S> StateMachine<R> stateMachine(TypedMachine<C, R, S> machine) {
-        return EncodedMachine.of(machine);
+        final EncodedMachine<C, R, S> encoded = EncodedMachine.of(machine);
+        encoded.quoteCommands();
+        return encoded;
     }
 
     /**

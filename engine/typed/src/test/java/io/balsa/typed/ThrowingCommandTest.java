@@ -120,7 +120,8 @@ class ThrowingCommandTest {
             index = node.raft().status().appliedIndex() + 1;
         }
         assertTrue(why.startsWith("the state machine threw at entry " + index + " "), why);
-        assertTrue(why.contains("; the command is Split[parts=3]; "), why);
+        assertTrue(why.contains("; the command is Split; "), why);
+        assertFalse(why.contains("parts"), why);
 
         final String line =
             ".* entry index " + index + " .* bytes, command \\d+ of \\d+: \\{\"Split\": \\{\"parts\": 3}}";
