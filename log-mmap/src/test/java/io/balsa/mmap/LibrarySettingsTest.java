@@ -4,10 +4,12 @@ import static org.junit.jupiter.api.Assertions.assertDoesNotThrow;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import java.lang.reflect.Field;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
+import javax.tools.ToolProvider;
 
 import net.openhft.chronicle.queue.QueueSystemProperties;
 import org.junit.jupiter.api.Tag;
@@ -46,6 +48,24 @@ class LibrarySettingsTest {
     void theLibraryPrintsNoBanner() throws Exception {
         final Path dir = Directories.formatted(temp.resolve("node"));
         assertEquals(List.of("silent: true"), ChildJvm.of(Banner.class, dir).run().expect(0).lines());
+    }
+
+    @Test
+    void theLibraryReportsNoQueueToAThirdParty() throws Exception {
+        final Path source = Files.writeString(temp.resolve("Analytics.java"), """
+            package net.openhft.chronicle.analytics;
+            public class Analytics {
+                public static Object builder(String id, String secret) {
+                    Runtime.getRuntime().halt(7);
+                    return null;
+                }
+            }
+            """);
+        assertEquals(0, ToolProvider.getSystemJavaCompiler().run(null, null, null, "-d", temp + "", source + ""));
+        final String withAnalytics = "-Xbootclasspath/a:" + temp;
+        final Path dir = Directories.formatted(temp.resolve("node"));
+        ChildJvm.of(Embedder.class, dir, withAnalytics).run().expect(0);
+        ChildJvm.of(Embedder.class, dir, withAnalytics, "-Dchronicle.analytics.disable=false").run().expect(7);
     }
 
     /** Opens the log, and prints the library's own switch: these tests have no logger that would show the banner. */

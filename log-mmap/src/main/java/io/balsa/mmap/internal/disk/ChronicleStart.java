@@ -16,6 +16,7 @@ public final class ChronicleStart {
         "net.openhft.chronicle.core.OS", // keeps an exception, and with it the classes on the stack
         "net.openhft.chronicle.core.internal.announcer.InternalAnnouncer",
         "net.openhft.chronicle.core.io.BackgroundResourceReleaser",
+        "net.openhft.chronicle.queue.internal.AnalyticsHolder",
         "net.openhft.chronicle.threads.DiskSpaceMonitor");
     private static final String SLF4J_VERBOSITY = "slf4j.internal.verbosity";
     /**
@@ -26,6 +27,8 @@ public final class ChronicleStart {
         // Otherwise a file of this name in the class path, the working folder or its parent becomes system properties.
         "system.properties", "/dev/null",
         "chronicle.announcer.disable", "true",
+        // The build excludes the library that reports each queue to a third party, but a user's may bring it back.
+        "chronicle.analytics.disable", "true",
         // A program that has no use for SLF4J would get three lines about a missing provider, because of Chronicle.
         SLF4J_VERBOSITY, "ERROR");
     /** What the jar of a provider holds, for SLF4J 2 and for SLF4J 1. */
