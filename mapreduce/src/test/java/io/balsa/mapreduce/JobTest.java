@@ -144,8 +144,8 @@ final class JobTest {
     }
 
     private List<Split> splits(Job job) {
-        return Splits.of(job.spec(), directory.resolve("kept"), InputFiles.LOCAL).stream().map(Split::withoutStamp)
-            .toList();
+        return Splits.of(job.spec(), directory.resolve("kept"), InputFiles.LOCAL).stream()
+            .map(split -> new Split(split.file(), split.from(), split.to())).toList();
     }
 
     @Test

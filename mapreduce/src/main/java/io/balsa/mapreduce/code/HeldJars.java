@@ -3,8 +3,6 @@ package io.balsa.mapreduce.code;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.util.ArrayList;
-import java.util.Collections;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -19,8 +17,6 @@ import io.balsa.raft.shared.Trees;
 public final class HeldJars implements AutoCloseable {
     /** By the paths of copies, which belong to one job only. */
     private static final Map<List<String>, JobLoader> LOADERS = new ConcurrentHashMap<>();
-    /** The jars that were given, by the paths of their copies. */
-    private static final Map<List<String>, List<String>> ORIGINALS = new ConcurrentHashMap<>();
 
     private final Thread atExit = new Thread(this::removeCopies, "mr-remove-jars");
     private Optional<Path> folder = Optional.empty();
@@ -55,7 +51,6 @@ public final class HeldJars implements AutoCloseable {
         }
         Runtime.getRuntime().addShutdownHook(atExit);
         paths = List.copyOf(new Copies(folder.get(), false).jars(jars));
-        ORIGINALS.put(paths, List.copyOf(jars));
         LOADERS.put(paths, JobLoader.open(paths));
     }
 
@@ -67,19 +62,6 @@ public final class HeldJars implements AutoCloseable {
     /** Lets the loader of {@code jars}, if this process holds one, serve their {@code copies} as well. */
     public static void share(List<String> jars, List<String> copies) {
         Optional.ofNullable(LOADERS.get(jars)).ifPresent(loader -> LOADERS.put(List.copyOf(copies), loader));
-    }
-
-    /** Returns these jars with the originals in place of copies that end with this process. */
-    public static List<String> originalsOf(List<String> jars) {
-        final List<String> lasting = new ArrayList<>(jars);
-        ORIGINALS.forEach((copies, originals) -> {
-            final int at = Collections.indexOfSubList(lasting, copies);
-            if (at >= 0) {
-                lasting.removeAll(copies);
-                lasting.addAll(at, originals);
-            }
-        });
-        return lasting;
     }
 
     /** Returns the paths of the copies. */
@@ -100,7 +82,6 @@ public final class HeldJars implements AutoCloseable {
             GuardedLogger.of(HeldJars.class).log(System.Logger.Level.WARNING, "a job's jar cannot be closed: "
                 + Causes.of(e));
         }
-        ORIGINALS.remove(paths);
         removeCopies();
         try {
             Runtime.getRuntime().removeShutdownHook(atExit);

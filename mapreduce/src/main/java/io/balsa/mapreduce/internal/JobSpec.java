@@ -159,9 +159,9 @@ public record JobSpec(String name, JobClasses classes, List<String> jars, InputF
         return withOption(FOLDER, folder);
     }
 
-    /** Returns this job with or without {@link #MARKS_IN_WORDS}, which all of its workers must know. */
-    public JobSpec withMarksInWords(boolean marks) {
-        return withOption(MARKS_IN_WORDS, Boolean.toString(marks));
+    /** Returns this job with {@link #MARKS_IN_WORDS}, which all of its workers must know. */
+    public JobSpec withMarksInWords() {
+        return withOption(MARKS_IN_WORDS, "true");
     }
 
     private JobSpec withOption(String option, String value) {

@@ -20,9 +20,4 @@ public record Split(String file, long from, long to, Optional<FileStamp> stamp) 
     public long length() {
         return to - from;
     }
-
-    /** Returns this split as a job without a plan lists it. */
-    public Split withoutStamp() {
-        return new Split(file, from, to);
-    }
 }

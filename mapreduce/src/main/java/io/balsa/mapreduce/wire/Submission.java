@@ -3,12 +3,10 @@ package io.balsa.mapreduce.wire;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;
-import java.util.Map;
 import java.util.Optional;
 import java.util.function.Function;
 
 import io.balsa.mapreduce.InvalidJobException;
-import io.balsa.mapreduce.code.HeldJars;
 import io.balsa.mapreduce.data.EarlierResults;
 import io.balsa.mapreduce.data.FrozenFiles;
 import io.balsa.mapreduce.data.OutputFolder;
@@ -19,16 +17,12 @@ import io.balsa.mapreduce.data.input.InputPlan;
 import io.balsa.mapreduce.data.scope.Reason;
 import io.balsa.mapreduce.internal.JobSpec;
 import io.balsa.mapreduce.streaming.Commands;
-import io.balsa.mapreduce.task.Split;
 import io.balsa.raft.spi.Levels;
-import io.balsa.raft.spi.RaftLog;
 
-/** Hands one job to the coordinators: with a stored plan, or with a list of splits where that cannot be. */
+/** Hands one job to the coordinators, with a stored plan of its input. */
 final class Submission {
     /** What a list in a message can count. */
     private static final int MAX_RUNS = 65_534;
-    /** Longer lists of splits fit no entry of a coordinator's log. */
-    private static final int MAX_BYTES = RaftLog.MAX_COMMAND_BYTES;
 
     private final long id;
     private final InputPlan plan;
@@ -62,47 +56,12 @@ final class Submission {
         }
         final Optional<String> unwritable = service ? folder.make() : Optional.empty();
         if (unwritable.isPresent()) {
-            sendListed(unwritable.get() + "; choose a --work in which both it and the workers can");
-            return;
+            throw new InvalidJobException("job " + spec.name() + " needs a list of its inputs, but " + unwritable.get()
+                + "; choose a --work in which both it and the workers can");
         }
         final JobSpec frozen = FrozenFiles.freeze(spec, id);
         final StoredPlan stored = store(service);
-        offer(withFirstInput(frozen), job -> submit(List.of(), EncodedSpec.of(job, stored)));
-    }
-
-    /** @param why a clause that says why the job has no plan, and what to do */
-    private void sendListed(String why) {
-        final String need = needOfPlan();
-        if (!need.isEmpty()) {
-            throw new InvalidJobException("job " + spec.name() + " " + need + ", but " + why);
-        }
-        final List<Split> splits = plan.splits().stream().map(Split::withoutStamp).toList();
-        final JobSpec plain =
-            spec.withoutHadoopRules().withMarksInWords(false).withCopies(HeldJars.originalsOf(spec.jars()), Map.of());
-        final Request.Submit listed = submit(splits, EncodedSpec.of(plain));
-        if (listed.spec().bytes().length > MAX_BYTES || RequestCodec.encode(listed).length > MAX_BYTES) {
-            throw new InvalidJobException("job " + spec.name() + " " + tooMany(splits) + ", but " + why);
-        }
-        offer(plain, job -> submit(splits, EncodedSpec.of(job)));
-        Warnings.log(List.of("job " + spec.name() + " cannot notice changes to its input, since " + why));
-    }
-
-    /** Returns a clause that says why the job cannot run from a list of splits; empty if it may. */
-    private String needOfPlan() {
-        if (!spec.needOfHadoopRules().isEmpty()) {
-            return spec.needOfHadoopRules();
-        }
-        if (spec.firstLevel() >= Levels.PACKED_JOBS) {
-            return "has commands, side files or no reduces";
-        }
-        if (spec.reduces() > MAX_RUNS) {
-            return "has more than " + MAX_RUNS + " reduces";
-        }
-        return plan.splits().size() > StoredPlan.MAX_MAPS ? tooMany(plan.splits()) : "";
-    }
-
-    private static String tooMany(List<Split> splits) {
-        return "has " + splits.size() + " splits, too many for one entry of the log";
+        offer(withFirstInput(frozen), stored);
     }
 
     private StoredPlan store(boolean service) {
@@ -126,18 +85,18 @@ final class Submission {
             spec.options());
     }
 
-    private Request.Submit submit(List<Split> splits, EncodedSpec encoded) {
+    private Request.Submit submit(JobSpec job, StoredPlan stored) {
         return new Request.Submit(id, spec.reduces(), spec.maxAttempts(), new JobFlags(spec.lab(), spec.backups()),
-            splits, encoded);
+            List.of(), EncodedSpec.of(job, stored));
     }
 
     /** Submits the job, and again without its strict rules if the service is below their level. */
-    private void offer(JobSpec job, Function<JobSpec, Request> request) {
-        final Answer answer = ask(request.apply(job));
+    private void offer(JobSpec job, StoredPlan stored) {
+        final Answer answer = ask(submit(job, stored));
         if (answer instanceof Answer.Refused refused && refused.isForLowLevel()) {
             final JobSpec lenient = job.withoutStrictRules();
             EarlierResults.refuseSurplus(OutputFolder.of(Path.of(job.outDir())), lenient, plan);
-            requireAccepted(ask(request.apply(lenient)));
+            requireAccepted(ask(submit(lenient, stored)));
             Warnings.log(warningsOfOlderRules(job));
         } else {
             requireAccepted(answer);

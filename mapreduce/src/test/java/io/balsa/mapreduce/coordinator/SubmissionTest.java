@@ -23,22 +23,18 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Consumer;
 import java.util.function.Function;
-import java.util.jar.JarOutputStream;
-import java.util.jar.Manifest;
 
 import io.balsa.harness.Launch;
 import io.balsa.harness.Poll;
 import io.balsa.mapreduce.InvalidJobException;
 import io.balsa.mapreduce.Job;
 import io.balsa.mapreduce.Texts;
-import io.balsa.mapreduce.code.HeldJars;
 import io.balsa.mapreduce.data.JobFolder;
 import io.balsa.mapreduce.data.SubmittedFolder;
 import io.balsa.mapreduce.internal.JobSpec;
 import io.balsa.mapreduce.samples.WordCount;
 import io.balsa.mapreduce.task.InputSize;
 import io.balsa.mapreduce.task.JobFiles;
-import io.balsa.mapreduce.task.Split;
 import io.balsa.mapreduce.wire.Answer;
 import io.balsa.mapreduce.wire.AnswerCodec;
 import io.balsa.mapreduce.wire.AttemptId;
@@ -193,34 +189,8 @@ final class SubmissionTest {
     }
 
     @Test
-    void aJobWithoutAPlanHasTheLimitsOfAList() throws IOException {
-        final Path work = dir.resolve("in/a/work");
-        final JobClient client = client(this::ask, Poll.PATIENCE);
-        client.submit(1, job(2000).work(work).spec());
-        final Request.Submit listed = group.jobs().find(1).orElseThrow().submit();
-        assertTrue(listed.spec().plan().isEmpty());
-        assertEquals(new Split(dir + "/in/a", 7, 8), listed.splits().get(7));
-        assertEquals(new InputSize(1, FILES), client.look(1).input());
-
-        assertRefusedAsList("give fewer reduces", job(2000));
-        assertRefusedAsList("has more than 65534 reduces, but ", job(JobSpec.MAX_REDUCES));
-        Files.writeString(dir.resolve("in/a"), "x".repeat(60_000));
-        assertRefusedAsList("60000 splits, too many for one entry of the log, but ", job(1));
-    }
-
-    private void assertRefusedAsList(String why, Job job) {
-        final JobSpec spec = job.work(dir.resolve("in/a/work")).spec();
-        final String message = assertThrows(InvalidJobException.class,
-            () -> client(this::ask, Poll.PATIENCE).submit(2, spec)).getMessage();
-        assertTrue(message.contains(why) && message.lines().count() == 1, message);
-    }
-
-    @Test
-    void onlyJobsWithAPlanKeepMarksInWords() {
+    void aNewJobKeepsMarksInWords() {
         assertEquals("true", submit(1, job(1)).spec().decode().options().get(JobSpec.MARKS_IN_WORDS));
-        client(this::ask, Poll.PATIENCE).submit(2, job(1).work(dir.resolve("in/a/work")).spec());
-        assertEquals("false",
-            group.jobs().find(2).orElseThrow().submit().spec().decode().options().get(JobSpec.MARKS_IN_WORDS));
     }
 
     @Test
@@ -272,25 +242,12 @@ final class SubmissionTest {
     }
 
     @Test
-    void aJobWithoutCopiesNamesTheJarsThatWereGiven() throws IOException {
-        final Path jar = dir.resolve("job.jar");
-        new JarOutputStream(Files.newOutputStream(jar), new Manifest()).close();
-        try (HeldJars held = HeldJars.of(List.of(jar.toString()))) {
-            final Job job = job(1).work(dir.resolve("in/a/work")).jar(held.paths().getFirst());
-            client(this::ask, Poll.PATIENCE).submit(JOB, job.spec());
-        }
-        assertEquals(List.of(jar.toString()), group.jobs().find(JOB).orElseThrow().submit().spec().decode().jars());
-    }
-
-    @Test
-    void aSubmitterThatCannotWriteListsItsSplits() {
-        final Job job = job(1).work(dir.resolve("in/a/work")); // not even root can make it
-        final JobClient client = client(this::ask, Poll.PATIENCE);
-        client.submit(JOB, job.spec());
-        assertEquals(FILES, group.jobs().find(JOB).orElseThrow().submit().splits().size());
+    void aSubmitterThatCannotStoreThePlanIsRefused() {
+        final JobSpec spec = job(1).work(dir.resolve("in/a/work")).spec(); // not even root can make it
         final String message = assertThrows(InvalidJobException.class,
-            () -> client.submit(2, job.file(dir + "/in/a").spec())).getMessage();
-        assertTrue(message.contains("cannot write in " + dir + "/in/a/work"), message);
+            () -> client(this::ask, Poll.PATIENCE).submit(JOB, spec)).getMessage();
+        assertTrue(message.contains("cannot write in " + dir + "/in/a/work") && message.contains("--work"), message);
+        assertTrue(group.jobs().find(JOB).isEmpty());
     }
 
     @Test
@@ -311,28 +268,23 @@ final class SubmissionTest {
     }
 
     @Test
-    void aJobIsStrictWithAndWithoutAPlan() {
-        final JobClient client = client(this::ask, Poll.PATIENCE);
-        client.submit(1, job(1).spec());
-        client.submit(2, job(1).work(dir.resolve("in/a/work")).spec());
-        for (final long id : List.of(1L, 2L)) {
-            assertTrue(stored(id).decode().isStrict());
-            assertEquals(Levels.STRICT_JOBS, stored(id).level());
-        }
+    void aNewJobIsStrict() {
+        client(this::ask, Poll.PATIENCE).submit(JOB, job(1).spec());
+        assertTrue(stored(JOB).decode().isStrict());
+        assertEquals(Levels.STRICT_JOBS, stored(JOB).level());
     }
 
     @Test
     void aGroupAtLevelNineStoresJobsInTheFormsOfThatLevel() {
         group.level = Levels.FLOOR;
         final JobClient client = client(this::ask, Poll.PATIENCE);
-        final List<JobSpec> jobs = List.of(job(1).spec(), job(1).work(dir.resolve("in/a/work")).spec(),
+        final List<JobSpec> jobs = List.of(job(1).spec(),
             Job.named("cat").mapperCommand("cat").reduces(0).input(dir + "/in").output(dir.resolve("out")).spec());
         for (int id = 1; id <= jobs.size(); id++) {
             client.submit(id, jobs.get(id - 1));
             assertFalse(stored(id).decode().isStrict());
         }
-        assertEquals(List.of(0, 0, Levels.HADOOP_RULES),
-            List.of(stored(1).level(), stored(2).level(), stored(3).level()));
+        assertEquals(List.of(0, Levels.HADOOP_RULES), List.of(stored(1).level(), stored(2).level()));
         assertEquals(Answer.Refused.LOW_LEVEL, ask(Play.planned(1, 1, jobs.getFirst())), "a late copy is not logged");
     }
 
@@ -372,12 +324,6 @@ final class SubmissionTest {
         final JobClient client = client(this::ask, Poll.PATIENCE);
         client.submit(3, job(1).spec().withHadoopRules("has key fields"));
         assertTrue(followsHadoop(3));
-        final JobSpec listed = job(1).work(dir.resolve("in/a/work")).spec();
-        client.submit(1, listed.withHadoopRules(""));
-        assertFalse(followsHadoop(1));
-        final String message = assertThrows(InvalidJobException.class,
-            () -> client.submit(2, listed.withHadoopRules("reads LZ4"))).getMessage();
-        assertTrue(message.contains("reads LZ4, but "), message);
         assertInstanceOf(Answer.Refused.class, ask(new Request.Submit(4, 1, 1, Play.RENEWED, List.of(),
             EncodedSpec.of(Play.spec(1, false).withHadoopRules("")))));
     }

@@ -54,7 +54,7 @@ public record InputPlan(JobSpec spec, List<MapInput> maps, int files, long bytes
             packed.isEmpty() ? given
                 : given.withHadoopRules("reads " + packed.getFirst() + ", which Hadoop has packed");
         final boolean packs = !spec.lab() && splits.size() > MAX_UNPACKED;
-        return new InputPlan(Splits.withFolder(spec, splits).withMarksInWords(true),
+        return new InputPlan(Splits.withFolder(spec, splits).withMarksInWords(),
             packs ? pack(splits, spec.splitBytes()) : splits.stream().map(MapInput::of).toList(),
             (int) splits.stream().filter(split -> split.from() == 0).count(),
             splits.stream().mapToLong(Split::length).sum());

@@ -167,7 +167,8 @@ final class InputChangesTest {
     void aSplitWithoutAStampStillNoticesTruncation() throws IOException {
         final Path log = log(10);
         final JobSpec spec = job().spec();
-        final List<Split> splits = List.of(submit(spec).getFirst().withoutStamp());
+        final Split stamped = submit(spec).getFirst();
+        final List<Split> splits = List.of(new Split(stamped.file(), stamped.from(), stamped.to()));
         Change.TRUNCATED.apply(log);
         assertNamesTheFile(log, assertThrows(IOException.class, () -> Records.of(spec, splits, InputFiles.LOCAL)));
     }
