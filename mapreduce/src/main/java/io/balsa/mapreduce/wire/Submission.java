@@ -109,7 +109,7 @@ final class Submission {
             return List.of();
         }
         return List.of("in job " + job.name() + " only the last stage of a pipeline can fail a task, since the service "
-            + "is below level " + Levels.STRICT_JOBS + "; run 'mr member upgrade'");
+            + "is below level " + Levels.STRICT_JOBS + "; run 'mr member upgrade', which ends the rollback to 1.7.0");
     }
 
     /** A copy may have been refused and a later one accepted: then the job is found. */

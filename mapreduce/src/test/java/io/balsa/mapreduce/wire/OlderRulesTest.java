@@ -19,6 +19,7 @@ final class OlderRulesTest {
         assertEquals(List.of(), warnings("cat", "uniq"));
         assertEquals(List.of(), warnings("grep -E 'a|b' || true", "awk '$1 || $2'"));
         assertEquals(List.of("in job sums only the last stage of a pipeline can fail a task, since the service is "
-            + "below level 10; run 'mr member upgrade'"), warnings("cat | cat", "uniq | cat"));
+            + "below level 10; run 'mr member upgrade', which ends the rollback to 1.7.0"),
+            warnings("cat | cat", "uniq | cat"));
     }
 }
