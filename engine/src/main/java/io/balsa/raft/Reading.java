@@ -41,7 +41,8 @@ public final class Reading {
      *
      * <p>So after a clean restart it shows all that the member knew to be committed. After a crash it can show an older
      * state until the member hears from a leader. That is the state of its newest snapshot or, with {@code FORCED}
-     * durability, of its last clean stop if that is newer.
+     * durability, of its last clean stop if that is newer. While its replay is unchecked, the read may wait for a
+     * leader instead.
      */
     public static final Reading STALE = new Reading("STALE");
 
