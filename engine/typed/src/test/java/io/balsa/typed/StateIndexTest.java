@@ -1,6 +1,7 @@
 package io.balsa.typed;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertIterableEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
@@ -91,8 +92,9 @@ class StateIndexTest {
 
         final String message = assertUnchangedBy(IllegalArgumentException.class, () -> map.put(1, "long"));
 
-        assertTrue(message.startsWith("the key Marked[text=long!] of the entry of 1 cannot be kept in the index by"
-            + " Marked of a map of Integer to String: "), message);
+        assertTrue(message.startsWith("a key cannot be kept in the index by Marked of a map of Integer to String: "),
+            message);
+        assertFalse(message.contains("long"), message);
         assertEquals(List.of(1), marked.at(new Marked("a")).keys(9));
     }
 
@@ -103,8 +105,8 @@ class StateIndexTest {
 
         for (final int key : List.of(1, 2)) {
             assertEquals(
-                "the function of the index by String of a map of Integer to String gives null for the entry of "
-                    + key + "; return an empty list for an entry without an index key",
+                "the function of the index by String of a map of Integer to String gives null for an entry;"
+                    + " return an empty list for an entry without an index key",
                 assertUnchangedBy(IllegalArgumentException.class, () -> map.put(key, "a")));
         }
     }
@@ -147,8 +149,8 @@ class StateIndexTest {
         map.put(1, "a");
         now[0]++;
 
-        assertEquals("the function of the index by Long of a map of Integer to String gives other keys for the entry"
-            + " of 1 than it did before; let it depend on key and value alone",
+        assertEquals("the function of the index by Long of a map of Integer to String gives other keys for an entry"
+            + " than it did before; let it depend on key and value alone",
             assertUnchangedBy(IllegalStateException.class, () -> map.remove(1)));
     }
 

@@ -298,7 +298,7 @@ class StoredFrozenMapTest {
         assertArrayEquals(after.encodeExact(replayed), after.encodeExact(read));
         assertEquals(restoredHash(Name.class, Name.class, replayed), restoredHash(Name.class, Name.class, read));
         stored.put(new Text("BOB"), new Text("Z"));
-        assertRefused("two keys that compare as equal to Name[text=bob]",
+        assertRefused("two keys that compare as equal, so one",
             () -> after.decode(before.encodeExact(stored)));
     }
 
@@ -309,8 +309,8 @@ class StoredFrozenMapTest {
         final RecordCodec<After> after = RecordCodec.of(After.class);
         final StateMap<BigDecimal, Long> map = StateMap.of(BigDecimal.class, Long.class);
         map.put(BigDecimal.TEN, 10L);
-        Map.of("has a null value at the key 1", Collections.<BigDecimal, Long>singletonMap(BigDecimal.ONE, null),
-            "has two keys that compare as equal to 1.0", Map.of(new BigDecimal("1.0"), 1L, new BigDecimal("1.00"), 2L))
+        Map.of("has a null value, which", Collections.<BigDecimal, Long>singletonMap(BigDecimal.ONE, null),
+            "has two keys that compare as equal, so one", Map.of(new BigDecimal("1.0"), 1L, new BigDecimal("1.00"), 2L))
             .forEach((words, sums) -> {
                 for (final byte[] bytes : bothForms(RecordCodec.of(Before.class), new Before(sums))) {
                     assertRefused("After.sums", () -> after.decode(bytes));
@@ -378,7 +378,7 @@ class StoredFrozenMapTest {
     @Test
     void aValueThatOnlyItsAnnotationsPreserveIsRefused() {
         final String words =
-            "the entry of ada cannot be stored in a map of String to Cents: Cents.amount would not come back equal";
+            "an entry cannot be stored in a map of String to Cents: Cents.amount would not come back equal";
         final Map<String, Cents> prices = Map.of("ada", new Cents(5));
         final RecordCodec<Map<String, Cents>> plain = codec(Map.class, String.class, Cents.class);
         final byte[] bytes = plain.encodeExact(prices);

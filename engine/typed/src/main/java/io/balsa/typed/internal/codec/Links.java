@@ -46,7 +46,7 @@ final class Links {
         final int pathAt = text.length() - link.getRawPath().length() - lengthWithSeparator(link.getRawQuery())
             - lengthWithSeparator(link.getRawFragment());
         if (!link.equals(rebuildOrNull(text, pathAt))) {
-            throw new IllegalArgumentException("the URI " + text + " would not come back equal; store its parts");
+            throw new IllegalArgumentException("a URI would not come back equal; store its parts");
         }
         if (pathAt > MAX_MARK) {
             out.text(text.substring(0, pathAt) + ' ' + text.substring(pathAt));

@@ -13,7 +13,6 @@ import org.jspecify.annotations.Nullable;
  * @param valueOrder is null unless the tree is that of an {@link Index}, whose values order the entries of one key
  */
 public record EntryCodec(EntryType keys, EntryType values, KeyOrder order, @Nullable KeyOrder valueOrder) {
-    private static final int MAX_QUOTED_CHARS = 80;
     /** Covers a value that is a little longer than the one it replaces, without growing the buffer. */
     private static final int SPARE_BYTES = 24;
     /** Bounds the first buffer of an entry, which is wasted if the entry is small. */
@@ -92,7 +91,7 @@ public record EntryCodec(EntryType keys, EntryType values, KeyOrder order, @Null
      *
      * @param keyBytes is null unless the map holds {@code key}, which then needs neither encoding nor checking again
      * @param likelyLength sizes the buffer
-     * @throws IllegalArgumentException that names the key, if the entry would not come back equal
+     * @throws IllegalArgumentException if the entry would not come back equal
      */
     Encoded encode(Object key, @Nullable Slice keyBytes, Object value, int likelyLength) {
         final CborOutput out = newOutput(likelyLength);
@@ -109,8 +108,7 @@ public record EntryCodec(EntryType keys, EntryType values, KeyOrder order, @Null
                 values.shape().digestPresent(stored, DigestWalk.NONE));
             return new Encoded(Leaf.finishEntry(out, keyLength, digest), digest, out.deepest(), stored);
         } catch (IllegalArgumentException e) {
-            throw new IllegalArgumentException(
-                "the entry of " + quote(key) + " cannot be stored in " + name() + ": " + e.getMessage(), e);
+            throw new IllegalArgumentException("an entry cannot be stored in " + name() + ": " + e.getMessage(), e);
         }
     }
 
@@ -127,15 +125,11 @@ public record EntryCodec(EntryType keys, EntryType values, KeyOrder order, @Null
         return new CborOutput(Math.min(likelyLength, MAX_LIKELY_LENGTH) + SPARE_BYTES, 1);
     }
 
-    /** Describes the map for messages, as in "a map of String to Long". */
+    /**
+     * Describes the map for messages, as in "a map of String to Long". No message quotes a key: it may be secret, and
+     * a member that stops logs the message and serves it as its status.
+     */
     public String name() {
         return "a map of " + keys.raw().getSimpleName() + " to " + values.raw().getSimpleName();
-    }
-
-    /** Returns a key for messages: in one line, and cut if it is long. */
-    static String quote(Object key) {
-        final String text = key.toString();
-        return (text.length() > MAX_QUOTED_CHARS ? text.substring(0, MAX_QUOTED_CHARS) + "..." : text)
-            .replaceAll("\\R|\\p{Cntrl}", " ");
     }
 }

@@ -79,7 +79,7 @@ final class Index {
                     try {
                         loader.add(indexKey, leaf, slot);
                     } catch (IllegalArgumentException e) {
-                        throw refusal(indexKey, key, e);
+                        throw refusal(e);
                     }
                 }
             }
@@ -90,8 +90,8 @@ final class Index {
     private void write(IndexKey entry, boolean adds) {
         final Position at = tree.find(entry);
         if (at.isFound() == adds) {
-            throw new IllegalStateException("the function of " + name + " gives other keys for the entry of "
-                + EntryCodec.quote(entry.key()) + " than it did before; let it depend on key and value alone");
+            throw new IllegalStateException("the function of " + name + " gives other keys for an entry"
+                + " than it did before; let it depend on key and value alone");
         }
         tree.write(at, adds ? encode(entry.indexKey(), entry.key()) : null);
     }
@@ -102,12 +102,11 @@ final class Index {
             lastEntryLength = Math.min(entry.length(), PageTree.MAX_GUESSED_LENGTH);
             return entry;
         } catch (IllegalArgumentException e) {
-            throw refusal(indexKey, key, e);
+            throw refusal(e);
         }
     }
 
-    private IllegalArgumentException refusal(Object indexKey, Object key, IllegalArgumentException cause) {
-        return new IllegalArgumentException("the key " + EntryCodec.quote(indexKey) + " of the entry of "
-            + EntryCodec.quote(key) + " cannot be kept in " + name + ": " + cause.getMessage(), cause);
+    private IllegalArgumentException refusal(IllegalArgumentException cause) {
+        return new IllegalArgumentException("a key cannot be kept in " + name + ": " + cause.getMessage(), cause);
     }
 }

@@ -87,8 +87,8 @@ final class IndexFunction {
         }
         for (final Object indexKey : given) {
             if (indexKey == null) {
-                throw new IllegalArgumentException("the function of " + name + " gives null for the entry of "
-                    + EntryCodec.quote(key) + "; return an empty list for an entry without an index key");
+                throw new IllegalArgumentException("the function of " + name + " gives null for an entry;"
+                    + " return an empty list for an entry without an index key");
             }
             // Which keys meet depends on the pages, so one that cannot be compared must fail here, on all members.
             KeyOrder.compare(type.cast(indexKey), indexKey);

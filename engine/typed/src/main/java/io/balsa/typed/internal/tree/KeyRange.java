@@ -42,8 +42,7 @@ record KeyRange(@Nullable Object low, boolean isLowInclusive, @Nullable Object h
         requireBound(first, isFirstInclusive);
         requireBound(last, isLastInclusive);
         if (KeyOrder.compare(first, last) > 0) {
-            throw new IllegalArgumentException("the bounds " + EntryCodec.quote(first) + " and "
-                + EntryCodec.quote(last) + " of a view are given in the wrong order; swap them");
+            throw new IllegalArgumentException("the bounds of a view are given in the wrong order; swap them");
         }
         return new KeyRange(first, isFirstInclusive, last, isLastInclusive);
     }
@@ -51,8 +50,7 @@ record KeyRange(@Nullable Object low, boolean isLowInclusive, @Nullable Object h
     /** Throws {@code IllegalArgumentException} unless the range contains {@code key}. */
     void require(Object key) {
         if (!contains(key)) {
-            throw new IllegalArgumentException(
-                "the key " + EntryCodec.quote(key) + " is out of the range of this view; use the whole map");
+            throw new IllegalArgumentException("the key is out of the range of this view; use the whole map");
         }
     }
 

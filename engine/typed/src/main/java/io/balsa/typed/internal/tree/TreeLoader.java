@@ -34,8 +34,8 @@ public final class TreeLoader {
             throw new IllegalArgumentException(place + " has a null key, which has no order; remove that entry first");
         }
         if (value == null) {
-            throw new IllegalArgumentException(place + " has a null value at the key " + EntryCodec.quote(key)
-                + ", which a StateMap cannot hold; remove that entry first, or keep the former map");
+            throw new IllegalArgumentException(place + " has a null value, which a StateMap cannot hold;"
+                + " remove that entry first, or keep the former map");
         }
         tree.codec.requireKey(key);
         if (run != null && (lastKey == null || KeyOrder.compare(key, lastKey) > 0)) {
@@ -45,8 +45,8 @@ public final class TreeLoader {
         endRun();
         final Position at = tree.find(key);
         if (at.isFound()) {
-            throw new IllegalArgumentException(place + " has two keys that compare as equal to " + EntryCodec.quote(key)
-                + ", so one would be lost; let compareTo tell them apart, or keep the former map");
+            throw new IllegalArgumentException(place + " has two keys that compare as equal, so one would be lost;"
+                + " let compareTo tell them apart, or keep the former map");
         }
         tree.put(at, key, value, null);
     }

@@ -56,10 +56,10 @@ class StateMapFailedWritesTest {
     }
 
     @Test
-    void aValueThatWouldNotComeBackIsRefusedByItsKey() {
+    void aValueThatWouldNotComeBackIsRefusedWithoutItsKey() {
         for (final long key : new long[] {50, 51}) {
             final String message = assertChangesNothing(IllegalArgumentException.class, () -> notes.put(key, bad));
-            assertTrue(message.contains("entry of " + key) && message.contains("Note.mark"), message);
+            assertTrue(message.contains("Note.mark") && !message.contains(Long.toString(key)), message);
             assertChangesNothing(IllegalArgumentException.class, () -> notes.compute(key, (same, old) -> bad));
             assertChangesNothing(IllegalArgumentException.class, () -> notes.merge(key, bad, (old, given) -> given));
         }
@@ -92,7 +92,7 @@ class StateMapFailedWritesTest {
         assertChangesNothing(IllegalArgumentException.class, () -> notes.restore(state));
         state.put(7L, null);
         assertTrue(assertChangesNothing(IllegalArgumentException.class, () -> notes.restore(state))
-            .contains("null value at the key 7"));
+            .contains("null value, which"));
         state.remove(7L);
         state.put(null, good);
         assertChangesNothing(IllegalArgumentException.class, () -> notes.restore(state));
