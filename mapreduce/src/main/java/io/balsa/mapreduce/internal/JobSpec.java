@@ -230,8 +230,8 @@ public record JobSpec(String name, JobClasses classes, List<String> jars, InputF
         return options.containsKey(HADOOP_RULES);
     }
 
-    /** Returns a clause that says why the former rules cannot run this job, such as "has key fields"; else empty. */
-    public String needOfHadoopRules() {
+    /** Returns why the former rules cannot run this job, as it is stored, such as "has key fields"; else empty. */
+    String needOfHadoopRules() {
         return options.getOrDefault(HADOOP_RULES, "");
     }
 
@@ -240,7 +240,7 @@ public record JobSpec(String name, JobClasses classes, List<String> jars, InputF
         return needOfHadoopRules().isEmpty() ? withOption(HADOOP_RULES, need) : this;
     }
 
-    /** Returns this job under the former rules, which suit it only without a {@link #needOfHadoopRules}. */
+    /** Returns this job as a version without {@link Levels#HADOOP_RULES} has stored it. */
     public JobSpec withoutHadoopRules() {
         return withoutOption(HADOOP_RULES);
     }

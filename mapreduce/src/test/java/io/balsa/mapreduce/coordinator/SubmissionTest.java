@@ -189,6 +189,15 @@ final class SubmissionTest {
     }
 
     @Test
+    void aJobWithoutAPlanNeedsHeapForEachRunOfEachMap() {
+        final String why =
+            assertInstanceOf(Answer.Refused.class, ask(Play.submit(1, FILES, 20_000, Play.RENEWED))).message();
+        assertTrue(why.endsWith("left for jobs; give fewer reduces, or a larger heap"), why);
+        assertTrue(group.jobs().find(1).isEmpty());
+        submit(2, job(20_000));
+    }
+
+    @Test
     void aNewJobKeepsMarksInWords() {
         assertEquals("true", submit(1, job(1)).spec().decode().options().get(JobSpec.MARKS_IN_WORDS));
     }
