@@ -8,8 +8,11 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import java.util.concurrent.CompletableFuture;
 
 import io.balsa.raft.spi.Levels;
+import io.balsa.raft.spi.Storage;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /**
  * Checks which time commands and timers get as leaders change, cycle by cycle, with clocks that the test sets. The
@@ -54,8 +57,16 @@ class TimeOfCommandsTest {
         assertTrue(Math.abs(time - expected) <= ABOUT_MS, () -> "wrong by " + (time - expected) + " ms");
     }
 
-    @Test
-    void theFirstCommandOfANewGroupHasThePresentTime() {
+    /** Without a first state, whose snapshot would hold it back too, the command waits for the level alone. */
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void theFirstCommandOfANewGroupHasThePresentTime(boolean startsEmpty) {
+        if (startsEmpty) {
+            for (int id = 1; id <= 3; id++) {
+                group.restarts(id, machines[id],
+                    storage -> storage.wipedAs(Storage.Standing.VOTER).withoutFirstState());
+            }
+        }
         group.winsElection(1);
         assertAbout(NOON, timeOfCommandAt(1));
     }

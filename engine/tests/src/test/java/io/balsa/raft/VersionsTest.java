@@ -18,7 +18,6 @@ import java.util.Optional;
 import java.util.OptionalInt;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.UnaryOperator;
-import java.util.stream.IntStream;
 
 import io.balsa.raft.internal.NodeReports;
 import io.balsa.raft.spi.Codec;
@@ -32,6 +31,7 @@ import io.balsa.raft.spi.Versioned;
 import org.agrona.DirectBuffer;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Ships releases of a till, whose fee is 1 under version 0, 10 under version 1 and 100 under version 2. */
@@ -402,11 +402,17 @@ class VersionsTest {
         return report(id).members().get(id).stored();
     }
 
+    /** The snapshot of a first state holds the version. A group that starts empty needs one for the version alone. */
     @ParameterizedTest
-    @ValueSource(ints = {1, 3})
-    void aNewGroupStoresItsVersionAtItsFoundingAndMigratesOnce(int founders) {
+    @CsvSource({"1, false", "3, false", "1, true", "3, true"})
+    void aNewGroupStoresItsVersionAtItsFoundingAndMigratesOnce(int founders, boolean startsEmpty) {
         settings = config -> config.stateHashEvery(0);
-        found(0, IntStream.generate(() -> 1).limit(founders).toArray());
+        create(founders);
+        for (int id = 1; id <= founders; id++) {
+            deploy(id, 0, 1, directory -> (startsEmpty ? directory.withoutFirstState() : directory).foundedToday());
+        }
+        group.elect(1);
+        group.runsFor(200);
         pay(1);
         assertEquals(OptionalInt.of(1), report(1).oldestStored());
         deploy(founders, 1, 1);
