@@ -77,6 +77,7 @@ class GapsTest {
     private void assertRest(int leader, long lateMs) {
         final AgentGroup.Answers answers = AgentGroup.offer(group.agent(leader), 1, 1);
         group.runsUntil(() -> answers.committed == 1, "the command is committed");
+        assertEquals(0, answers.lastReply, "the lease has ended early, and the command has taken it anew");
         final long moreMs = machines[leader].wakeAt() - machines[leader].now() - (askedMs + LEASE_MS - trueMs());
         assertTrue(moreMs >= -1 && moreMs <= lateMs, () -> "the lease ends " + moreMs + " ms late");
     }
