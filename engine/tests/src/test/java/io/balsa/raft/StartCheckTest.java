@@ -18,8 +18,11 @@ import io.balsa.raft.internal.host.NoOpBudget;
 import io.balsa.raft.spi.Levels;
 import io.balsa.raft.spi.StateMachine;
 import io.balsa.raft.spi.Storage;
+import io.balsa.raft.wire.DigestQuestionEncoder;
 import org.agrona.DirectBuffer;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** A member's state is compared after its start, also in a quiet group, with as few no-ops as possible. */
 class StartCheckTest {
@@ -117,6 +120,7 @@ class StartCheckTest {
 
     private void assertStopsUnready(int id) {
         group.runsUntil(() -> !waits(id) || !group.failureOf(id).isEmpty(), "the wait ends");
+        assertFalse(group.failureOf(id).isEmpty(), "the wrong member is ready");
         assertTrue(group.failureOf(id).startsWith("the state of this node differs"), group.failureOf(id));
     }
 
@@ -178,12 +182,26 @@ class StartCheckTest {
         assertEquals(32, group.agent(3).status().stateCheck().agreedIndex());
     }
 
-    @Test
-    void aNewLeaderChecksItsOwnStart() {
+    /** The round after an election finds the difference sooner, but readiness does not wait for a late one. */
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void aNewLeaderChecksItsOwnStart(boolean isRoundLate) {
         foundWithCommands();
         group.restarts(1, wrong());
+        if (isRoundLate) {
+            group.network.port(1).holdsTemplate = DigestQuestionEncoder.TEMPLATE_ID;
+        }
         group.winsElection(1);
         assertStopsUnready(1);
+    }
+
+    @Test
+    void aNewLeaderIsReadyOnceItsHashIsAgreed() {
+        foundWithCommands();
+        group.restarts(1, right());
+        group.winsElection(1);
+        group.runsUntil(() -> !waits(1), "the wait ends");
+        assertEquals(EVERY, group.agent(1).status().stateCheck().agreedIndex());
     }
 
     @Test
