@@ -85,6 +85,9 @@ class HostedFoundingsTest {
         found(Set.of(0, 1, 2), 1);
         pass(10);
         members.values().forEach(member -> assertEquals(0, member.status().lastIndex()));
+        found(Set.of(0, 1, 2), 2); // host 1 has waited for this founder, so only the refusals prevent a vote now
+        pass(10);
+        members.values().forEach(member -> assertEquals(0, member.status().lastIndex()));
     }
 
     @Test
