@@ -106,10 +106,16 @@ class MembersTest {
     void aSnapshotNamesTheMembersAsOfItsLastEntry() {
         final AgentGroup group = named(3);
         final Membership.Entry before = members(group, 1);
+        // Without a command, the snapshot of the first state would answer the request, and none would be written.
+        final AgentGroup.Answers answers = AgentGroup.offer(group.agent(1), 1, MAX_COMMAND_BYTES);
+        group.runsUntil(() -> answers.committed == 1, "the state changes");
         isolate(group, 1);
         group.agent(1).change(Change.move(2, "elsewhere"));
         group.runsUntil(() -> members(group, 1).index() > before.index(), "the next ones are appended");
-        assertTrue(snapshot(group, 1) < members(group, 1).index());
+        final long storedIndex = group.agent(1).status().snapshots().index();
+        final long index = snapshot(group, 1);
+        assertTrue(index > storedIndex, "the snapshot is written while the log names the next ones");
+        assertTrue(index < members(group, 1).index());
         assertEquals(Optional.of(before), group.snapshots(1).membersOf(group.snapshots(1).newest().orElseThrow()));
     }
 
