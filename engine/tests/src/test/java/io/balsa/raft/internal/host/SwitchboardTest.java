@@ -158,6 +158,18 @@ class SwitchboardTest {
     }
 
     @Test
+    void aGrownQueueShrinksAndKeepsItsShortFrames() {
+        offer(first, MAX_FRAME_LENGTH);
+        switchboard.doWork(0);
+        List.of(11, 12).forEach(length -> offer(first, length));
+        assertTrue(first.grownBytes() > 0);
+        first.shrink();
+        assertEquals(0, first.grownBytes());
+        switchboard.doWork(0);
+        assertEquals(List.of(MAX_FRAME_LENGTH, 11, 12), wire.sent);
+    }
+
+    @Test
     void aFrameThatIsTooLongFailsInItsGroup() {
         assertThrows(IllegalArgumentException.class, () -> offer(first, MAX_FRAME_LENGTH + 1));
         assertEquals(0, switchboard.doWork(0));
