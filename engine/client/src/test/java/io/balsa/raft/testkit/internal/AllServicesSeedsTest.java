@@ -167,7 +167,7 @@ class AllServicesSeedsTest {
 
     @Test
     void aQueueOfLooksLetsABurstOfCommandsPass() {
-        assertReached(Milestone.TURN_OF_COMMANDS, 350);
+        assertReached(Milestone.TURN_OF_COMMANDS, 20, 25, 350);
     }
 
     @Test

@@ -59,7 +59,7 @@ class IndexLoaderTest {
 
         final StateIndex<I, Integer> index = map.index(type, (key, value) -> List.of(value));
 
-        assertIterableEquals(entries.stream().sorted(Comparator.comparing(StateIndex.Entry::indexKey)).toList(), index);
         assertEquals(count, entries.stream().filter(index::contains).count());
+        assertIterableEquals(entries.stream().sorted(Comparator.comparing(StateIndex.Entry::indexKey)).toList(), index);
     }
 }
