@@ -237,6 +237,7 @@ final class Rollout<R> {
                 }
                 if (world.schedule().now() > lateNs) {
                     cluster.tidyUp();
+                    storeVersionByHand();
                 }
                 world.runUntil(world.schedule().now() + timeoutNs);
             }
@@ -248,6 +249,20 @@ final class Rollout<R> {
         }
         if (releases.committed() > 0 && raises.isEmpty()) {
             releases.count(Count.FOUNDED_ABOVE_ZERO);
+        }
+    }
+
+    /**
+     * Takes a snapshot on each member whose directory the last release cannot read. In a hasty rollout the others'
+     * hashes may be of another version by now, and then the member would wait an hour before it stores the group's.
+     */
+    private void storeVersionByHand() {
+        if (isHasty) {
+            cluster.members().stream().filter(node -> !releases.fits(node, releases.last()))
+                .flatMap(node -> node.process().stream()).forEach(process -> {
+                    process.wake();
+                    final CompletableFuture<Long> unused = process.agent().takeSnapshot();
+                });
         }
     }
 

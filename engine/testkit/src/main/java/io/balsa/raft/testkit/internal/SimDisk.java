@@ -311,7 +311,8 @@ public final class SimDisk implements CommittedLog.Disk {
     /** Returns the last entry of the snapshot or mark from which a process would start now, or null. */
     LogEntry origin() {
         final Optional<SnapshotStore.Snapshot> file = snapshots.newest();
-        return state.newest().mark().filter(mark -> file.isEmpty() || mark.index() >= file.get().index())
+        return state.newest().mark().filter(mark -> mark.index() > 0) // a mark of index 0 covers no entry
+            .filter(mark -> file.isEmpty() || mark.index() >= file.get().index())
             .map(mark -> entry(mark.index(), mark.term())).or(() -> file.map(its -> entry(its.index(), its.term())))
             .orElse(null);
     }
