@@ -88,8 +88,8 @@ final class CallParts<R> {
             identity.registrar, passedOn, precedeUpgrade);
         proposals.awaitFloor(floor);
         changes = new Changes(core, configurations, identity.registrar, identity.upgrades, identity.versions,
-            identity.missingVotes, identity.otherGroups, transport, peers.addresses, log.maxCommandLength(),
-            config.electionTimeout(), reads, passedOn, floor, precedeUpgrade,
+            identity.missingVotes, identity.otherGroups, transport, peers.addresses, peers.credentials.firstStates(),
+            log.maxCommandLength(), config.electionTimeout(), reads, passedOn, floor, precedeUpgrade,
             () -> time.isEmpty() || time.get().precedeRaise());
         peerChanges = new PeerChanges(core, peers.links, peers.outbox, changes);
     }

@@ -173,6 +173,7 @@ final class NodeEffects implements Effects, Rows.Table {
         final int row = links.rowOf(to);
         if (links.isKnown(row) && credentials.canRead(row)) {
             sender.send(row, term, credentials.firstStates().isLost(row) ? 0 : nextIndex, indexOfOldestRules(row),
+                newest.version() > 0 && credentials.versions().of(row).range().oldest() > 0,
                 credentials.snapshotRoom(row), nowNs);
         }
     }

@@ -19,6 +19,7 @@ import io.balsa.raft.spi.RaftLog;
 import io.balsa.raft.spi.Storage.Standing;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Checks that data which the founders loaded before their start stay, and reach every member. */
@@ -200,6 +201,60 @@ class FirstStateTest {
         group.winsElection(3);
         assertEquals(LOADED + 2, add());
         assertSums(LOADED + 2, List.of(2, 3));
+    }
+
+    @ParameterizedTest
+    @CsvSource({"1, 2, 3", "3, 2, 1"})
+    void aLeaderWithoutTheFirstStateHandsOverToTheOnlyFounderThatStoredIt(int holder, int leader, int unproven) {
+        hasHash = false;
+        found(LOADED, LOADED, LOADED);
+        group.offLoop(leader).hold();
+        group.offLoop(unproven).hold();
+        group.elect(holder);
+        group.runsUntil(() -> group.snapshots(holder).newest().isPresent(), "it stores");
+        group.runsFor(200);
+        restartEmpty(leader);
+        restartEmpty(unproven);
+        // This delays a hand-over to it until the leader's no-op is committed, which it cannot apply.
+        group.log(unproven).room = RaftLog.Room.DISK_FULL;
+        group.winsElection(leader);
+        group.runsFor(2_000);
+        group.log(unproven).room = RaftLog.Room.YES;
+        assertSums(LOADED, ALL);
+        assertEquals(LOADED + 1, add());
+    }
+
+    @ParameterizedTest
+    @ValueSource(ints = {1, 2})
+    void theOnlyFounderThatStoredTheFirstStateIsNotRemoved(int holder) {
+        found(LOADED, LOADED, LOADED);
+        final List<Integer> others = ALL.stream().filter(id -> id != holder).toList();
+        others.forEach(id -> group.offLoop(id).hold());
+        group.elect(1);
+        group.runsUntil(() -> group.snapshots(holder).newest().isPresent(), "it stores");
+        final ChangeOutcome.Refused refused =
+            assertInstanceOf(ChangeOutcome.Refused.class, await(group.agent(1).change(Change.remove(holder))));
+        assertTrue(refused.isTemporary() && refused.reason().contains("first state"), refused.reason());
+
+        final CompletableFuture<ChangeOutcome> removal = group.agent(1).change(Change.remove(holder));
+        group.runsFor(100);
+        others.forEach(id -> group.offLoop(id).release());
+        assertInstanceOf(ChangeOutcome.Done.class, await(removal));
+        group.stops(holder);
+        others.forEach(this::restartEmpty);
+        assertSums(LOADED, others);
+    }
+
+    @Test
+    void foundersThatCannotStoreTheFirstStateCanBeRemoved() {
+        found(LOADED, LOADED, LOADED);
+        group.offLoop(2).hold();
+        group.offLoop(3).hold();
+        group.elect(1);
+        group.runsUntil(() -> group.snapshots(1).newest().isPresent(), "it stores");
+        assertInstanceOf(ChangeOutcome.Done.class, await(group.agent(1).change(Change.remove(3))));
+        assertInstanceOf(ChangeOutcome.Done.class, await(group.agent(1).change(Change.remove(2))));
+        assertEquals(LOADED + 1, add());
     }
 
     @Test

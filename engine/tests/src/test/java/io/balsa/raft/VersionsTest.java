@@ -631,6 +631,32 @@ class VersionsTest {
         assertEquals(Optional.empty(), group.agent(1).status().quorumTrouble());
     }
 
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void aNewcomerThatLacksVersionZeroGetsNoSnapshotFromBeforeTheFirstMembership(boolean isInDoubt) {
+        settings = config -> config.stateHashEvery(0);
+        startFounders(0, 1, 1, 1);
+        group.foundersMeet();
+        group.stops(3);
+        group.runsFor(6_000);
+        for (int id = 1; id <= 2; id++) {
+            assertEquals(1, group.snapshots(id).newest().orElseThrow().index(), "the first state is of version 0");
+            group.log(id).keepsAll = true;
+            tills[id].findsDiskFull = isInDoubt;
+        }
+        deploy(3, 0, 1);
+        group.runsFor(500);
+        if (isInDoubt) {
+            deploy(1, 0, 1);
+            deploy(2, 0, 1);
+        }
+        group.elect(1);
+        assertEquals(BONUS + 10, pay(1));
+        deploy(3, 1, 2, directory -> directory.wipedAs(Storage.Standing.VOTE_LOST));
+        group.runsFor(3_000);
+        assertFees(BONUS + 10, 3);
+    }
+
     @Test
     void everyMemberStoresTheNewVersionAndTheOthersLearnIt() {
         rollOut(2);

@@ -54,6 +54,8 @@ public final class FirstState {
     private boolean hasNoteFailed;
     /** Whether this member only replays a stopped directory, and so stores no first state. */
     private boolean isAlone;
+    /** The row of the founder to which this leader last tried to hand over, or -1. */
+    private int askedRow = -1;
 
     /**
      * Holds what the start has found.
@@ -335,7 +337,8 @@ public final class FirstState {
             final boolean holdsOne = claim != null && claims.isMember(row) && claim.stage() != FirstStateStage.NONE
                 && claim.stage() != FirstStateStage.LOST;
             if (holdsOne && claims.votes(row) && !links.isSilent(row, config.electionTimeout().toNanos(), nowNs)) {
-                holder = links.id(row);
+                // They take turns, since one that is unproven or has a full disk may never take over.
+                holder = holder < 0 || (holder <= askedRow && row > askedRow) ? row : holder;
             }
         }
         if (hold.isVoid || (hold.isOn && !isFoundingUnderWay())) {
@@ -344,8 +347,9 @@ public final class FirstState {
         if (!isLost()) {
             return firstCommand.describeWait(nowNs);
         }
-        if (holder >= 0) {
-            core.administration().handOver(holder, nowNs);
+        if (holder >= 0 && core.role() == Role.LEADER && core.administration().successor() < 0) {
+            askedRow = holder;
+            core.administration().handOver(links.id(holder), nowNs);
         }
         return snapshots.isReceiving() ? Optional.empty() : LOST;
     }

@@ -20,6 +20,7 @@ import io.balsa.raft.core.Administration;
 import io.balsa.raft.core.Configurations;
 import io.balsa.raft.core.RaftCore;
 import io.balsa.raft.core.Role;
+import io.balsa.raft.internal.identity.FirstStates;
 import io.balsa.raft.internal.identity.MemberVersions;
 import io.balsa.raft.internal.identity.MissingVotes;
 import io.balsa.raft.internal.identity.OtherGroups;
@@ -53,6 +54,8 @@ public final class Changes {
     private static final long ANY_TURN = 0;
     /** A raise waits this many election timeouts for its time entry. That outlasts a hand-over and missing clocks. */
     private static final int TIMEOUTS_FOR_TIME = 4;
+    /** A removal waits this many election timeouts for the snapshots of a founding. */
+    private static final int TIMEOUTS_FOR_FIRST_STATE = 4;
 
     private final RaftCore core;
     private final Configurations configurations;
@@ -61,6 +64,7 @@ public final class Changes {
     private final MemberVersions versions;
     private final MissingVotes missingVotes;
     private final OtherGroups otherGroups;
+    private final FirstStates firstStates;
     private final LongPredicate precedeUpgrade;
     private final BooleanSupplier precedeRaise;
     private final Transport transport;
@@ -119,7 +123,7 @@ public final class Changes {
      */
     public Changes(RaftCore core, Configurations configurations, Registrar registrar, Upgrades upgrades,
                    MemberVersions versions, MissingVotes missingVotes, OtherGroups otherGroups, Transport transport,
-                   PeerAddresses addresses,
+                   PeerAddresses addresses, FirstStates firstStates,
                    int longestEntry, Duration electionTimeout, Reads reads, ForwardedChanges forwarded,
                    FloorRaise floor, LongPredicate precedeUpgrade, BooleanSupplier precedeRaise) {
         this.versions = versions;
@@ -133,6 +137,7 @@ public final class Changes {
         this.upgrades = upgrades;
         this.missingVotes = missingVotes;
         this.otherGroups = otherGroups;
+        this.firstStates = firstStates;
         this.precedeUpgrade = precedeUpgrade;
         this.precedeRaise = precedeRaise;
         this.transport = transport;
@@ -454,10 +459,24 @@ public final class Changes {
         }
         final Membership now = waits ? withLearnersAsBefore(newest.membership()) : newest.membership();
         final Members wanted = new Members(one.change.from(now));
-        if (WantedAddress.checkFree(one.change, now, transport)
+        if (checkFirstState(one, nowNs) && WantedAddress.checkFree(one.change, now, transport)
             && WantedAddress.checkLeader(one.change, core.leaderId(), transport) && probe(one, now, nowNs)) {
             write(one, wanted, nowNs);
         }
+    }
+
+    /**
+     * Returns false while a removal could drop the only copy of the first state, which no log can give back. A
+     * replacement needs no such wait, since its newcomer catches up by a snapshot.
+     */
+    private boolean checkFirstState(Asked one, long nowNs) {
+        if (one.change.kind() != ChangeKind.REMOVE || !firstStates.needsMember(one.change.member())) {
+            return true;
+        }
+        refuseIf(nowNs - one.askedNs >= TIMEOUTS_FOR_FIRST_STATE * electionTimeout.toNanos(),
+            ChangeRefusals.NO_MAJORITY + " of the voters that would stay has stored the group's first state: start"
+                + " them, or see their warnings, and ask again");
+        return false;
     }
 
     /** A raise without its time entry is refused, since the migration's timers would count from the last command. */

@@ -1,5 +1,8 @@
 package io.balsa.raft.internal.identity;
 
+import java.util.Arrays;
+import java.util.List;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.SortedMap;
 import java.util.TreeMap;
@@ -97,6 +100,23 @@ public final class FirstStates implements Rows.Table {
         final FirstStateClaim claim = of(row);
         return own.stage() == FirstStateStage.NONE
             || (claim != null && (votes[row] || claim.stage() != FirstStateStage.NONE));
+    }
+
+    /**
+     * Returns whether the first state is at risk if this member leaves: half or more of the other voters are known to
+     * lack it, and the member may have the best copy.
+     */
+    public boolean needsMember(int leaving) {
+        final int[] voters = configurations.newest().voters();
+        final List<FirstStateClaim> staying =
+            Arrays.stream(voters).filter(id -> id != leaving).mapToObj(this::ofNode).toList();
+        final boolean isSpare = ofNode(leaving).isPending() && staying.stream().anyMatch(FirstStateClaim::isStored);
+        return staying.size() < voters.length && !isSpare
+            && 2 * staying.stream().filter(FirstStateClaim::isPending).count() >= staying.size();
+    }
+
+    private FirstStateClaim ofNode(int id) {
+        return Objects.requireNonNullElse(of(links.rowOf(id)), id == selfId ? own : FirstStateClaim.NONE);
     }
 
     /** Returns whether every founder has been measured and none differs, or this member has nothing to compare. */

@@ -48,6 +48,9 @@ public final class SnapshotSender implements Rows.Table {
     private final UnsafeBuffer nothing = new UnsafeBuffer(new byte[0]);
     private final RaftLog log;
     private final Links links;
+    /** Whether the first state's snapshot follows the first membership; empty until its file was read. */
+    private Optional<Boolean> hasFirstMembership = Optional.empty();
+    private boolean isSnapshotRequested;
 
     /** @param silenceNs how long to wait for an answer before asking again */
     public SnapshotSender(Outbox outbox, SnapshotStore store, Snapshots snapshots, OffLoop.Lane lane, Links links,
@@ -76,6 +79,8 @@ public final class SnapshotSender implements Rows.Table {
         private final SnapshotBlocks blocks;
         private Step step = Step.TO_ASK;
         private boolean wasAnswered;
+        /** Whether the snapshot was chosen for a follower that lacks version 0. */
+        private boolean needsNoVersionZero;
         /** The {@linkplain Links incarnation} of the follower that was last asked. */
         private long boot;
         /** The follower wants this byte next: all before it is there, written or about to be. */
@@ -100,11 +105,14 @@ public final class SnapshotSender implements Rows.Table {
      * follower needs a snapshot.
      *
      * @param leastIndex the follower can restore no snapshot that ends before this index
+     * @param lacksVersionZero whether the follower can restore no snapshot from before the first membership
      * @param room how many unwritten bytes the follower buffers
      */
-    public void send(int row, long term, long nextIndex, long leastIndex, int room, long nowNs) {
-        if ((transfers[row] == null || transfers[row].snapshot.index() < Math.max(nextIndex, leastIndex))
-            && !begin(row, leastIndex, nowNs)) {
+    public void send(int row, long term, long nextIndex, long leastIndex, boolean lacksVersionZero, int room,
+                     long nowNs) {
+        final boolean isFit = transfers[row] != null && (transfers[row].needsNoVersionZero || !lacksVersionZero)
+            && transfers[row].snapshot.index() >= Math.max(nextIndex, leastIndex);
+        if (!isFit && !begin(row, leastIndex, lacksVersionZero, nowNs)) {
             return;
         }
         final Transfer transfer = transfers[row];
@@ -130,18 +138,48 @@ public final class SnapshotSender implements Rows.Table {
         }
     }
 
-    private boolean begin(int row, long leastIndex, long nowNs) {
+    private boolean begin(int row, long leastIndex, boolean lacksVersionZero, long nowNs) {
         if (failedNs[row] != NEVER && nowNs - failedNs[row] < silenceNs) {
             return false;
         }
-        final Optional<Snapshot> snapshot = snapshots.toSend(leastIndex, !links.isSilent(row, silenceNs, nowNs));
+        final boolean answers = !links.isSilent(row, silenceNs, nowNs);
+        Optional<Snapshot> snapshot = snapshots.toSend(leastIndex, answers);
+        if (lacksVersionZero && snapshot.isPresent() && snapshots.isFirst(snapshot.get().index())) {
+            if (hasFirstMembership.isEmpty() && !readFirstMembership(row, snapshot.get(), nowNs)) {
+                return false;
+            }
+            if (!hasFirstMembership.orElseThrow()) {
+                snapshot = snapshots.toSend(snapshot.get().index() + 1, answers);
+                isSnapshotRequested |= answers && snapshot.isEmpty();
+            }
+        }
         if (snapshot.isEmpty()) {
             return false;
         }
         failedNs[row] = NEVER;
         transfers[row] = new Transfer(row, snapshot.get(), nowNs);
+        transfers[row].needsNoVersionZero = lacksVersionZero;
         snapshots.hold(row, transfers[row].snapshot);
         return true;
+    }
+
+    /** Returns false if the file cannot be read now. It succeeds once in a run, so it may use the loop. */
+    private boolean readFirstMembership(int row, Snapshot first, long nowNs) {
+        try {
+            hasFirstMembership = Optional.of(store.membersOf(first).isPresent());
+            return true;
+        } catch (RaftException | OutOfMemoryError failure) {
+            giveUp(row, new Transfer(row, first, nowNs), failure);
+            failedNs[row] = nowNs;
+            return false;
+        }
+    }
+
+    /** Returns whether a follower has waited for a snapshot of the group's first version since the last call. */
+    public boolean takeSnapshotRequest() {
+        final boolean wasRequested = isSnapshotRequested;
+        isSnapshotRequested = false;
+        return wasRequested;
     }
 
     /** @param limit the position at which the window ends */

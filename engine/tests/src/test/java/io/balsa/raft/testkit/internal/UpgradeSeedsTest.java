@@ -39,6 +39,9 @@ import org.junit.jupiter.params.provider.CsvSource;
  *
  * <p>A third of the seeds have timers and hashes, and with {@code -Dseeds.timed=true} all do. Half of those that keep
  * version 0 then ship {@link Holds}, whose second release adds the time.
+ *
+ * <p>About one seed in a thousand, such as 1693, 2419 and 3517, ends in a founding that waits for its operator:
+ * no founder can vouch for the first state, or too few may vote. The simulated operator has no remedy for that.
  */
 @Tag("slow")
 class UpgradeSeedsTest {
@@ -137,6 +140,14 @@ class UpgradeSeedsTest {
 
     @ParameterizedTest(name = "seed {0} once found: {1}")
     @CsvSource(delimiter = '|', textBlock = """
+        60      | a leader without the first state handed over to a founder that waited for it
+        123     | a check took the mark of a given state for data of version 0
+        149     | a hasty rollout waited for a member whose hash no other release could confirm
+        237     | a founder without version 0 was sent a first state of that version
+        589     | a leader without the first state removed the only member that had it
+        1352    | a leader removed the only member that had stored the first state, and then lost its own
+        2085    | a member without version 0 was sent a first state of that version
+        2733    | a leader without the first state handed over to a founder that waited for it
         1004499 | the simulator killed a member during the last command, after the faults had ended
         1006220 | the simulator killed a member during the last command, after the faults had ended
         3003612 | a check refused the vote of a rebuilt member in the term of its own unheard candidacy
