@@ -93,6 +93,7 @@ class LivingClusterTest {
     @Test
     @DisplayName("removed founders that are wiped and found the group again stop, and leave its members alone")
     void aSecondFoundingUnderRemovedIdsStaysApart() {
+        assertTrue(simulation.run(22).committed() > 0);
         assertTrue(simulation.run(15).changes() > 0);
         assertTrue(simulation.run(1).committed() > 0);
     }
