@@ -15,7 +15,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 /** Checks the commands, replies and snapshot that releases wrote for {@link StoredLimits}. */
 @ParameterizedClass
-@ValueSource(strings = {"d2ab1c2f", "89ba38e8"})
+@ValueSource(strings = {"d2ab1c2f", "89ba38e8", "4245c61a"})
 class RecordedLimitsTest {
     private final List<String> recorded;
 

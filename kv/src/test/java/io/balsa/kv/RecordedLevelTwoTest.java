@@ -30,10 +30,10 @@ import org.junit.jupiter.params.provider.CsvSource;
 /** Opens groups and backups from level 2 on that hold all types, expiries, sessions, users and changed members. */
 @ParameterizedClass
 @CsvSource({"98f7ee6, 2", "fcb8a450, 5", "5df88623, 8", "b8e52cdb, 8", "25bf9b79, 9", "e4ef2f68, 9", "7d278b01, 9",
-    "c795d7e9, 9", "d2ab1c2f, 9", "89ba38e8, 9"})
+    "c795d7e9, 9", "d2ab1c2f, 9", "89ba38e8, 9", "4245c61a, 10"})
 @Tag("system")
 class RecordedLevelTwoTest {
-    private static final Path NAMES = Path.of("src/test/resources/89ba38e8/names.txt");
+    private static final Path NAMES = Path.of("src/test/resources/4245c61a/names.txt");
     /** The deadline that the recorded keys were given. */
     private static final long EXPIRY = 7_258_118_400_000L;
 
@@ -76,7 +76,7 @@ class RecordedLevelTwoTest {
             try (RespSocket client = group.client(1)) {
                 assertEquals("+OK", client.ask("SET", "dated", "now", "PXAT", "" + EXPIRY));
                 before = (Long) client.ask("PEXPIRETIME", "log:string");
-                assertEquals(Levels.FLOOR, group.admin().list().level());
+                assertEquals(Math.max(level, Levels.FLOOR), group.admin().list().level());
             }
 
             group.nodes.forEach(KvNode::close);
@@ -114,7 +114,7 @@ class RecordedLevelTwoTest {
                 assertEquals("9-10", client.ask("XADD", "snapshot:emptied", "9-*", "a", "b"), "behind its last id");
             }
         }
-        assertEquals(Levels.FLOOR, group.admin().list().level());
+        assertEquals(Math.max(level, Levels.FLOOR), group.admin().list().level());
     }
 
     /** Tells whether the recorded deadlines are stored as lifetimes. */

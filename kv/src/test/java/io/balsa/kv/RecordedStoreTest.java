@@ -37,7 +37,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 /** Groups and a backup that older commits wrote open whole, and serve on. */
 @ParameterizedClass
 @ValueSource(strings = {"f1143fa", "98f7ee6", "fcb8a450", "5df88623", "b8e52cdb", "25bf9b79", "e4ef2f68", "7d278b01",
-    "c795d7e9", "d2ab1c2f", "89ba38e8"})
+    "c795d7e9", "d2ab1c2f", "89ba38e8", "4245c61a"})
 class RecordedStoreTest {
     private static final int NODES = 3;
     private static final Pattern VOTE = Pattern.compile("vote: .* term (\\d+) votedFor .*");

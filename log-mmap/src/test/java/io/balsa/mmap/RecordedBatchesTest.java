@@ -26,7 +26,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 @ParameterizedClass
 @CsvSource({"5df88623, 0", "5df88623, 1", "b8e52cdb, 0", "b8e52cdb, 1", "25bf9b79, 0", "25bf9b79, 1", "e4ef2f68, 0",
     "e4ef2f68, 1", "7d278b01, 0", "7d278b01, 1", "c795d7e9, 0", "c795d7e9, 1", "d2ab1c2f, 0", "d2ab1c2f, 1",
-    "89ba38e8, 0", "89ba38e8, 1"})
+    "89ba38e8, 0", "89ba38e8, 1", "4245c61a, 0", "4245c61a, 1"})
 final class RecordedBatchesTest {
     private static final long FIRST = 306;
     private static final long FIRST_OF_TERM_2 = 596;

@@ -32,7 +32,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 /** Directories that older commits wrote open whole, and serve on. */
 @ParameterizedClass
 @ValueSource(strings = {"f1143fa", "98f7ee6", "fcb8a450", "5df88623", "b8e52cdb", "25bf9b79", "e4ef2f68", "7d278b01",
-    "c795d7e9", "d2ab1c2f", "89ba38e8"})
+    "c795d7e9", "d2ab1c2f", "89ba38e8", "4245c61a"})
 @Tag("slow")
 class RecordedDirectoriesTest {
     @Parameter

@@ -15,7 +15,7 @@ import org.junit.jupiter.api.Test;
 
 /** Reads and writes the reports of the last release, and derives the same from a client key. */
 class SentReportsTest {
-    private static final Path RECORDED = Path.of("src/test/resources/89ba38e8/reports.txt");
+    private static final Path RECORDED = Path.of("src/test/resources/4245c61a/reports.txt");
 
     @Test
     void theyAreWrittenAsBefore() throws IOException {

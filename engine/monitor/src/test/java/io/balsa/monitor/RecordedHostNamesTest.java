@@ -18,7 +18,7 @@ import org.junit.jupiter.api.io.TempDir;
 final class RecordedHostNamesTest {
     @Test
     void hostsOfferTheSameNames(@TempDir Path dir) throws IOException {
-        final Set<String> missing = new TreeSet<>(Files.readAllLines(Path.of("src/test/resources/89ba38e8/names.txt")));
+        final Set<String> missing = new TreeSet<>(Files.readAllLines(Path.of("src/test/resources/4245c61a/names.txt")));
         try (HostNames hosts = new HostNames()) {
             hosts.start(dir, Poll.PATIENCE);
             assertDoesNotThrow(() -> Poll.await("all names appear", () -> { // the monitors sample at intervals

@@ -32,6 +32,7 @@ import io.balsa.raft.wire.DigestOutcome;
 import io.balsa.raft.wire.DigestQuestionDecoder;
 import io.balsa.raft.wire.DigestQuestionEncoder;
 import io.balsa.raft.wire.EnvelopeEncoder;
+import io.balsa.raft.wire.FirstStateStage;
 import io.balsa.raft.wire.ForwardDecoder;
 import io.balsa.raft.wire.ForwardEncoder;
 import io.balsa.raft.wire.ForwardRefusalDecoder;
@@ -60,6 +61,8 @@ import io.balsa.raft.wire.RequestVoteEncoder;
 import io.balsa.raft.wire.SnapshotResultDecoder;
 import io.balsa.raft.wire.SnapshotResultEncoder;
 import io.balsa.raft.wire.StandingHere;
+import io.balsa.raft.wire.TermClockDecoder;
+import io.balsa.raft.wire.TermClockEncoder;
 import io.balsa.raft.wire.TimeoutNowDecoder;
 import io.balsa.raft.wire.TimeoutNowEncoder;
 import io.balsa.raft.wire.VoteDecoder;
@@ -106,8 +109,9 @@ final class SentMessages {
         hello.storeId(101).term(102).knownBoot(103).knownStore(104).keptTerm(105).keptIndex(106)
             .answer(BooleanType.YES).olderCopy(BooleanType.NO).lastLogIndex(107).lastLogTerm(108)
             .votes(BooleanType.YES).recovers(BooleanType.NO).countsWhen(CountsWhen.APPENDED)
-            .speaks((short) 9).configurationIndex(109).wish(Wish.TO_BE_NAMED).standingHere(StandingHere.REMOVED)
-            .leaderId(110).advertised("größe.example:7400").at("a.example:9000").putVoters(VOTERS, 0, VOTERS.length)
+            .speaks((short) 10).configurationIndex(109).wish(Wish.TO_BE_NAMED).standingHere(StandingHere.REMOVED)
+            .leaderId(110).founding(111).firstState(FirstStateStage.BUILT_ON).firstIndex(112).firstHash(113)
+            .firstChecksum(114).advertised("größe.example:7400").at("a.example:9000").putVoters(VOTERS, 0, VOTERS.length)
             .leaderAt("b.example:9000");
         add("hello", hello.limit());
         final ReadmissionEncoder readmission = new ReadmissionEncoder().wrapAndApplyHeader(frame, 0, header);
@@ -218,6 +222,9 @@ final class SentMessages {
         final ClockEncoder clock = new ClockEncoder().wrapAndApplyHeader(frame, 0, header);
         address(clock.envelope());
         add("clock", clock.millis(601).limit());
+        final TermClockEncoder termClock = new TermClockEncoder().wrapAndApplyHeader(frame, 0, header);
+        address(termClock.envelope());
+        add("term-clock", termClock.term(701).millis(702).countedMillis(703).limit());
     }
 
     private void forward() {
@@ -316,6 +323,7 @@ final class SentMessages {
             case ReadQuestionDecoder.TEMPLATE_ID -> new ReadQuestionDecoder().wrapAndApplyHeader(message, 0, header);
             case ReadAnswerDecoder.TEMPLATE_ID -> new ReadAnswerDecoder().wrapAndApplyHeader(message, 0, header);
             case ClockDecoder.TEMPLATE_ID -> new ClockDecoder().wrapAndApplyHeader(message, 0, header);
+            case TermClockDecoder.TEMPLATE_ID -> new TermClockDecoder().wrapAndApplyHeader(message, 0, header);
             case ForwardDecoder.TEMPLATE_ID -> new ForwardDecoder().wrapAndApplyHeader(message, 0, header);
             case ForwardRunDecoder.TEMPLATE_ID -> new ForwardRunDecoder().wrapAndApplyHeader(message, 0, header);
             case ForwardRefusalDecoder.TEMPLATE_ID ->

@@ -21,7 +21,7 @@ class SentMessagesTest {
     private final List<String> recorded;
 
     SentMessagesTest() throws IOException {
-        recorded = Files.readAllLines(Path.of("src/test/resources/89ba38e8/messages.txt"));
+        recorded = Files.readAllLines(Path.of("src/test/resources/4245c61a/messages.txt"));
     }
 
     @Test
@@ -61,15 +61,6 @@ class SentMessagesTest {
             final int behind = before.capacity() - HEADER - blockBefore;
             assertEquals(part(before, HEADER + blockBefore, behind), part(now, HEADER + blockNow, behind), name);
         }
-    }
-
-    /** The last release lacks this message, so its recording does too. */
-    @Test
-    void theClockOfLevel10KeepsItsLayout() {
-        final UnsafeBuffer sent =
-            new UnsafeBuffer(new ScriptedPeer(4).says(out -> out.termClock(0, 0x11, 0x22, 0x33)).getFirst());
-        assertEquals("38001c00bd02", part(sent, 0, 6), "block length, template and schema");
-        assertEquals("110000000000000022000000000000003300000000000000", part(sent, sent.capacity() - 24, 24));
     }
 
     private static UnsafeBuffer bytes(String line) {

@@ -22,7 +22,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 /** Opens the groups in which former releases wrote snapshots of a {@link Depot} at a founding and at a stop. */
 @ParameterizedClass
-@ValueSource(strings = {"c795d7e9", "d2ab1c2f", "89ba38e8"})
+@ValueSource(strings = {"c795d7e9", "d2ab1c2f", "89ba38e8", "4245c61a"})
 @Tag("system")
 class RecordedDepotTest {
     @Parameter

@@ -26,7 +26,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 /** Opens the tombstones, the second generation and the lists of founders that hosts of former versions wrote. */
 @ParameterizedClass
-@ValueSource(strings = {"b8e52cdb", "25bf9b79", "e4ef2f68", "7d278b01", "c795d7e9", "d2ab1c2f", "89ba38e8"})
+@ValueSource(strings = {"b8e52cdb", "25bf9b79", "e4ef2f68", "7d278b01", "c795d7e9", "d2ab1c2f", "89ba38e8", "4245c61a"})
 @Tag("system")
 final class RecordedGenerationsTest {
     @Parameter

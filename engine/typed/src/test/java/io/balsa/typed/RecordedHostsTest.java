@@ -29,7 +29,7 @@ final class RecordedHostsTest {
 
     @ParameterizedTest
     @ValueSource(strings = {"5df88623", "b8e52cdb", "25bf9b79", "e4ef2f68", "7d278b01", "c795d7e9", "d2ab1c2f",
-        "89ba38e8"})
+        "89ba38e8", "4245c61a"})
     void everyMemberHasItsStateSessionsAndFeed(String commit) throws IOException {
         try (InputStream archive = Files.newInputStream(Path.of("src/test/resources", commit, "hosts"))) {
             DirectoryArchive.unpack(archive, dir);

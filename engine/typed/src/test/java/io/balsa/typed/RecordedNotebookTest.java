@@ -37,7 +37,7 @@ class RecordedNotebookTest {
 
     @ParameterizedTest
     @ValueSource(strings = {"98f7ee6", "fcb8a450", "5df88623", "b8e52cdb", "25bf9b79", "e4ef2f68", "7d278b01",
-        "c795d7e9", "d2ab1c2f", "89ba38e8"})
+        "c795d7e9", "d2ab1c2f", "89ba38e8", "4245c61a"})
     @Tag("system")
     void valuesTimesAndSessionsComeBackFromSnapshotAndLog(String commit, @TempDir Path dir) throws IOException {
         try (InputStream archive = Files.newInputStream(RECORDED.resolve(commit + "/member"))) {

@@ -44,7 +44,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 /** Opens what older commits stored of lifetimes, streams, the feed, a lease, priorities and a state on disk. */
 @ParameterizedClass
 @ValueSource(strings = {"fcb8a450", "5df88623", "b8e52cdb", "25bf9b79", "e4ef2f68", "7d278b01", "c795d7e9", "d2ab1c2f",
-    "89ba38e8"})
+    "89ba38e8", "4245c61a"})
 @Tag("system")
 class RecordedServicesTest {
     @Parameter

@@ -25,7 +25,7 @@ final class RecordedStoredGroupsTest {
 
     @ParameterizedTest
     @ValueSource(strings = {"5df88623/hosts", "b8e52cdb/hosts", "25bf9b79/hosts", "e4ef2f68/hosts", "7d278b01/hosts",
-        "c795d7e9/hosts", "d2ab1c2f/hosts", "89ba38e8/hosts"})
+        "c795d7e9/hosts", "d2ab1c2f/hosts", "89ba38e8/hosts", "4245c61a/hosts"})
     void everyMemberIsListedAndHasItsState(String recording) throws IOException {
         assertRestarts(recording, Map.of("group snapshot, generation 0", 3L, "group log.only_0-2, generation 0", 2L),
             Loans.ALL);
@@ -33,7 +33,7 @@ final class RecordedStoredGroupsTest {
 
     @ParameterizedTest
     @ValueSource(strings = {"b8e52cdb/generations", "25bf9b79/generations", "e4ef2f68/generations",
-        "7d278b01/generations", "c795d7e9/generations", "d2ab1c2f/generations", "89ba38e8/generations"})
+        "7d278b01/generations", "c795d7e9/generations", "d2ab1c2f/generations", "89ba38e8/generations", "4245c61a/generations"})
     void deletedGenerationsAreLeftOut(String recording) throws IOException {
         assertRestarts(recording, Map.of("group again, generation 1", 3L), 1);
     }

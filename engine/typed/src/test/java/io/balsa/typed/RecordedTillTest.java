@@ -29,7 +29,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 /** Opens the groups and the history in which former releases raised a {@link Till} to version 1. */
 @ParameterizedClass
-@ValueSource(strings = {"7d278b01", "c795d7e9", "d2ab1c2f", "89ba38e8"})
+@ValueSource(strings = {"7d278b01", "c795d7e9", "d2ab1c2f", "89ba38e8", "4245c61a"})
 class RecordedTillTest {
     @Parameter
     private String commit;

@@ -113,7 +113,7 @@ final class CommandLinesTest {
     }
 
     @ParameterizedTest
-    @CsvFileSource(resources = "/89ba38e8/options.txt")
+    @CsvFileSource(resources = "/4245c61a/options.txt")
     void keepsTheRecordedOptions(String line) {
         CommandLine command = ALL_COMMANDS;
         for (final String word : line.substring("balsa ".length()).split(" ")) {
@@ -130,7 +130,7 @@ final class CommandLinesTest {
     @Test
     void keepsTheRecordedSettingsAndExitStatuses() throws Exception {
         final List<String> now = NodeNames.written();
-        for (final String line : Files.readAllLines(Path.of("src/test/resources/89ba38e8/settings.txt"))) {
+        for (final String line : Files.readAllLines(Path.of("src/test/resources/4245c61a/settings.txt"))) {
             assertTrue(now.contains(line), line);
         }
     }

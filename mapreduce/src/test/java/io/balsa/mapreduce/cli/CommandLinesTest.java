@@ -19,7 +19,7 @@ final class CommandLinesTest {
         + "--encoding windows-1252 -D NAME=VALUE";
 
     @ParameterizedTest
-    @CsvFileSource(resources = "/89ba38e8/options.txt")
+    @CsvFileSource(resources = "/4245c61a/options.txt")
     void keepsTheRecordedOptions(String line) {
         CommandLine command = ALL_COMMANDS;
         for (final String word : line.substring("mr ".length()).split(" ")) {

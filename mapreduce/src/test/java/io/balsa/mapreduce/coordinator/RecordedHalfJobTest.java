@@ -73,7 +73,7 @@ final class RecordedHalfJobTest {
 
     @ParameterizedTest
     @ValueSource(strings = {"5df88623", "b8e52cdb", "25bf9b79", "e4ef2f68", "7d278b01", "c795d7e9", "d2ab1c2f",
-        "89ba38e8"})
+        "89ba38e8", "4245c61a"})
     @Tag("system")
     void aJobOfLevelSevenPlacesAndSortsOldAndNewLinesByItsKeyFields(String commit) throws Exception {
         unpack(commit);

@@ -57,6 +57,7 @@ final class JobMessages {
         requests.put("forget", new Request.Forget(JOB));
         requests.put("submit-planned", planned(commandJob()));
         requests.put("submit-hadoop", planned(commandJob().withHadoopRules("has key fields")));
+        requests.put("submit-strict", planned(commandJob().withStrictRules()));
         requests.put("claim-with-level", new Request.Claim(new Claimant(11, 12), 13, Levels.HADOOP_RULES));
         requests.put("renew-with-name", new Request.Renew(11, List.of(), "12@host"));
         return requests;

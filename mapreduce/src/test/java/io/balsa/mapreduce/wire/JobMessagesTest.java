@@ -17,16 +17,11 @@ import org.junit.jupiter.params.provider.CsvSource;
 /** Reads and writes the messages of the last release, and reads the commands that older ones have logged. */
 class JobMessagesTest {
     private static final Path RECORDED = Path.of("src/test/resources");
-    private static final Path MESSAGES = RECORDED.resolve("89ba38e8/messages.txt");
+    private static final Path MESSAGES = RECORDED.resolve("4245c61a/messages.txt");
 
     @Test
     void theyAreWrittenAsBefore() throws IOException {
-        assertEquals(sent(Files.readAllLines(MESSAGES)), sent(JobMessages.written()));
-    }
-
-    /** Leaves out what only a group below level 7 wrote: a claim without a level, and the refusals of newer jobs. */
-    private static String sent(List<String> lines) {
-        return String.join("\n", lines.stream().filter(line -> !line.matches("(claim |refused-).*")).toList());
+        assertEquals(Files.readAllLines(MESSAGES), JobMessages.written());
     }
 
     @Test

@@ -8,7 +8,7 @@ import java.nio.file.Path;
  * @param level the newest level that the version knows
  */
 record FormerVersion(String commit, int level) {
-    static final FormerVersion LAST_RELEASE = new FormerVersion("89ba38e8", 9);
+    static final FormerVersion LAST_RELEASE = new FormerVersion("4245c61a", 10);
 
     /** Returns the folder of its build, which {@code .ci/run} uses too. */
     Path folder() {

@@ -35,7 +35,7 @@ class RunReaderTest {
     });
 
     @ParameterizedTest
-    @ValueSource(strings = {"89ba38e8/unsealed", "89ba38e8/sealed"})
+    @ValueSource(strings = {"4245c61a/unsealed", "4245c61a/sealed"})
     void intactDatagramsComeOutAsSentInAnyOrder(String name) throws IOException {
         final List<byte[]> datagrams = new ArrayList<>(recorded(name));
         for (int seed = 0; seed < SEEDS; seed++) {
@@ -49,8 +49,8 @@ class RunReaderTest {
     /** The tag guards sealed pieces, so only unsealed data could mislead Aeron. */
     @Test
     void amongForeignAndDamagedDatagramsOnlySentDataComesOut() throws IOException {
-        final List<byte[]> unsealed = recorded("89ba38e8/unsealed");
-        final List<byte[]> sealed = recorded("89ba38e8/sealed");
+        final List<byte[]> unsealed = recorded("4245c61a/unsealed");
+        final List<byte[]> sealed = recorded("4245c61a/sealed");
         final List<ByteBuffer> sent = wrapped(unsealed);
         long delivered = 0;
         for (int seed = 0; seed < SEEDS; seed++) {
@@ -87,7 +87,7 @@ class RunReaderTest {
     @Test
     void aPayloadThatLooksLikeDatagramsStaysWhole() throws IOException {
         final byte[] outer = frame(0, 224, 1);
-        ByteBuffer.wrap(outer).position(64).put(frame(64, 64, 2)).put(recorded("89ba38e8/sealed").getFirst());
+        ByteBuffer.wrap(outer).position(64).put(frame(64, 64, 2)).put(recorded("4245c61a/sealed").getFirst());
         assertEquals(List.of(ByteBuffer.wrap(outer)), cut(List.of(outer)));
     }
 

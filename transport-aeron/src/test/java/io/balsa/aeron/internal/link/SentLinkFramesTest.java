@@ -19,7 +19,7 @@ class SentLinkFramesTest {
     private final List<String> recorded = recorded();
 
     private static List<String> recorded() {
-        try (InputStream lines = SentLinkFramesTest.class.getResourceAsStream("/89ba38e8/link-frames.txt")) {
+        try (InputStream lines = SentLinkFramesTest.class.getResourceAsStream("/4245c61a/link-frames.txt")) {
             return new String(lines.readAllBytes(), StandardCharsets.UTF_8).lines().toList();
         } catch (IOException e) {
             throw new AssertionError(e);

@@ -18,7 +18,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 
 /** Reads and writes the last release's handshake and sealed datagrams, under a cluster key and a client key. */
 @ParameterizedClass
-@CsvSource({"89ba38e8/datagrams.txt, false", "89ba38e8/client-datagrams.txt, true"})
+@CsvSource({"4245c61a/datagrams.txt, false", "4245c61a/client-datagrams.txt, true"})
 class SealedDatagramsTest {
     private final List<String> recorded;
     private final HandshakeKey key;

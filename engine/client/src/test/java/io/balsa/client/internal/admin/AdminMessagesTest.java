@@ -59,7 +59,7 @@ class AdminMessagesTest {
     /** The first clients read the recorded message, which is of level 5, and pass over what follows. */
     @Test
     void aboveLevelFiveAStatusBeginsWithTheRecordedOne() throws IOException {
-        final byte[] recorded = Files.readAllLines(Path.of("src/test/resources/89ba38e8/messages.txt")).stream()
+        final byte[] recorded = Files.readAllLines(Path.of("src/test/resources/4245c61a/messages.txt")).stream()
             .filter(line -> line.startsWith("status ")).map(line -> HexFormat.of().parseHex(line.split(" ")[1]))
             .findFirst().orElseThrow();
         for (final Membership members : aboveLevelFive()) {

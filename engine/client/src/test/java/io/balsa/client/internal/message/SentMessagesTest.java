@@ -18,7 +18,7 @@ class SentMessagesTest {
     private final List<String> recorded;
 
     SentMessagesTest() throws IOException {
-        recorded = Files.readAllLines(Path.of("src/test/resources/89ba38e8/messages.txt"));
+        recorded = Files.readAllLines(Path.of("src/test/resources/4245c61a/messages.txt"));
     }
 
     @Test
