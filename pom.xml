@@ -4,7 +4,7 @@
   <modelVersion>4.0.0</modelVersion>
   <groupId>io.balsa</groupId>
   <artifactId>balsa</artifactId>
-  <version>2.0.0</version>
+  <version>3.0.0</version>
   <packaging>pom</packaging>
   <name>Balsa</name>
   <description>A low-latency Raft engine that a Java service embeds.</description>
@@ -41,7 +41,7 @@
     <maven.compiler.release>${java.level}</maven.compiler.release>
     <project.build.sourceEncoding>UTF-8</project.build.sourceEncoding>
     <!-- a fixed stamp: the same source gives the same jars, byte for byte -->
-    <project.build.outputTimestamp>2027-01-04T00:00:00Z</project.build.outputTimestamp>
+    <project.build.outputTimestamp>2027-01-10T00:00:00Z</project.build.outputTimestamp>
 
     <!-- The package page of io.balsa.aeron says what a newer Aeron needs. -->
     <aeron.version>1.51.0</aeron.version>

@@ -5,7 +5,7 @@
   <parent>
     <groupId>io.balsa</groupId>
     <artifactId>balsa</artifactId>
-    <version>2.0.0</version>
+    <version>3.0.0</version>
   </parent>
   <artifactId>log-mmap</artifactId>
   <name>Balsa log</name>

@@ -5,7 +5,7 @@
   <!-- No parent: its versions of Netty, JUnit and others would reach every project that imports this. -->
   <groupId>io.balsa</groupId>
   <artifactId>bom</artifactId>
-  <version>2.0.0</version>
+  <version>3.0.0</version>
   <packaging>pom</packaging>
   <name>Balsa BOM</name>
   <description>The versions of Balsa's libraries, and of the Agrona, Aeron and Chronicle Queue that they are tested with.</description>

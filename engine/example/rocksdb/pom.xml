@@ -20,7 +20,7 @@
 
   <dependencyManagement>
     <dependencies>
-      <dependency><groupId>io.balsa</groupId><artifactId>bom</artifactId><version>2.0.0</version><type>pom</type><scope>import</scope></dependency>
+      <dependency><groupId>io.balsa</groupId><artifactId>bom</artifactId><version>3.0.0</version><type>pom</type><scope>import</scope></dependency>
     </dependencies>
   </dependencyManagement>
 

@@ -1,4 +1,4 @@
-# In the unpacked distribution: docker build -t balsa:2.0.0 -f share/kubernetes/Dockerfile .
+# In the unpacked distribution: docker build -t balsa:3.0.0 -f share/kubernetes/Dockerfile .
 FROM eclipse-temurin:25-jre
 # Only these: a key or a password may lie beside them.
 COPY bin /opt/balsa/bin

@@ -88,7 +88,7 @@ spec:
             matchLabels: {app.kubernetes.io/name: balsa}
       containers:
         - name: balsa
-          image: balsa:2.0.0 # built from the Dockerfile beside this file
+          image: balsa:3.0.0 # built from the Dockerfile beside this file
           command: [/opt/balsa/bin/balsa, node]
           env:
             - name: BALSA_NODE_CONFIG

@@ -36,7 +36,7 @@ import picocli.CommandLine.UnmatchedArgumentException;
  * Balsa from the shell. Results go to stdout, messages to stderr, and the exit status says how it ended, see
  * {@code balsa --help}.
  */
-@Command(name = "balsa", mixinStandardHelpOptions = true, scope = ScopeType.INHERIT, version = "balsa 2.0.0",
+@Command(name = "balsa", mixinStandardHelpOptions = true, scope = ScopeType.INHERIT, version = "balsa 3.0.0",
     description = "A replicated key/value store on Raft.",
     exitCodeListHeading = "Exit status:%n",
     exitCodeList = {"0:done",

@@ -28,7 +28,7 @@ import picocli.CommandLine.ScopeType;
 import picocli.CommandLine.Spec;
 
 /** Jobs from the shell. Results go to stdout, messages and progress to stderr. */
-@Command(name = "mr", mixinStandardHelpOptions = true, scope = ScopeType.INHERIT, version = "mr 2.0.0",
+@Command(name = "mr", mixinStandardHelpOptions = true, scope = ScopeType.INHERIT, version = "mr 3.0.0",
     description = "MapReduce, on this machine alone or on a service that survives its coordinator.",
     resourceBundle = "io.balsa.mapreduce.cli.help",
     subcommands = {RunCommand.class, CoordinatorCommand.class, WorkerCommand.class, SubmitCommand.class,
