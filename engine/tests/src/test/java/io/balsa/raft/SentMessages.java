@@ -111,7 +111,8 @@ final class SentMessages {
             .votes(BooleanType.YES).recovers(BooleanType.NO).countsWhen(CountsWhen.APPENDED)
             .speaks((short) 10).configurationIndex(109).wish(Wish.TO_BE_NAMED).standingHere(StandingHere.REMOVED)
             .leaderId(110).founding(111).firstState(FirstStateStage.BUILT_ON).firstIndex(112).firstHash(113)
-            .firstChecksum(114).advertised("größe.example:7400").at("a.example:9000").putVoters(VOTERS, 0, VOTERS.length)
+            .firstChecksum(114).advertised("größe.example:7400").at("a.example:9000")
+            .putVoters(VOTERS, 0, VOTERS.length)
             .leaderAt("b.example:9000");
         add("hello", hello.limit());
         final ReadmissionEncoder readmission = new ReadmissionEncoder().wrapAndApplyHeader(frame, 0, header);

@@ -33,7 +33,8 @@ final class RecordedStoredGroupsTest {
 
     @ParameterizedTest
     @ValueSource(strings = {"b8e52cdb/generations", "25bf9b79/generations", "e4ef2f68/generations",
-        "7d278b01/generations", "c795d7e9/generations", "d2ab1c2f/generations", "89ba38e8/generations", "4245c61a/generations"})
+        "7d278b01/generations", "c795d7e9/generations", "d2ab1c2f/generations", "89ba38e8/generations",
+        "4245c61a/generations"})
     void deletedGenerationsAreLeftOut(String recording) throws IOException {
         assertRestarts(recording, Map.of("group again, generation 1", 3L), 1);
     }
