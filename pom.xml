@@ -35,9 +35,7 @@
   </modules>
 
   <properties>
-    <java.level>21</java.level>
-    <!-- the JDKs that may compile and run the tests; the profile one-jdk narrows them -->
-    <jdk.versions>[${java.level},)</jdk.versions>
+    <java.level>25</java.level>
     <maven.compiler.release>${java.level}</maven.compiler.release>
     <project.build.sourceEncoding>UTF-8</project.build.sourceEncoding>
     <!-- a fixed stamp: the same source gives the same jars, byte for byte -->
@@ -67,7 +65,7 @@
     <!-- Error Prone runs with -Plint, or when -Derrorprone.options gives it options. properties.bsh chooses its files. -->
     <errorprone>-XepDisableWarningsInGeneratedCode ${errorprone.taste} ${errorprone.options} ${errorprone.places}</errorprone>
     <!-- checks that ask for another taste than this code has; InvalidBlockTag refuses @hidden on a type -->
-    <errorprone.taste>-Xep:AddressSelection:OFF -Xep:ArrayRecordComponent:OFF -Xep:IdentityHashMapUsage:OFF -Xep:ImmutableEnumChecker:OFF -Xep:InlineMeSuggester:OFF -Xep:InvalidBlockTag:OFF -Xep:JdkObsolete:OFF -Xep:NonApiType:OFF -Xep:OperatorPrecedence:OFF -Xep:ReferenceEquality:OFF -Xep:StringSplitter:OFF</errorprone.taste>
+    <errorprone.taste>-Xep:AddressSelection:OFF -Xep:ArrayRecordComponent:OFF -Xep:IdentityHashMapUsage:OFF -Xep:ImmutableEnumChecker:OFF -Xep:InlineMeSuggester:OFF -Xep:InvalidBlockTag:OFF -Xep:JdkObsolete:OFF -Xep:NonApiType:OFF -Xep:OperatorPrecedence:OFF -Xep:ReferenceEquality:OFF -Xep:StringSplitter:OFF -Xep:UnnamedVariable:OFF</errorprone.taste>
     <errorprone.options/>
     <!-- what would make files, names, messages or protocols depend on where a program runs -->
     <errorprone.places>-Xep:DefaultLocale:ERROR -Xep:StringCaseLocaleUsage:ERROR -Xep:DefaultCharset:ERROR -Xep:JavaTimeDefaultTimeZone:ERROR</errorprone.places>
@@ -300,25 +298,13 @@
             <configuration>
               <rules>
                 <requireMavenVersion><version>[3.10,)</version></requireMavenVersion>
-                <requireJavaVersion><version>[${java.level},)</version></requireJavaVersion>
+                <requireJavaVersion>
+                  <version>[${java.level},)</version>
+                  <message>Balsa needs JDK ${java.level} or newer, and Maven runs on ${java.version}: install one, and set JAVA_HOME to it.</message>
+                </requireJavaVersion>
                 <requireUpperBoundDeps/>
                 <requirePluginVersions><banSnapshots>true</banSnapshots></requirePluginVersions>
               </rules>
-            </configuration>
-          </execution>
-        </executions>
-      </plugin>
-      <plugin>
-        <artifactId>maven-toolchains-plugin</artifactId>
-        <version>3.3.0</version>
-        <executions>
-          <execution>
-            <!-- Maven shows this id to a user who has no fitting JDK -->
-            <id>balsa-needs-a-JDK-21-or-newer-or-the-one-that-Djdk-names-install-it-or-set-JAVA_HOME</id>
-            <goals><goal>select-jdk-toolchain</goal></goals>
-            <configuration>
-              <version>${jdk.versions}</version>
-              <useJdk>Never</useJdk>
             </configuration>
           </execution>
         </executions>
@@ -420,13 +406,9 @@
         <artifactId>maven-compiler-plugin</artifactId>
         <version>3.16.0</version>
         <configuration>
-          <fork>true</fork>
           <parameters>true</parameters>
           <showWarnings>true</showWarnings>
           <compilerArgs>
-            <!-- a compiler lives for seconds: what the second optimising compiler does comes too late -->
-            <arg>-J-XX:TieredStopAtLevel=1</arg>
-            <arg>-J-XX:+UseSerialGC</arg>
             <arg>-Xlint:all,-processing,-serial,-options,-classfile,-path,-this-escape</arg>
             <arg>-Xmaxwarns</arg>
             <arg>10000</arg>
@@ -435,17 +417,8 @@
             <arg>-XDcompilePolicy=simple</arg>
             <arg>--should-stop=ifError=FLOW</arg>
             <arg>-XDaddTypeAnnotationsToSymbol=true</arg>
-            <arg>-J--add-exports=jdk.compiler/com.sun.tools.javac.api=ALL-UNNAMED</arg>
-            <arg>-J--add-exports=jdk.compiler/com.sun.tools.javac.file=ALL-UNNAMED</arg>
-            <arg>-J--add-exports=jdk.compiler/com.sun.tools.javac.main=ALL-UNNAMED</arg>
-            <arg>-J--add-exports=jdk.compiler/com.sun.tools.javac.model=ALL-UNNAMED</arg>
-            <arg>-J--add-exports=jdk.compiler/com.sun.tools.javac.parser=ALL-UNNAMED</arg>
-            <arg>-J--add-exports=jdk.compiler/com.sun.tools.javac.processing=ALL-UNNAMED</arg>
-            <arg>-J--add-exports=jdk.compiler/com.sun.tools.javac.tree=ALL-UNNAMED</arg>
-            <arg>-J--add-exports=jdk.compiler/com.sun.tools.javac.util=ALL-UNNAMED</arg>
-            <arg>-J--add-opens=jdk.compiler/com.sun.tools.javac.code=ALL-UNNAMED</arg>
-            <arg>-J--add-opens=jdk.compiler/com.sun.tools.javac.comp=ALL-UNNAMED</arg>
           </compilerArgs>
+          <!-- The compiler runs in Maven's JVM, so .mvn/jvm.config opens its packages to Error Prone. -->
           <annotationProcessorPaths>
             <path><groupId>com.google.errorprone</groupId><artifactId>error_prone_core</artifactId><version>${errorprone.version}</version></path>
             <path><groupId>com.uber.nullaway</groupId><artifactId>nullaway</artifactId><version>${nullaway.version}</version></path>
@@ -513,9 +486,6 @@
           <additionalDependencies>
             <additionalDependency><groupId>io.balsa</groupId><artifactId>${project.artifactId}</artifactId><version>${project.version}</version></additionalDependency>
           </additionalDependencies>
-          <!-- The plugin would choose that option by the JDK that runs Maven, and not by the one that -Djdk names. -->
-          <disableNoFonts>true</disableNoFonts>
-          <additionalOptions>${javadoc.fonts}</additionalOptions>
           <additionalJOptions><option>-J-XX:TieredStopAtLevel=1</option><option>-J-XX:+UseSerialGC</option></additionalJOptions>
         </configuration>
         <executions><execution><phase>verify</phase><goals><goal>jar</goal></goals></execution></executions>
@@ -553,8 +523,6 @@
           <systemPropertyVariables>
             <test.patience>${test.patience}</test.patience>
             <junit.jupiter.execution.timeout.default>${test.timeout}</junit.jupiter.execution.timeout.default>
-            <!-- A test's own Maven trusts what this one does: a downloaded JDK lacks the machine's certificates. -->
-            <outer.trust>-Djavax.net.ssl.trustStore="${java.home}/lib/security/cacerts"</outer.trust>
           </systemPropertyVariables>
         </configuration>
         <executions><execution><goals><goal>integration-test</goal><goal>verify</goal></goals></execution></executions>
@@ -563,14 +531,6 @@
   </build>
 
   <profiles>
-    <profile>
-      <!-- compiles and tests with one release: -Djdk=21; a variable such as JAVA21_HOME names a JDK in an unusual place -->
-      <id>one-jdk</id>
-      <activation><property><name>jdk</name></property></activation>
-      <properties>
-        <jdk.versions>[${jdk},${jdk}.999]</jdk.versions>
-      </properties>
-    </profile>
     <profile>
       <!-- a named test runs though it is tagged system or slow, and prints to the console; a name that runs nothing is an error -->
       <id>named-tests</id>

@@ -58,7 +58,7 @@
                 <replaceregexp file="${manual}/README.md" flags="g" encoding="UTF-8"
                     match="(kv|mapreduce)/bin/" replace="bin/"/>
                 <replace file="${manual}/README.md" encoding="UTF-8">
-                  <replacefilter token="JDK 21 or newer, and Maven 3.10 or newer" value="and a JRE 21 or newer"/>
+                  <replacefilter token="JDK 25 or newer, and Maven 3.10 or newer" value="and a JRE 25 or newer"/>
                   <replacefilter token="   # any node" value="# any node"/>
                   <replacefilter token="builds on first use, " value=""/>
                   <replacefilter token="## Test it" value="## Test it in a checkout"/>

@@ -14,7 +14,7 @@
   <version>1.0</version>
 
   <properties>
-    <java.version>21</java.version>
+    <java.version>25</java.version>
     <argLine>
       --add-opens=java.base/jdk.internal.misc=ALL-UNNAMED --add-opens=java.base/sun.nio.ch=ALL-UNNAMED
       --add-opens=java.base/java.lang.reflect=ALL-UNNAMED

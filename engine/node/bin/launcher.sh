@@ -14,7 +14,7 @@
 
 JVM_VARIABLES='JAVA_TOOL_OPTIONS JDK_JAVA_OPTIONS _JAVA_OPTIONS'
 inherited="${JAVA_TOOL_OPTIONS:-} ${JDK_JAVA_OPTIONS:-} ${_JAVA_OPTIONS:-}"
-NEEDED=21
+NEEDED=25
 EX_UNAVAILABLE=69
 BY_USER='[{](command line|environment|config file)' # the origins of a flag that somebody has set
 # shellcheck disable=SC3045
@@ -188,15 +188,8 @@ build() {
 # stderr, since stdout is for results. An archive of classes that does not fit is passed over in silence: it only makes
 # starts sooner.
 choose_common_options() {
-  silent='cds*=off'
-  [ "$java_version" -lt 25 ] || silent="$silent,aot*=off"
-  common="-XX:+DisplayVMOutputToStderr -Xlog:all=off:stdout -Xlog:all=warning,$silent:stderr"
-  # Newer JDKs warn about what a library of ours does with sun.misc.Unsafe, or refuse it. Older ones do not know the
-  # option, and some later one will have dropped it.
-  allow=--sun-misc-unsafe-memory-access=allow
-  if [ "$java_version" -ge 23 ] && { [ "$java_version" -le 25 ] || "$java" $allow -version >/dev/null 2>&1; }; then
-    common="$common $allow"
-  fi
+  common='-XX:+DisplayVMOutputToStderr -Xlog:all=off:stdout -Xlog:all=warning,cds*=off,aot*=off:stderr'
+  common="$common -Dsun.misc.unsafe.memory.access=allow" # see jvm.args
 }
 
 # Ends the launcher where the JVM cannot start: it would end with status 1, which from a command is an answer. $1 holds

@@ -197,7 +197,7 @@ class ExampleIT {
     private Exit maven(String... arguments) throws IOException, InterruptedException {
         final Launch maven = Launch.of(System.getProperty("outer.maven") + "/bin/mvn", "-B",
             "-Dmaven.repo.local=" + repository).with(List.of(arguments)).in(project).variable("JAVA_HOME", Jvm.HOME)
-            .variable("JDK_JAVA_OPTIONS", Jvm.QUICK_START + " " + System.getProperty("outer.trust"));
+            .variable("JDK_JAVA_OPTIONS", Jvm.QUICK_START);
         if ("offline=true".equals(System.getProperty("outer.mode"))) {
             maven.with("--offline");
         }

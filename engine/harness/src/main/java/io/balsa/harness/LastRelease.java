@@ -32,9 +32,8 @@ public record LastRelease(Path root) {
         try (FileChannel lock = FileChannel.open(Files.createDirectories(dir).resolve("build.lock"),
             StandardOpenOption.CREATE, StandardOpenOption.WRITE)) {
             lock.lock();
-            final Exit build =
-                Launch.of(Jvm.inCheckout(".ci/formats/build-version"), commit(), dir).variable("JAVA_HOME", Jvm.HOME)
-                    .variable("JDK_JAVA_OPTIONS", System.getProperty("outer.trust", "")).run();
+            final Exit build = Launch.of(Jvm.inCheckout(".ci/formats/build-version"), commit(), dir)
+                .variable("JAVA_HOME", Jvm.HOME).run();
             assumeTrue(build.status() != NO_HISTORY,
                 "this checkout lacks commit " + commit() + "; 'git fetch --unshallow' gets it");
             build.expect(0);

@@ -77,8 +77,8 @@ final class LauncherTest {
         "benchmarks/bin/rig,benchmarks/rig/target/peers/p.jar", "benchmarks/bin/jmh,benchmarks/target/benchmarks.jar"})
     void runsThroughALinkFromAnotherFolderWithTheNewestJdk(String launcher, String product) throws Exception {
         make(product);
-        makeJdk("a", "21.0.2");
-        final Path newest = makeJdk("b", "25.0.1");
+        makeJdk("a", "25.0.2");
+        final Path newest = makeJdk("b", "26.0.1");
         makeJdk("c", "1.8.0_402");
         final Path link = Files.createSymbolicLink(dir.resolve("a link"), root.resolve(launcher));
         final Said said = run(link.toString(), Map.of(), "status", "two words");
@@ -92,10 +92,10 @@ final class LauncherTest {
     @Test
     void aNamedJdkComesFirstThenJavaHomeThenThePath() throws Exception {
         make(JAR);
-        final Path named = makeJdk("named", "21");
-        final Path home = makeJdk("home", "21");
-        final Path onPath = makeJdk("path", "21");
-        makeJdk("newer", "25");
+        final Path named = makeJdk("named", "25");
+        final Path home = makeJdk("home", "25");
+        final Path onPath = makeJdk("path", "25");
+        makeJdk("newer", "26");
         Files.createSymbolicLink(tools.resolve("java"), onPath);
         final String javaHome = home.getParent().getParent().toString();
         assertEquals(named.toString(),
@@ -108,20 +108,20 @@ final class LauncherTest {
     void aJdkThatDoesNotFitIsNamed() throws Exception {
         make(JAR);
         make("mapreduce/target/mapreduce-1-all.jar");
-        final Path old = makeJdk("old", "17.0.1");
+        final Path old = makeJdk("old", "21.0.1");
         final Said none = run(BALSA, Map.of());
         assertEquals(UNAVAILABLE, none.status);
-        assertEquals(List.of("balsa: needs a JDK 21 or newer; found: " + old + " (Java 17); install one, for example "
+        assertEquals(List.of("balsa: needs a JDK 25 or newer; found: " + old + " (Java 21); install one, for example "
             + "from https://adoptium.net, or name its java executable in BALSA_JAVA"), none.err);
 
-        final Path fits = makeJdk("fits", "21");
+        final Path fits = makeJdk("fits", "25");
         final Said refused = run(BALSA, Map.of("BALSA_JAVA", old.toString()));
         assertEquals(UNAVAILABLE, refused.status);
-        assertEquals(List.of("balsa: BALSA_JAVA=" + old + " is no JDK 21 or newer: " + old + " (Java 17)"),
+        assertEquals(List.of("balsa: BALSA_JAVA=" + old + " is no JDK 25 or newer: " + old + " (Java 21)"),
             refused.err);
         final Said passedOver = run("mapreduce/bin/mr", Map.of("MR_JAVA", "/nowhere/java"));
         assertEquals(fits.toString(), passedOver.out.getFirst());
-        assertEquals(List.of("mr: MR_JAVA=/nowhere/java is no JDK 21 or newer: no such executable"), passedOver.err);
+        assertEquals(List.of("mr: MR_JAVA=/nowhere/java is no JDK 25 or newer: no such executable"), passedOver.err);
     }
 
     @Test
@@ -139,7 +139,7 @@ final class LauncherTest {
     @CsvSource({"perl", "flock"})
     void ofTwoThatFindNoJarOneBuildsAndTheOtherWaits(String missing) throws Exception {
         Files.delete(tools.resolve(missing));
-        makeJdk("a", "21");
+        makeJdk("a", "25");
         final Path go = dir.resolve("go");
         Launch.of("mkfifo", go).run().expect(0);
         final Path calls = dir.resolve("calls");
@@ -165,7 +165,7 @@ final class LauncherTest {
 
     @Test
     void aBuildThatFailsSaysWhatMavenSaid() throws Exception {
-        makeJdk("a", "21");
+        makeJdk("a", "25");
         script(tools.resolve("mvn"), "echo '[INFO] much'", "echo '[ERROR] the disk is full'", "exit 1");
         final Said said = run(BALSA, Map.of(), "get");
         assertEquals(UNAVAILABLE, said.status);
@@ -179,7 +179,7 @@ final class LauncherTest {
     @Test
     void anArchiveBelongsToTheTimeOfItsJar() throws Exception {
         make(JAR);
-        makeJdk("a", "21");
+        makeJdk("a", "25");
         final Said first = run(BALSA, Map.of(), "cluster", "--dir", "d");
         assertEquals(1, first.err.size(), first.err::toString);
         assertEquals(List.of(), run(BALSA, Map.of(), "cluster", "--dir", "d").err);
@@ -195,7 +195,7 @@ final class LauncherTest {
     @Test
     void aRehearsalThatFailsLeavesNoArchiveAndIsRepeatedLater() throws Exception {
         make(JAR);
-        script(makeJdk("a", "21"), "case $1 in -XX:ArchiveClassesAtExit=*) exit 1 ;; esac");
+        script(makeJdk("a", "25"), "case $1 in -XX:ArchiveClassesAtExit=*) exit 1 ;; esac");
         assertEquals(2, run(BALSA, Map.of(), "cluster", "--dir", "d").err.size());
         assertEquals(List.of(), run(BALSA, Map.of(), "cluster", "--dir", "d").err, "not at each start");
         try (Stream<Path> files = Files.list(root.resolve(JAR).getParent())) {
@@ -203,7 +203,7 @@ final class LauncherTest {
             assertEquals(1, left.size(), "the log alone: " + left);
             Files.setLastModifiedTime(left.getFirst(), FileTime.fromMillis(86_400_000));
         }
-        makeJdk("a", "21");
+        makeJdk("a", "25");
         final Said later = run(BALSA, Map.of(), "cluster", "--dir", "d");
         assertTrue(later.out.stream().anyMatch(word -> word.startsWith("-XX:SharedArchiveFile=")), later::toString);
     }
@@ -291,7 +291,7 @@ final class LauncherTest {
         make(JAR);
         make("mapreduce/target/mapreduce-1-all.jar");
         assumeTrue(Launch.of("sh", "-c", "[ $(ulimit -v) = unlimited ]").succeeds(), "did not run: memory is limited");
-        script(makeJdk("a", "21"), "echo started >>starts");
+        script(makeJdk("a", "25"), "echo started >>starts");
         run(BALSA, Map.of(), "get", "k");
         run("mapreduce/bin/mr", Map.of(), "run", "--memory", "512MiB");
         run(BALSA, Map.of("JAVA_TOOL_OPTIONS", "-agentlib:jdwp=transport=dt_socket,server=y"), "get", "k");
@@ -315,7 +315,7 @@ final class LauncherTest {
     @Test
     void theTextOfAJobSetsNoOptionOfTheJvm() throws Exception {
         make("mapreduce/target/mapreduce-1-all.jar");
-        makeJdk("a", "21");
+        makeJdk("a", "25");
         final Said said = run("mapreduce/bin/mr", Map.of(), "run", "--engine", "spark", "--conf",
             "spark.driver.memory=2g", "-cmdenv", "spark.driver.memory=3g", "--", "--memory=4g");
         assertEquals(List.of("-Xmx2g"), said.out.stream().filter(word -> word.startsWith("-Xmx")).toList());
@@ -323,7 +323,7 @@ final class LauncherTest {
 
     @Test
     void theBuildGetsTheOptionsOfTheEnvironmentWithoutTheCollector() throws Exception {
-        makeJdk("a", "21");
+        makeJdk("a", "25");
         script(tools.resolve("mvn"), "echo '[ERROR]' $JAVA_TOOL_OPTIONS", "exit 1");
         assertEquals("[ERROR] -Da=1", run(BALSA, Map.of("JAVA_TOOL_OPTIONS", "-XX:+UseG1GC -Da=1"), "get").err.get(1));
     }
@@ -331,7 +331,7 @@ final class LauncherTest {
     @Test
     void streamsThatAreClosedAreNotTakenByFiles() throws Exception {
         make(JAR);
-        script(makeJdk("a", "21"),
+        script(makeJdk("a", "25"),
             "in=$(readlink /proc/$$/fd/0) out=$(readlink /proc/$$/fd/1)",
             "err=$(readlink /proc/$$/fd/2)", "echo \"$in $out $err\" >'" + dir.resolve("streams") + "'");
         launch("/bin/sh", Map.of(), "-c", "\"$0\" get k <&- >&- 2>&-", text(root.resolve(BALSA))).run().expect(0);
@@ -354,7 +354,7 @@ final class LauncherTest {
 
     /** Makes a JDK that leaves the launcher's trial to the JVM of this test, without the jar. */
     private void makeJdkWithRealTrial() throws IOException {
-        script(makeJdk("a", "21"), "case $* in *PrintFlagsFinal*) ;; *) printf '%s\\n' \"$@\"; exit ;; esac",
+        script(makeJdk("a", "25"), "case $* in *PrintFlagsFinal*) ;; *) printf '%s\\n' \"$@\"; exit ;; esac",
             "for word; do shift",
             "case $word in --dry-run | *jar | --version) ;; *) set -- \"$@\" \"$word\" ;; esac", "done",
             "exec " + ShellWords.quoted(Jvm.HOME + "/bin/java") + " \"$@\" -version");

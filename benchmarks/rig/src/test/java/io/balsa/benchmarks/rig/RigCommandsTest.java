@@ -39,12 +39,11 @@ final class RigCommandsTest {
     }
 
     @Test
-    void zgcIsGenerationalOnEveryJdkAndRunsOnlyWhenNamed() {
+    void zgcRunsOnlyWhenNamed() {
         final Contender zgc = Plan.parse(words("--systems typedzgc")).systems().getFirst();
-        assertEquals(List.of("-XX:+UseZGC", "-XX:+ZGenerational"), zgc.jvmOptions(21));
-        assertEquals(List.of("-XX:+UseZGC"), zgc.jvmOptions(25));
+        assertEquals(List.of("-XX:+UseZGC"), zgc.jvmOptions());
         assertEquals(Contender.TYPED.family(), zgc.family());
-        Plan.parse(List.of()).systems().forEach(system -> assertEquals(List.of(), system.jvmOptions(25)));
+        Plan.parse(List.of()).systems().forEach(system -> assertEquals(List.of(), system.jvmOptions()));
     }
 
     @Test

@@ -80,12 +80,9 @@ public enum Contender {
         return SystemColour.valueOf(name());
     }
 
-    /** Returns the options that its JVMs need on the JDK {@code release}. Before 23, ZGC has generations on request. */
-    public List<String> jvmOptions(int release) {
-        if (this != TYPEDZGC && this != JGROUPSZGC) {
-            return List.of();
-        }
-        return release < 23 ? List.of("-XX:+UseZGC", "-XX:+ZGenerational") : List.of("-XX:+UseZGC");
+    /** Returns the options that its JVMs need. */
+    public List<String> jvmOptions() {
+        return this == TYPEDZGC || this == JGROUPSZGC ? List.of("-XX:+UseZGC") : List.of();
     }
 
     public boolean isFloor() {

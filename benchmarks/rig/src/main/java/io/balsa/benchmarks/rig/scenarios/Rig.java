@@ -232,7 +232,7 @@ public final class Rig {
         if (!narrowed.rates().isEmpty()) {
             options.add(Safepoints.option(memory));
         }
-        options.addAll(narrowed.systems().getFirst().jvmOptions(Runtime.version().feature()));
+        options.addAll(narrowed.systems().getFirst().jvmOptions());
         options.addAll(narrowed.jvmOptions());
         return options;
     }
