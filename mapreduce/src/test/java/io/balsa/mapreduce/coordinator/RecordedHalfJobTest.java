@@ -43,6 +43,7 @@ final class RecordedHalfJobTest {
         for (final Path left : Texts.allFiles(DIR)) {
             Files.delete(left);
         }
+        Files.deleteIfExists(DIR.resolve("out/_SUCCESS"));
         try (InputStream archive = RecordedHalfJobTest.class.getResourceAsStream("/" + commit + "/half-job")) {
             DirectoryArchive.unpack(archive, DIR);
         }
