@@ -166,6 +166,7 @@
 
   <dependencies>
     <dependency><groupId>org.junit.jupiter</groupId><artifactId>junit-jupiter</artifactId><scope>test</scope></dependency>
+    <dependency><groupId>org.junit.platform</groupId><artifactId>junit-platform-launcher</artifactId><scope>test</scope></dependency>
   </dependencies>
 
   <build>
@@ -202,8 +203,6 @@
           <version>3.5.1</version>
           <configuration>
             <archive>
-              <!-- The plugin always names the JDK that runs Maven, which would change the bytes. Only a file overrides it. -->
-              <manifestFile>${ci.folder}/build/MANIFEST.MF</manifestFile>
               <manifestEntries><Automatic-Module-Name>${module.name}</Automatic-Module-Name></manifestEntries>
             </archive>
           </configuration>
@@ -463,8 +462,6 @@
         <version>3.5.0</version>
         <configuration>
           <skipSource>${attachments.skip}</skipSource>
-          <!-- Here and in the Javadoc's jar, the default entries would name the JDK that runs Maven. -->
-          <archive><manifest><addDefaultEntries>false</addDefaultEntries></manifest></archive>
         </configuration>
         <executions><execution><phase>verify</phase><goals><goal>jar-no-fork</goal></goals></execution></executions>
       </plugin>
@@ -473,7 +470,6 @@
         <version>3.12.0</version>
         <configuration>
           <skip>${javadoc.skip}</skip>
-          <archive><manifest><addDefaultEntries>false</addDefaultEntries></manifest></archive>
           <!-- "missing" would ask for @param and @return where the first sentence says it all -->
           <doclint>all,-missing</doclint>
           <failOnWarnings>${javadoc.strict}</failOnWarnings>

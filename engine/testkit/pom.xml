@@ -19,9 +19,10 @@
   <dependencies>
     <dependency><groupId>io.balsa</groupId><artifactId>engine</artifactId></dependency>
     <dependency><groupId>com.google.code.gson</groupId><artifactId>gson</artifactId></dependency>
-    <!-- the contract suites are JUnit tests, the planted pitfalls run others -->
+    <!-- the contract suites are JUnit tests -->
     <dependency><groupId>org.junit.jupiter</groupId><artifactId>junit-jupiter</artifactId><scope>compile</scope></dependency>
-    <dependency><groupId>org.junit.platform</groupId><artifactId>junit-platform-launcher</artifactId></dependency>
+    <!-- Planted bugs and fuzzers start tests. Surefire adds the launcher that fits a user's JUnit only if none is brought. -->
+    <dependency><groupId>org.junit.platform</groupId><artifactId>junit-platform-launcher</artifactId><scope>compile</scope><optional>true</optional></dependency>
   </dependencies>
 
   <profiles>

@@ -28,6 +28,7 @@ import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /**
  * Builds and tests the examples as a user would: outside the checkout, with another Maven, against the jars and poms of
@@ -58,6 +59,25 @@ class ExampleIT {
         final String said =
             build("engine/example", Stream.concat(LIBRARIES.stream(), Stream.of("engine/client")).toList(), "test");
         assertTrue(said.contains("Tests run: 156, Failures: 0, Errors: 0, Skipped: 0"), said);
+    }
+
+    /** The project imports no BOM of JUnit, so nothing aligns the versions of JUnit's parts. */
+    @ParameterizedTest
+    @ValueSource(strings = {"5.13.4", "6.1.3"})
+    @Tag("slow")
+    void theTestKitWorksWithTheProjectsOwnJUnit(String version) throws IOException, InterruptedException {
+        prepare(ROOT.resolve("engine/example"), Stream.concat(LIBRARIES.stream(), Stream.of("engine/client")).toList());
+        final Path pom = project.resolve("pom.xml");
+        Files.writeString(pom, Files.readString(pom).replace("\n  </dependencies>", """
+            <dependency>
+              <groupId>org.junit.jupiter</groupId><artifactId>junit-jupiter</artifactId>
+              <version>%s</version><scope>test</scope>
+            </dependency></dependencies>""".formatted(version)));
+
+        final String said = maven("test", "-Dtest=LocksTest,LimitsTest").expect(0).output();
+        assertTrue(said.matches("(?s).*Tests run: [1-9]\\d+, Failures: 0, Errors: 0, Skipped: 0\n.*"), said);
+        assertTrue(Files.readString(project.resolve("target/surefire-reports/TEST-limits.LimitsTest.xml"))
+            .contains("junit-jupiter-engine-" + version + ".jar"));
     }
 
     @Test
