@@ -15,7 +15,7 @@
     <module.name>io.balsa.benchmarks.rig</module.name>
     <!-- a program that runs from a checkout, with the unpublished harness -->
     <maven.deploy.skip>true</maven.deploy.skip>
-    <ratis.version>3.3.0</ratis.version>
+    <ratis.version>3.3.1</ratis.version>
   </properties>
 
   <dependencies>
@@ -40,7 +40,8 @@
     <dependency><groupId>org.apache.ratis</groupId><artifactId>ratis-server</artifactId><version>${ratis.version}</version><scope>provided</scope></dependency>
     <dependency><groupId>org.apache.ratis</groupId><artifactId>ratis-netty</artifactId><version>${ratis.version}</version><scope>provided</scope></dependency>
     <dependency><groupId>org.apache.ratis</groupId><artifactId>ratis-grpc</artifactId><version>${ratis.version}</version><scope>provided</scope></dependency>
-    <dependency><groupId>org.apache.ratis</groupId><artifactId>ratis-metrics-default</artifactId><version>${ratis.version}</version><scope>provided</scope></dependency>
+    <!-- the latest release of this part -->
+    <dependency><groupId>org.apache.ratis</groupId><artifactId>ratis-metrics-default</artifactId><version>3.3.0</version><scope>provided</scope></dependency>
   </dependencies>
 
   <build>

@@ -44,7 +44,7 @@
  * caller leaves the {@code Gate}. What remains shows as the CPU of others.
  * <li>{@code --baseline} measures each of Balsa's systems in other checkouts too, as rows such as
  * {@code stream@former}. They run this rig's classes and JVM flags on their own engine and libraries, and at the
- * sockets their own packaged store. A baseline is 1.7.0 or later, and reports no stages. With this checkout as the
+ * sockets their own packaged store. A baseline is 2.0.0 or later, and reports no stages. With this checkout as the
  * baseline, the ratios show the method's error.
  * </ul>
  *
@@ -258,7 +258,7 @@
  * <li>SOFAJRaft 1.4.1, {@code Node.apply} and {@code readIndex}: timers shared by the members of a JVM,
  * RocksDB log, {@code sync} and {@code syncMeta},
  * pipelined replication, Netty 4.2. The segment log and a larger {@code applyBatch} gain nothing up to 1 KiB.
- * <li>Ratis 3.3.0, {@code submitClientRequestAsync} of the group's division: Netty, which is faster than gRPC here;
+ * <li>Ratis 3.3.1, {@code submitClientRequestAsync} of the group's division: Netty, which is faster than gRPC here;
  * synchronous flush with {@code force.sync.num} 1,024; no log entries for the commit index; segments of 8 MB, two of
  * them cached; a retry cache of 1 s; a snapshot every 100,000 entries, which frees the log's index in the heap.
  * The rig calls it in the leader's process, because

@@ -77,19 +77,10 @@ public final class BalsaMember implements Member {
         return members;
     }
 
-    /** A baseline of 1.7.0 runs this class with its own engine, which needs no such setting. */
-    private static BalsaNode insecure(BalsaNode node, boolean isInsecure) {
-        try {
-            return node.insecure(isInsecure);
-        } catch (NoSuchMethodError baseline) {
-            return node;
-        }
-    }
-
     /** Returns the settings of a member, ready to be started. */
     public static BalsaNode described(int id, Setting setting, boolean sealed, MmapConfig log,
                                       Consumer<RaftConfig.Builder> change) {
-        return insecure(BalsaNode.of(id, addresses(), setting.home(id)), !sealed)
+        return BalsaNode.of(id, addresses(), setting.home(id)).insecure(!sealed)
             .clusterId(CLUSTER).bootstrap(true).log(log)
             .durability(setting.forced() ? Durability.FORCED : Durability.MEMORY_QUORUM)
             .raft(raft -> {

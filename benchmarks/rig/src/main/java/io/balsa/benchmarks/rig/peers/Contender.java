@@ -50,10 +50,10 @@ public enum Contender {
         + "between processes"),
     SOFAJRAFT("SOFAJRaft 1.4.1", "RocksDB log (hosts: segment log), sync and syncMeta as said, replicator pipeline, "
         + "ReadIndex"),
-    RATIS("Ratis 3.3.0", "Netty, synchronous flush (memory: unsafe flush) of up to 1,024 entries, no metadata entries, "
+    RATIS("Ratis 3.3.1", "Netty, synchronous flush (memory: unsafe flush) of up to 1,024 entries, no metadata entries, "
         + "a snapshot every 100,000 entries, called in the leader's process; without writes its reads ask no follower, "
         + "so they never count as best"),
-    RATISCLIENT("Ratis 3.3.0, ordered client", "as Ratis, over gRPC without TLS, which its asynchronous client needs; "
+    RATISCLIENT("Ratis 3.3.1, ordered client", "as Ratis, over gRPC without TLS, which its asynchronous client needs; "
         + "a start for each load, with twice the warm-up and 1 ms between appends for each 50 outstanding; one append "
         + "under way, one thread for requests; processes only"),
     ETCD("etcd", "as installed, one gRPC connection to the leader (sockets: one for each operation under way); always "

@@ -35,10 +35,10 @@ final class Programs {
         return "127.0.0.1:" + Ports.of(id, number);
     }
 
-    /** Three nodes as users start them, without a key. The opt-out is a variable, which 1.7.0 ignores. */
+    /** Three nodes as users start them, without a key. */
     static Subject balsa(Setting setting, RespSubject.Writes writes) {
         final String members = Ports.forAll(id -> id + "=" + Ports.address(id, 0), ",");
-        return new RespSubject(new Processes(id -> List.of("env", "BALSA_NODE_INSECURE=true", found("balsa"), "node",
+        return new RespSubject(new Processes(id -> List.of(found("balsa"), "node", "--insecure",
             "--id", String.valueOf(id), "--members", members, "--resp-port", String.valueOf(Ports.of(id, CLIENTS)),
             "--dir", setting.home(id).toString(), "--bootstrap", "--stop-with-parent")),
             List.of(resp(0, CLIENTS), resp(1, CLIENTS), resp(2, CLIENTS)), writes);
