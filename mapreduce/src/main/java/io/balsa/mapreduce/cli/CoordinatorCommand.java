@@ -215,9 +215,8 @@ final class CoordinatorCommand implements Callable<Integer> {
             .insecure(insecure).account(AccountKey.ofThisProcess());
     }
 
-    private static GroupMembers ask(List<String> asked, Optional<ClusterKey> clusterKey,
-                                    Function<Group, GroupMembers> call) {
-        try (RemoteCoordination service = RemoteCoordination.open(asked, Admission.TIMEOUT, clusterKey)) {
+    private GroupMembers ask(List<String> asked, Optional<ClusterKey> clusterKey, Function<Group, GroupMembers> call) {
+        try (RemoteCoordination service = ServiceOptions.connect(asked, Admission.TIMEOUT, clusterKey, insecure)) {
             return call.apply(service.group());
         }
     }

@@ -2,7 +2,9 @@ package io.balsa.mapreduce.cli;
 
 import java.time.Duration;
 import java.util.List;
+import java.util.Optional;
 
+import io.balsa.aeron.ClusterKey;
 import io.balsa.cli.ClusterKeyOptions;
 import io.balsa.mapreduce.wire.RemoteCoordination;
 import picocli.CommandLine.Mixin;
@@ -17,6 +19,10 @@ final class ServiceOptions {
     @Mixin
     private ClusterKeyOptions key;
 
+    @Option(names = "--insecure", description = "use no key on loopback, and trust whoever answers there; for "
+        + "coordinators with --insecure")
+    private boolean insecure;
+
     boolean hasSeveralAddresses() {
         return coordinators.size() > 1;
     }
@@ -26,6 +32,13 @@ final class ServiceOptions {
     }
 
     RemoteCoordination connect(List<String> addresses, Duration timeout) {
-        return RemoteCoordination.open(addresses, timeout, key.load());
+        return connect(addresses, timeout, key.load(), insecure);
+    }
+
+    /** Opens a link to the service. A given key comes before {@code insecure}, as at a coordinator. */
+    static RemoteCoordination connect(List<String> addresses, Duration timeout, Optional<ClusterKey> key,
+                                      boolean insecure) {
+        return key.isEmpty() && insecure ? RemoteCoordination.openInsecure(addresses, timeout)
+            : RemoteCoordination.open(addresses, timeout, key);
     }
 }

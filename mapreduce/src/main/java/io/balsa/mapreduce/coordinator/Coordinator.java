@@ -27,6 +27,7 @@ import io.balsa.aeron.shared.RequestHandler;
 import io.balsa.aeron.shared.RequestLink;
 import io.balsa.mapreduce.data.JobFolder;
 import io.balsa.mapreduce.task.CounterLimit;
+import io.balsa.mapreduce.wire.AccountKey;
 import io.balsa.mapreduce.wire.Answer;
 import io.balsa.mapreduce.wire.AttemptId;
 import io.balsa.mapreduce.wire.Coordination;
@@ -67,7 +68,7 @@ public final class Coordinator implements Coordination, AutoCloseable {
     /** Nobody who asks for ever keeps a service from ending. */
     private static final long MAX_END_NS = TimeUnit.SECONDS.toNanos(30);
     /** A new group has left level 1 by then, unless a founder is missing. */
-    private static final long RISE_NS = TimeUnit.SECONDS.toNanos(2);
+    private static final long RISE_NS = TimeUnit.SECONDS.toNanos(10);
     /** In place of the time of the next one. */
     private static final long DONE = Long.MAX_VALUE;
     private static final Optional<String> FULL_HEAP =
@@ -188,7 +189,8 @@ public final class Coordinator implements Coordination, AutoCloseable {
      */
     public RequestLink serve(String host, int port) {
         BindRule.requireLoopback(new Endpoint(host, Math.max(port, 1)));
-        return RequestLink.open(host, port, AeronConfig.defaultDirectoryBase(), handler());
+        return RequestLink.open(host, port, AeronConfig.defaultDirectoryBase(), AccountKey.ofThisProcess().optional(),
+            handler());
     }
 
     /** Serves as {@link #serve(String, int)} does, but on any address, and only processes that have this key. */
@@ -255,7 +257,7 @@ public final class Coordinator implements Coordination, AutoCloseable {
             }));
     }
 
-    /** Keeps a strict job out of a log that 1.7.0 may read. The client of a group that is just rising asks again. */
+    /** Keeps a strict job out of a log below its level. The client of a group that is just rising asks again. */
     private Optional<Answer> refuseBelowLevel(Request.Submit submit) {
         final int level = replica.level();
         if (submit.spec().level() <= Math.max(level, Levels.FLOOR)) {

@@ -13,7 +13,6 @@ import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Supplier;
 import java.util.function.UnaryOperator;
-import java.util.stream.Stream;
 
 import io.balsa.admin.Addresses;
 import io.balsa.admin.DirectoryNotices;
@@ -27,7 +26,6 @@ import io.balsa.aeron.SealStatus;
 import io.balsa.aeron.shared.BindRule;
 import io.balsa.aeron.shared.RequestHandler;
 import io.balsa.aeron.shared.RequestLink;
-import io.balsa.aeron.shared.TransportAccess;
 import io.balsa.mapreduce.wire.AccountKey;
 import io.balsa.mapreduce.wire.Answer;
 import io.balsa.mapreduce.wire.ClusterEnvelope;
@@ -37,10 +35,10 @@ import io.balsa.monitor.Monitor;
 import io.balsa.node.OpenNode;
 import io.balsa.raft.RaftMetrics;
 import io.balsa.raft.RaftNode;
-import io.balsa.raft.RaftStatus;
 import io.balsa.raft.core.Role;
 import io.balsa.raft.shared.Cleanup;
 import io.balsa.raft.spi.Levels;
+import io.balsa.raft.spi.Membership;
 import io.balsa.raft.spi.RaftException;
 import io.balsa.raft.spi.StateMachine;
 import io.balsa.raft.spi.Storage;
@@ -168,12 +166,12 @@ public final class CoordinatorNode implements AutoCloseable {
     }
 
     private CoordinatorNode(RaftNode<?> raft, Coordinator coordinator, RequestLink link, Opened opened,
-                            List<String> ofLock) {
+                            List<String> notices) {
         this.raft = raft;
         this.coordinator = coordinator;
         this.link = link;
         this.opened = opened;
-        notices = Stream.concat(opened.notices.stream(), ofLock.stream()).toList();
+        this.notices = List.copyOf(notices);
     }
 
     /**
@@ -219,7 +217,6 @@ public final class CoordinatorNode implements AutoCloseable {
         final Opened opened;
         try (OpenNode node = CoordinatorParts.openRaft(options, lock, electionTimeout)) {
             opened = Opened.of(options, advertised, node);
-            lock.begin(node.storage(), key -> TransportAccess.switchKey(node.transport(), key));
             node.advertise(opened.advertised); // so that its peers can send clients here
             raft = node.start(around.apply(machine));
         }
@@ -228,25 +225,27 @@ public final class CoordinatorNode implements AutoCloseable {
             final RaftReplica replica = new RaftReplica(raft, machine);
             @SuppressWarnings("FutureReturnValueIgnored") // the status shows the outcome
             final SnapshotRetry retry = new SnapshotRetry(raft::takeSnapshot);
-            final Coordinator coordinator = new Coordinator(replica, options.endsWithJobs(), options.lease(), () -> {
-                final RaftStatus status = replica.look();
-                lock.follow(status, raft.leadership().level());
-                retry.poll(status.snapshots(), System.nanoTime());
-            }, System::nanoTime);
-            replica.look(); // before the first request
-            final Supplier<SealStatus> seal = () -> link.join().sealStatus().plus(opened.peers.sealStatus());
+            final Coordinator coordinator = new Coordinator(replica, options.endsWithJobs(), options.lease(),
+                () -> retry.poll(replica.look().snapshots(), System.nanoTime()), System::nanoTime);
+            final Membership membership = replica.look().members().membership(); // before the first request
+            final Supplier<SealStatus> seal = () -> opened.peers.sealStatus().plus(link.join().sealStatus());
             final RequestHandler requests = new GroupRequests(raft, replica, opened.advertised,
-                () -> status(raft.metrics(), opened.storage.identity().standing(), seal.get()),
-                () -> lock.obstacleToRaise(link.join(), raft.status().peers()), coordinator.handler());
+                () -> status(raft.metrics(), opened.storage.identity().standing(), seal.get()), coordinator.handler());
             link.complete(RequestLink.open(endpoint.host(), endpoint.port(), AeronConfig.defaultDirectoryBase(),
-                lock.ring(),
+                lock.keyOfLink(),
                 ClusterEnvelope.opening(opened.storage.identity().clusterId(), KeyReport.answering(seal, requests))));
             if (staysOnLoopback) {
                 BindRule.requireLoopback(link.join().address()); // a name may have changed meanwhile
             }
-            final List<String> ofLock = lock.onListening(link.join(), opened.advertised);
+            final List<String> notices = new ArrayList<>(opened.notices);
+            notices.addAll(lock.onListening(opened.storage.identity(), membership));
+            if (membership.level() > Levels.FIRST && membership.level() < Levels.STRICT_JOBS) {
+                notices.add("coordinator " + options.id() + " finds its service below level " + Levels.STRICT_JOBS
+                    + ": stored jobs finish, and new ones are refused; run 'mr member upgrade' once all coordinators "
+                    + "run with the same key");
+            }
             coordinator.start();
-            return new CoordinatorNode(raft, coordinator, link.join(), opened, ofLock);
+            return new CoordinatorNode(raft, coordinator, link.join(), opened, notices);
         } catch (RuntimeException | Error e) {
             if (link.isDone()) {
                 link.join().close();
@@ -256,7 +255,7 @@ public final class CoordinatorNode implements AutoCloseable {
         }
     }
 
-    /** Says what the start did to the directory, whether this one votes, and whom it admits: a line each. */
+    /** Says what the start did to the directory, whether this one votes, and what it admits: a line each. */
     public List<String> notices() {
         return notices;
     }

@@ -58,7 +58,7 @@ final class CoordinatorParts {
             .network(network -> {
                 start.bind().ifPresent(bind -> Addresses.bind(bind, network));
                 network.mtu(start.mtu()).udpOffload(start.udpOffload());
-                lock.keyFor(network.build(), found).ifPresent(network::clusterKey);
+                lock.keyOfPeers(network.build()).ifPresent(network::clusterKey);
             });
         return member.open();
     }

@@ -4,7 +4,6 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 
 import java.time.Duration;
 import java.util.List;
-import java.util.Optional;
 import java.util.OptionalInt;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
@@ -19,11 +18,8 @@ import io.balsa.mapreduce.wire.Answer;
 import io.balsa.mapreduce.wire.AnswerCodec;
 import io.balsa.mapreduce.wire.GroupMessages;
 import io.balsa.mapreduce.wire.GroupMessages.Outcome;
-import io.balsa.raft.Change;
 import io.balsa.raft.RaftNode;
 import io.balsa.raft.RaftStatus;
-import io.balsa.raft.core.Role;
-import io.balsa.raft.spi.Levels;
 
 /** Answers the questions of {@link GroupMessages}, each on a virtual thread, and passes all other requests on. */
 final class GroupRequests implements RequestHandler {
@@ -35,16 +31,11 @@ final class GroupRequests implements RequestHandler {
     private final RaftReplica replica;
     private final String ownLink;
     private final Supplier<NodeStatus> status;
-    private final Supplier<Optional<String>> obstacleToLock;
     private final RequestHandler jobs;
 
-    /**
-     * @param ownLink        where this coordinator is asked
-     * @param obstacleToLock says why the group must stay below {@link Levels#KEYED_LINKS}, and may wait
-     */
+    /** @param ownLink where this coordinator is asked */
     GroupRequests(RaftNode<?> raft, RaftReplica replica, String ownLink, Supplier<NodeStatus> status,
-                  Supplier<Optional<String>> obstacleToLock, RequestHandler jobs) {
-        this.obstacleToLock = obstacleToLock;
+                  RequestHandler jobs) {
         this.raft = raft;
         this.replica = replica;
         this.ownLink = ownLink;
@@ -84,18 +75,10 @@ final class GroupRequests implements RequestHandler {
                     words.size() == 3 ? OptionalInt.empty() : OptionalInt.of(ChangeWords.id(words.get(3))));
             }
             final LeaderHandler handler = handler(CHANGE_TIMEOUT);
-            return GroupMessages.CHANGES.read(words)
-                .map(change -> obstacleTo(change).<Verdict>map(Verdict.Refused::new)
-                    .orElseGet(() -> handler.apply(change)))
-                .orElseGet(handler::list);
+            return GroupMessages.CHANGES.read(words).map(handler::apply).orElseGet(handler::list);
         } catch (IllegalArgumentException e) {
             return new Verdict.Refused(e.getMessage());
         }
-    }
-
-    private Optional<String> obstacleTo(Change change) {
-        final boolean locks = change instanceof Change.Upgrade && raft.leadership().level() < Levels.KEYED_LINKS;
-        return locks && raft.status().role() == Role.LEADER ? obstacleToLock.get() : Optional.empty();
     }
 
     private Verdict handOver(int from, OptionalInt to) {

@@ -37,8 +37,8 @@
  * it.
  * <li>Clients ask the next coordinator after a second and still accept the first answer. A slow service would otherwise
  * look dead.
- * <li>Files in the account's home say whether a service on loopback demands the account's key
- * ({@code CoordinatorLock}). An answer could come from another account, and a log may lag.
+ * <li>Workers and clients on loopback never try without the account's key ({@code AccountKey}). An answer, or a
+ * silence, could come from another account.
  * <li>The election timeout is one second, so tasks that keep every processor busy cause no elections.
  * <li>Workers use {@code RequestLink}, since their addresses are unknown and their messages exceed a Raft frame.
  * </ul>

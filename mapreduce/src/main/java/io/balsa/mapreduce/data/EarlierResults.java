@@ -10,7 +10,6 @@ import io.balsa.mapreduce.data.input.InputPlan;
 import io.balsa.mapreduce.data.scope.Reason;
 import io.balsa.mapreduce.internal.JobSpec;
 import io.balsa.mapreduce.task.JobFiles;
-import io.balsa.raft.spi.Levels;
 
 /** Finds results in an output folder that a new job would replace unasked, or leave in place beside its own. */
 public final class EarlierResults {
@@ -64,7 +63,7 @@ public final class EarlierResults {
     public static void check(OutputFolder folder, InputPlan plan) {
         final List<String> names = names(folder);
         refuse(folder, names, plan.spec());
-        refuseSurplus(folder, names, plan.spec(), plan);
+        refuseSurplus(folder, names, plan);
         if (names.contains(JobFiles.SUCCESS) && Publication.beyond(names, 0).isEmpty()) {
             Warnings.log(names.stream().filter(EarlierResults::isOthers).limit(1)
                 .map(name -> folder.locate("") + " holds " + name + " and the " + JobFiles.SUCCESS + " of an earlier "
@@ -78,26 +77,13 @@ public final class EarlierResults {
         return !name.startsWith(".") && !name.startsWith("_") && !OWN.matcher(name).matches();
     }
 
-    /**
-     * Refuses a folder with numbered outputs that the planned job would neither replace nor remove.
-     *
-     * @param spec the job with the rules by which it will be published
-     * @throws InvalidJobException which names one of these outputs
-     */
-    public static void refuseSurplus(OutputFolder folder, JobSpec spec, InputPlan plan) {
-        refuseSurplus(folder, names(folder), spec, plan);
-    }
-
-    private static void refuseSurplus(OutputFolder folder, List<String> names, JobSpec spec, InputPlan plan) {
+    /** Refuses a folder with files that pass for numbered outputs, and that the job would leave in place. */
+    private static void refuseSurplus(OutputFolder folder, List<String> names, InputPlan plan) {
+        final JobSpec spec = plan.spec();
         for (final String name : Publication.beyond(names, spec.reduces() > 0 ? spec.reduces() : plan.maps().size())) {
             if (!isPart(folder, name)) {
                 throw new InvalidJobException(folder.locate("") + " holds " + name + ", which is no output of a job "
                     + "but would pass for one; move it away, or choose another folder");
-            }
-            if (!spec.isStrict()) {
-                throw new InvalidJobException(folder.locate("") + " holds " + name + " of a job with more outputs, "
-                    + "which a service below level " + Levels.STRICT_JOBS + " does not remove; remove all mr-out-* "
-                    + "there, choose another folder, or run 'mr member upgrade'");
             }
         }
     }

@@ -6,7 +6,7 @@ import io.balsa.mapreduce.internal.JobSpec;
 public enum Replacement {
     /** The job needs a folder without a result. */
     NONE,
-    /** The job replaces a result that has no more numbered outputs than its own, as coordinators of level 9 do. */
+    /** The job replaces a result that has no more numbered outputs than its own, as a job of level 9 does. */
     UNLESS_WIDER,
     /** The job also removes the numbered outputs beyond its own. */
     ALL;

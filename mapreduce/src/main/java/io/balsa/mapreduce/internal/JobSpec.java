@@ -65,7 +65,7 @@ public record JobSpec(String name, JobClasses classes, List<String> jars, InputF
     public static final String NO_ENCODING = "none";
     /** The option that holds the encoding: versions that do not know it read UTF-8. */
     public static final String ENCODING = "mr.encoding";
-    /** The option by which the samples keep combining marks in words: versions that do not know it end a word there. */
+    /** The option by which the samples keep combining marks in words. Older stored jobs lack it. */
     public static final String MARKS_IN_WORDS = "mr.marksInWords";
     /** Marks a {@link #workDir} that the user has named, and so shares with the accounts that may use it. */
     public static final String GIVEN_WORK = "mr.givenWork";
@@ -159,7 +159,7 @@ public record JobSpec(String name, JobClasses classes, List<String> jars, InputF
         return withOption(FOLDER, folder);
     }
 
-    /** Returns this job with {@link #MARKS_IN_WORDS}, which all of its workers must know. */
+    /** Returns this job with {@link #MARKS_IN_WORDS}. */
     public JobSpec withMarksInWords() {
         return withOption(MARKS_IN_WORDS, "true");
     }
@@ -247,7 +247,7 @@ public record JobSpec(String name, JobClasses classes, List<String> jars, InputF
 
     /**
      * Returns whether the job follows the rules of {@link Levels#STRICT_JOBS}. Each job that this version describes
-     * does, until a service below that level takes it. A stored job keeps its rules.
+     * does. A stored job keeps its rules.
      */
     public boolean isStrict() {
         return options.containsKey(STRICT_RULES);
@@ -258,7 +258,7 @@ public record JobSpec(String name, JobClasses classes, List<String> jars, InputF
         return withOption(STRICT_RULES, "");
     }
 
-    /** Returns this job as the workers of level 9 run it. */
+    /** Returns this job as a service below {@link Levels#STRICT_JOBS} has stored it. */
     public JobSpec withoutStrictRules() {
         return withoutOption(STRICT_RULES).withoutOption(OVERWRITE);
     }

@@ -7,7 +7,7 @@ import io.balsa.mapreduce.internal.JobSpec;
 
 /**
  * Finds words: the longest runs of letters, each letter with its combining marks, such as accents and the vowel signs
- * of Hindi and Thai. In the lab, and in jobs that older workers may share, a mark ends a word.
+ * of Hindi and Thai. In the lab, and in a stored job without {@link JobSpec#MARKS_IN_WORDS}, a mark ends a word.
  */
 final class LetterRuns {
     private LetterRuns() {

@@ -125,12 +125,6 @@ public final class Commands implements AutoCloseable {
         return started;
     }
 
-    /** Tells whether a command of this job has a pipeline whose stages are checked. */
-    public static boolean checksPipelines(JobSpec spec) {
-        final CommandRules rules = CommandRules.of(spec, true, status -> Optional.empty());
-        return commandsOf(spec).anyMatch(command -> !checkedStages(spec, rules, command).isEmpty());
-    }
-
     private static Stream<String> commandsOf(JobSpec spec) {
         return Stream.of(spec.mapperCommand(), spec.combinerCommand(), spec.reducerCommand()).flatMap(Optional::stream);
     }

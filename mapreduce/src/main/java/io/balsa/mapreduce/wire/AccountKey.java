@@ -14,6 +14,7 @@ import java.util.Set;
 import java.util.UUID;
 
 import io.balsa.aeron.ClusterKey;
+import io.balsa.aeron.SealStatus;
 import io.balsa.raft.shared.Causes;
 import io.balsa.raft.shared.Trees;
 import io.balsa.raft.spi.RaftException;
@@ -21,13 +22,15 @@ import org.jspecify.annotations.NullMarked;
 
 /**
  * Keeps the key with which an account's services on loopback shut out other accounts. A service that demands it is
- * <em>locked</em>. Empty files beside the key, the <em>marks</em>, say which services are, since only this account can
- * write there. A mark outlives its coordinator, whose port any account may then take.
+ * <em>locked</em>.
+ *
+ * <p>Processes of 2.0.0 use the key only where an empty file beside it, a <em>mark</em>, says so. A locked coordinator
+ * sets those marks, for a rolling upgrade and a rollback.
  *
  * <pre>
  *  key             the key
  *  port-N-on-HOST  workers and clients must use it at this port of loopback; hosts may share a home
- *  store-ID        the coordinator whose directory has this id must use it, even if its log lags
+ *  store-ID        the coordinator whose directory has this id must use it, at any level
  *  cluster-ID      so must a coordinator that comes to this cluster with an empty directory
  * </pre>
  */
@@ -38,7 +41,6 @@ public final class AccountKey {
 
     private static final String FOLDER = ".balsa-mr";
     private static final String KEY = "key";
-    static final String USUAL_FILE = "~/" + FOLDER + "/" + KEY;
     private static final Set<PosixFilePermission> PRIVATE = PosixFilePermissions.fromString("rwx------");
     private static final String PURPOSE = "account key";
     private static final String HOST = hostName();
@@ -77,8 +79,25 @@ public final class AccountKey {
     }
 
     /** @throws IllegalArgumentException when the file is missing, is open to other users, or holds no key */
-    ClusterKey read() {
+    private ClusterKey read() {
         return ClusterKey.read(file());
+    }
+
+    /**
+     * Returns the key for a worker or client. It may start before its service, and may be given the folder of the
+     * service's account.
+     *
+     * @throws IllegalArgumentException when the file is open to other users, or holds no key
+     * @throws RaftException            when the key is missing, and the folder is unfit
+     */
+    ClusterKey forClient() {
+        return Files.exists(file()) ? read() : readOrMake();
+    }
+
+    /** Says what this key may have to do with the silence of a service on loopback. */
+    String advice() {
+        return "This process uses " + file() + "; give it --insecure for a service without a key, or a copy of another "
+            + "account's ~/" + FOLDER + "/" + KEY + " as --cluster-key-file";
     }
 
     /** Returns whether the key exists, and a process with {@code ring} accepts it. */
@@ -136,17 +155,21 @@ public final class AccountKey {
         }
     }
 
-    /** Returns the ring that accepts {@code key} and unsealed datagrams, and sends unsealed ones. */
-    public static ClusterKey optional(ClusterKey key) {
+    /** Returns the ring of a port that admits everyone, and answers this key too; empty if the folder is unfit. */
+    public Optional<ClusterKey> optional() {
         final Map<String, String> exported = new HashMap<>();
-        key.exportTo(exported);
-        return ClusterKey.parse(KeyReport.NO_KEY + "," + exported.get(ClusterKey.VARIABLE));
+        try {
+            forClient().exportTo(exported);
+            return Optional.of(ClusterKey.parse(SealStatus.NONE.key() + "," + exported.get(ClusterKey.VARIABLE)));
+        } catch (RaftException | IllegalArgumentException _) {
+            return Optional.empty(); // a client of this account is told why
+        }
     }
 
     private RaftException unfit(Exception cause) {
         return new RaftException("the key that shuts out other accounts cannot be kept in " + folder + " ("
             + (cause instanceof IOException ? Causes.of(cause) : cause.getMessage()) + "); name another folder in "
-            + VARIABLE + ", or make a key with 'mr keygen' and give it to all processes as --cluster-key-file", cause);
+            + VARIABLE + ", or give all processes a key from 'mr keygen' as --cluster-key-file, or --insecure", cause);
     }
 
     public Path markOfPort(int port) {
@@ -161,18 +184,16 @@ public final class AccountKey {
         return folder.resolve("cluster-" + Long.toHexString(clusterId));
     }
 
-    boolean locksPort(int port) {
-        return Files.exists(markOfPort(port));
-    }
-
-    /** Makes the mark if it is missing, or throws {@link RaftException}. */
-    public void set(Path mark) {
+    /** Makes a mark, and returns why it is missing if that fails. */
+    public static Optional<String> set(Path mark) {
         try {
             if (!Files.exists(mark)) {
                 Files.write(mark, new byte[0]);
             }
+            return Optional.empty();
         } catch (IOException e) {
-            throw unfit(e);
+            return Optional.of(mark + " cannot be made (" + Causes.of(e) + "), so processes of 2.0.0 may take this "
+                + "service for an open one; make that empty file");
         }
     }
 
@@ -184,7 +205,7 @@ public final class AccountKey {
             }
             return Optional.empty();
         } catch (IOException e) {
-            return Optional.of(mark + " cannot be deleted (" + Causes.of(e) + "), so processes of this account may "
+            return Optional.of(mark + " cannot be deleted (" + Causes.of(e) + "), so processes of 2.0.0 may "
                 + "take this service for a locked one; delete it");
         }
     }

@@ -39,16 +39,9 @@ public sealed interface Answer {
 
     /** It cannot be, for the reason told in one line. */
     record Refused(String message) implements Answer {
-        /** A coordinator of 1.7.0 begins its refusal with the same words, since it cannot read the job. */
-        private static final String OF_STRICT_JOB = "a job is written in version " + EncodedSpec.STRICT_RULES + ",";
-        /** Answers the submission of a strict job to a group below its level. */
-        public static final Refused LOW_LEVEL =
-            new Refused(OF_STRICT_JOB + " which needs level " + Levels.STRICT_JOBS + "; run 'mr member upgrade'");
-
-        /** Tells whether the service would take the job without its strict rules. */
-        boolean isForLowLevel() {
-            return message.startsWith(OF_STRICT_JOB);
-        }
+        /** Answers the submission of a strict job to a group below its level. Clients of 2.0.0 read its beginning. */
+        public static final Refused LOW_LEVEL = new Refused("a job is written in version " + EncodedSpec.STRICT_RULES
+            + ", which needs level " + Levels.STRICT_JOBS + "; run 'mr member upgrade'");
     }
 
     /** Nothing was done: ask over there, or somebody else if the address is empty. */

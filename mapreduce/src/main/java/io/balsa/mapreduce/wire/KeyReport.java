@@ -5,8 +5,6 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Supplier;
-import java.util.regex.MatchResult;
-import java.util.regex.Pattern;
 
 import io.balsa.aeron.Endpoint;
 import io.balsa.aeron.SealStatus;
@@ -20,11 +18,6 @@ import org.jspecify.annotations.NullMarked;
  */
 @NullMarked
 public final class KeyReport {
-    /** The entry of a ring, and its fingerprint, that stands for unsealed datagrams. */
-    public static final String NO_KEY = SealStatus.NONE.key();
-
-    private static final Pattern FINGERPRINT = Pattern.compile("\\b\\p{XDigit}{8}(?=[,;].*dropped)");
-
     private KeyReport() {
     }
 
@@ -37,12 +30,6 @@ public final class KeyReport {
                 others.onRequest(question, reply);
             }
         };
-    }
-
-    /** Asks for the fingerprints of a coordinator's keys, joined by a comma; {@link #NO_KEY} if it has none. */
-    public static CompletableFuture<String> keysOf(RequestLink link, Endpoint coordinator, Duration timeout) {
-        return ask(link, coordinator, timeout).thenApply(line -> FINGERPRINT.matcher(line).results()
-            .map(MatchResult::group).reduce((first, second) -> first + "," + second).orElse(NO_KEY));
     }
 
     static CompletableFuture<String> ask(RequestLink link, Endpoint coordinator, Duration timeout) {

@@ -27,7 +27,7 @@ import io.balsa.aeron.shared.RequestLink;
 import io.balsa.client.shared.Failover;
 import io.balsa.client.shared.HostAddresses;
 import io.balsa.raft.shared.ThreadGuard;
-import io.balsa.raft.spi.TransportException;
+import io.balsa.raft.spi.RaftException;
 
 /**
  * A service of coordinators, asked over Aeron. Any thread may use it. Answers come on the link's thread, and word that
@@ -50,16 +50,15 @@ public final class RemoteCoordination implements Coordination, AutoCloseable {
     private final RequestLink link;
     private final ClusterLink clusterLink;
     private final AttemptTimer timer;
-    /** It is empty if a key was given. */
-    private final Optional<ClientLock> lock;
+    private final Optional<String> keyAdvice;
     private final AtomicBoolean outageTold = new AtomicBoolean();
     private volatile Optional<Consumer<String>> outageListener = Optional.empty();
     private volatile long answeredNs;
     private volatile Endpoint leader;
 
     RemoteCoordination(KnownCoordinators known, Duration timeout, RequestLink link, AttemptTimer timer,
-                       Optional<ClientLock> lock) {
-        this.lock = lock;
+                       Optional<String> keyAdvice) {
+        this.keyAdvice = keyAdvice;
         this.known = known;
         this.timeout = timeout;
         this.link = link;
@@ -70,13 +69,14 @@ public final class RemoteCoordination implements Coordination, AutoCloseable {
     }
 
     /**
-     * Opens a link to ask over; says nothing to anybody yet. It uses the {@link AccountKey} if the service does.
+     * Opens a link to ask over; says nothing to anybody yet. If all addresses lead to loopback it uses the
+     * {@link AccountKey}, so that no other account can pose as the service.
      *
      * @param addresses {@code host:port} of all coordinators, or of some: the leader names the others. A name stands
      *                 for all its addresses
      * @param timeout  how long to look for one that answers
      * @throws IllegalArgumentException when an address is none
-     * @throws TransportException       when this computer cannot
+     * @throws RaftException            when this computer cannot, or the account can keep no key
      */
     public static RemoteCoordination open(List<String> addresses, Duration timeout) {
         return open(addresses, timeout, Optional.empty());
@@ -90,21 +90,37 @@ public final class RemoteCoordination implements Coordination, AutoCloseable {
     /** Opens a link as {@link #open(List, Duration, Optional)} does; {@code account} serves if there is no key. */
     public static RemoteCoordination open(List<String> addresses, Duration timeout, Optional<ClusterKey> key,
                                           AccountKey account) {
-        final List<Endpoint> endpoints = addresses.stream().map(Endpoint::parse).toList();
-        if (endpoints.isEmpty()) {
+        final KnownCoordinators known = known(addresses);
+        if (key.isEmpty()) {
+            // The link keeps its key for good, so a slow name server is worth the wait.
+            known.awaitAddresses(known.given(),
+                Duration.ofMillis(Math.clamp(timeout.toMillis(), LOOK_UP.toMillis(), LATEST.toMillis())));
+            if (known.areOnLoopback()) {
+                return connect(known, timeout, Optional.of(account.forClient()), Optional.of(account.advice()));
+            }
+        }
+        return connect(known, timeout, key, Optional.empty());
+    }
+
+    /** Opens a link as {@link #open(List, Duration)} does, but without any key: it trusts whoever answers. */
+    public static RemoteCoordination openInsecure(List<String> addresses, Duration timeout) {
+        return connect(known(addresses), timeout, Optional.empty(), Optional.empty());
+    }
+
+    private static KnownCoordinators known(List<String> addresses) {
+        if (addresses.isEmpty()) {
             throw new IllegalArgumentException("name at least one coordinator, host:port");
         }
-        final RequestLink link = RequestLink.open(RequestLink.LOOPBACK, RequestLink.ANY_PORT,
-            AeronConfig.defaultDirectoryBase(), key, RequestHandler.NONE);
         final HostAddresses hosts = new HostAddresses(InetAddress::getAllByName,
             lookUp -> Thread.ofPlatform().daemon().name("mr-lookup").start(lookUp), System::nanoTime);
-        final KnownCoordinators known = new KnownCoordinators(endpoints, hosts);
-        final Optional<ClientLock> lock =
-            key.isPresent() ? Optional.empty() : Optional.of(new ClientLock(account, known, link::switchKey));
-        if (lock.isPresent() && endpoints.stream().anyMatch(address -> account.locksPort(address.port()))) {
-            known.awaitAddresses(endpoints, LOOK_UP); // the first datagram to a name of loopback must be sealed too
-        }
-        return new RemoteCoordination(known, timeout, link, AttemptTimer.SYSTEM, lock);
+        return new KnownCoordinators(addresses.stream().map(Endpoint::parse).toList(), hosts);
+    }
+
+    private static RemoteCoordination connect(KnownCoordinators known, Duration timeout, Optional<ClusterKey> key,
+                                              Optional<String> keyAdvice) {
+        final RequestLink link = RequestLink.open(RequestLink.LOOPBACK, RequestLink.ANY_PORT,
+            AeronConfig.defaultDirectoryBase(), key, RequestHandler.NONE);
+        return new RemoteCoordination(known, timeout, link, AttemptTimer.SYSTEM, keyAdvice);
     }
 
     @Override
@@ -138,7 +154,6 @@ public final class RemoteCoordination implements Coordination, AutoCloseable {
     /** Asks the known coordinators, and all that they name, for their status. */
     public List<StatusAnswer> statuses(Duration limit) throws InterruptedException {
         final KnownCoordinators.Resolved addresses = known.awaitAddresses(known.all(), LOOK_UP);
-        lock.ifPresent(ClientLock::follow);
         return new StatusPoll(link, limit, known, clusterLink.cluster()).of(addresses);
     }
 
@@ -156,7 +171,6 @@ public final class RemoteCoordination implements Coordination, AutoCloseable {
     public Map<Endpoint, Optional<String>> keyReports() {
         final Map<Endpoint, CompletableFuture<String>> asked = new LinkedHashMap<>();
         final KnownCoordinators.Resolved addresses = known.awaitAddresses(known.given(), LOOK_UP);
-        lock.ifPresent(ClientLock::follow);
         addresses.both().forEach(address -> asked.put(address, KeyReport.ask(link, address, timeout)));
         final Map<Endpoint, Optional<String>> reports = new LinkedHashMap<>();
         asked.forEach((address, report) -> {
@@ -172,7 +186,7 @@ public final class RemoteCoordination implements Coordination, AutoCloseable {
 
     /** Returns a sentence on the account's key, if that may explain why no coordinator answers. */
     public Optional<String> keyAdvice() {
-        return lock.flatMap(ClientLock::advice);
+        return keyAdvice;
     }
 
     @Override
@@ -284,7 +298,6 @@ public final class RemoteCoordination implements Coordination, AutoCloseable {
                 leader = attempt.member();
             }
             asked = attempt.member();
-            lock.ifPresent(ClientLock::follow);
             final CompletableFuture<byte[]> question = clusterLink.ask(attempt.member(), request, LATEST);
             question.whenComplete((bytes, failure) -> hear(attempt, bytes, failure));
             answer.whenComplete((given, failure) -> question.cancel(false));

@@ -1,23 +1,17 @@
 package io.balsa.mapreduce.wire;
 
 import java.io.IOException;
-import java.nio.file.Path;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.Function;
 
 import io.balsa.mapreduce.InvalidJobException;
-import io.balsa.mapreduce.data.EarlierResults;
 import io.balsa.mapreduce.data.FrozenFiles;
-import io.balsa.mapreduce.data.OutputFolder;
 import io.balsa.mapreduce.data.StoredPlan;
 import io.balsa.mapreduce.data.SubmittedFolder;
-import io.balsa.mapreduce.data.Warnings;
 import io.balsa.mapreduce.data.input.InputPlan;
 import io.balsa.mapreduce.data.scope.Reason;
 import io.balsa.mapreduce.internal.JobSpec;
-import io.balsa.mapreduce.streaming.Commands;
-import io.balsa.raft.spi.Levels;
 
 /** Hands one job to the coordinators, with a stored plan of its input. */
 final class Submission {
@@ -61,7 +55,11 @@ final class Submission {
         }
         final JobSpec frozen = FrozenFiles.freeze(spec, id);
         final StoredPlan stored = store(service);
-        offer(withFirstInput(frozen), stored);
+        final Request submit = new Request.Submit(id, spec.reduces(), spec.maxAttempts(),
+            new JobFlags(spec.lab(), spec.backups()), List.of(), EncodedSpec.of(withFirstInput(frozen), stored));
+        if (ask(submit) instanceof Answer.Refused(String why)) {
+            throw new InvalidJobException("job " + spec.name() + " was refused: " + why);
+        }
     }
 
     private StoredPlan store(boolean service) {
@@ -85,42 +83,9 @@ final class Submission {
             spec.options());
     }
 
-    private Request.Submit submit(JobSpec job, StoredPlan stored) {
-        return new Request.Submit(id, spec.reduces(), spec.maxAttempts(), new JobFlags(spec.lab(), spec.backups()),
-            List.of(), EncodedSpec.of(job, stored));
-    }
-
-    /** Submits the job, and again without its strict rules if the service is below their level. */
-    private void offer(JobSpec job, StoredPlan stored) {
-        final Answer answer = ask(submit(job, stored));
-        if (answer instanceof Answer.Refused refused && refused.isForLowLevel()) {
-            final JobSpec lenient = job.withoutStrictRules();
-            EarlierResults.refuseSurplus(OutputFolder.of(Path.of(job.outDir())), lenient, plan);
-            requireAccepted(ask(submit(lenient, stored)));
-            Warnings.log(warningsOfOlderRules(job));
-        } else {
-            requireAccepted(answer);
-        }
-    }
-
-    /** Only a pipeline can go wrong in silence: bytes that are not of the encoding get a warning of their own. */
-    static List<String> warningsOfOlderRules(JobSpec job) {
-        if (!Commands.checksPipelines(job)) {
-            return List.of();
-        }
-        return List.of("in job " + job.name() + " only the last stage of a pipeline can fail a task, since the service "
-            + "is below level " + Levels.STRICT_JOBS + "; run 'mr member upgrade', which ends the rollback to 1.7.0");
-    }
-
     /** A copy may have been refused and a later one accepted: then the job is found. */
     private Answer ask(Request submit) {
         final Answer answer = coordinator.apply(submit);
         return answer instanceof Answer.Refused ? coordinator.apply(submit) : answer;
-    }
-
-    private void requireAccepted(Answer answer) {
-        if (answer instanceof Answer.Refused(String why)) {
-            throw new InvalidJobException("job " + spec.name() + " was refused: " + why);
-        }
     }
 }

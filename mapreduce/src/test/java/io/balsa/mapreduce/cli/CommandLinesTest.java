@@ -51,6 +51,7 @@ final class CommandLinesTest {
         "member replace 2 3 127.0.0.1:7640 --coordinators 127.0.0.1:7600 --timeout 1m --json",
         "member upgrade --cluster-key-file FILE",
         "leader move 1",
+        "worker --insecure",
         "status --members --json",
         "status --check --all",
         "keygen FILE",

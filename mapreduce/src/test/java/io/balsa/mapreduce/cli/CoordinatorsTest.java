@@ -21,10 +21,13 @@ import io.balsa.admin.Json;
 import io.balsa.admin.Newcomer;
 import io.balsa.aeron.AeronConfig;
 import io.balsa.aeron.Endpoint;
+import io.balsa.aeron.shared.RequestLink;
 import io.balsa.harness.Poll;
 import io.balsa.mapreduce.coordinator.Coordinator;
 import io.balsa.mapreduce.coordinator.CoordinatorNode;
 import io.balsa.mapreduce.coordinator.SteadyCoordinator;
+import io.balsa.mapreduce.wire.Answer;
+import io.balsa.mapreduce.wire.AnswerCodec;
 import io.balsa.mapreduce.wire.Ended;
 import io.balsa.mapreduce.wire.JobClient;
 import io.balsa.mapreduce.wire.JobId;
@@ -35,6 +38,7 @@ import io.balsa.raft.testkit.FreePorts;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.api.parallel.ResourceLock;
 import org.junit.jupiter.api.parallel.Resources;
@@ -43,6 +47,7 @@ import org.junit.jupiter.api.parallel.Resources;
 @ResourceLock(Resources.SYSTEM_OUT)
 @ResourceLock(Resources.SYSTEM_ERR)
 @Tag("system")
+@ExtendWith(TestKeys.class)
 final class CoordinatorsTest {
     private static final int PLACES = 5;
 
@@ -162,6 +167,20 @@ final class CoordinatorsTest {
         assertEquals(ExitStatus.UNAVAILABLE, late.status(), late.err());
         Poll.await("the change begins", () -> ok("member", "list").endsWith("a change of members is under way\n"));
         assertEquals("node 0 voter " + raft(0) + " leads\n", ok("member", "cancel"));
+    }
+
+    @Test
+    void aCommandReachesAPortWithoutAnyKeyOnlyWithInsecure() {
+        try (RequestLink keyless = RequestLink.open(RequestLink.LOOPBACK, RequestLink.ANY_PORT,
+            AeronConfig.defaultDirectoryBase(),
+            (_, reply) -> reply.send(AnswerCodec.encode(new Answer.Seen(List.of()))))) {
+            final String address = keyless.address().toString();
+            final Said refused = Said.at(address, "status", "--json", "--timeout", "300ms");
+            assertEquals(ExitStatus.UNAVAILABLE, refused.status(), refused.err());
+            assertTrue(refused.err().contains("give it --insecure") && refused.err().lines().count() == 1,
+                refused.err());
+            assertEquals(ExitStatus.OK, Said.at(address, "status", "--json", "--insecure").status());
+        }
     }
 
     @Test

@@ -7,13 +7,14 @@ import java.nio.file.Path;
 
 import io.balsa.mapreduce.wire.AccountKey;
 import io.balsa.raft.shared.Trees;
+import org.junit.jupiter.api.extension.Extension;
 
-/** Keeps the account's key of all commands that this JVM runs or starts, out of the real home. */
-final class TestKeys {
+/**
+ * Keeps the account's key of all commands that this JVM runs or starts, out of the real home. A test that opens a port
+ * or a link without a key is extended with this class.
+ */
+public final class TestKeys implements Extension {
     private static final Path FOLDER = make();
-
-    private TestKeys() {
-    }
 
     /** Returns the folder, which commands in this process use too from then on. */
     static Path folder() {

@@ -17,7 +17,9 @@ import java.util.TreeMap;
 
 import io.balsa.aeron.AeronConfig;
 import io.balsa.harness.Poll;
+import io.balsa.mapreduce.InvalidJobException;
 import io.balsa.mapreduce.Job;
+import io.balsa.mapreduce.cli.TestKeys;
 import io.balsa.mapreduce.wire.JobClient;
 import io.balsa.mapreduce.wire.RemoteCoordination;
 import io.balsa.mmap.MmapStorage;
@@ -32,12 +34,14 @@ import io.balsa.raft.testkit.FreePorts;
 import io.balsa.raft.testkit.internal.DirectoryArchive;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Holds which directories a coordinator opens, and as a member of which group. */
 @Tag("system")
+@ExtendWith(TestKeys.class)
 final class CoordinatorDirectoryTest {
     /** The members with which the recorded directories were founded. */
     private static final Map<Integer, String> RECORDED = Map.of(0, "127.7.1.43:17001");
@@ -78,7 +82,7 @@ final class CoordinatorDirectoryTest {
     }
 
     @Test
-    void anOldGroupAtLevelOneTakesAJobOfCommandsWithoutAnOperator() throws IOException {
+    void anOldGroupAtLevelOneTakesAJobOfCommandsAfterOneUpgrade() throws IOException {
         unpack("f1143fa");
         try (CoordinatorNode node = start(RECORDED, Optional.of(raft), OptionalLong.empty());
              RemoteCoordination remote = connect(node)) {
@@ -86,6 +90,9 @@ final class CoordinatorDirectoryTest {
             final Job job = Job.named("cat").mapperCommand("cat").reducerCommand("cat").input(input.toString())
                 .output(dir.resolve("output"));
             final JobClient client = new JobClient(remote);
+            final String why = assertThrows(InvalidJobException.class, () -> client.submit(7, job.spec())).getMessage();
+            assertTrue(why.endsWith("run 'mr member upgrade'"), why);
+            remote.group().apply(Change.upgrade());
             client.submit(7, job.spec().withHadoopRules("has key fields"));
             assertEquals("cat", client.look(7).name());
         }

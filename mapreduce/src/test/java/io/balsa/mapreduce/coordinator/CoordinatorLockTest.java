@@ -3,6 +3,7 @@ package io.balsa.mapreduce.coordinator;
 import static io.balsa.mapreduce.coordinator.CoordinatorNode.start;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertInstanceOf;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
@@ -16,12 +17,19 @@ import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
+import java.util.stream.Stream;
 
 import io.balsa.aeron.AeronConfig;
 import io.balsa.aeron.Endpoint;
 import io.balsa.harness.Poll;
+import io.balsa.mapreduce.InvalidJobException;
+import io.balsa.mapreduce.internal.JobSpec;
+import io.balsa.mapreduce.samples.WordCount;
 import io.balsa.mapreduce.wire.AccountKey;
 import io.balsa.mapreduce.wire.Answer;
+import io.balsa.mapreduce.wire.Ended;
+import io.balsa.mapreduce.wire.JobClient;
+import io.balsa.mapreduce.wire.JobStatus;
 import io.balsa.mapreduce.wire.RemoteCoordination;
 import io.balsa.mapreduce.wire.Request;
 import io.balsa.mmap.MmapStorage;
@@ -39,7 +47,7 @@ import org.junit.jupiter.api.io.TempDir;
 /** Holds when a service on loopback demands its account's key. Another folder stands for another account. */
 @Tag("system")
 final class CoordinatorLockTest {
-    private final int port = FreePorts.neighbours(6);
+    private final int port = FreePorts.neighbours(3);
     @TempDir
     private Path dir;
     private AccountKey own;
@@ -53,135 +61,105 @@ final class CoordinatorLockTest {
 
     @Test
     void aNewServiceAnswersOnlyItsAccountAlsoInAnotherHome() {
-        try (RemoteCoordination early = connect(0, own)) {
+        try (RemoteCoordination early = connect(own)) {
             final CompletableFuture<Answer> asked = early.ask(new Request.Look(0));
             try (CoordinatorNode node = start(founder().account(own))) {
-                assertTrue(isLocked(node));
-                assertTrue(asked.join() instanceof Answer.Seen);
-                assertShutOut(early, 0);
+                assertEquals(List.of(), warningsOfLevel(node));
+                assertInstanceOf(Answer.Seen.class, asked.join());
+                assertShutOut(own, RemoteCoordination.openInsecure(List.of(link()), Poll.PATIENCE), "unsealed");
+                assertShutOut(own, connect(other), "wrong key");
                 awaitLevel(early, Levels.KEYED_LINKS);
             }
         }
-        try (CoordinatorNode node = start(founder().account(other))) {
-            assertTrue(isLocked(node));
+        try (CoordinatorNode _ = start(founder().account(other))) {
+            assertShutOut(other, connect(own), "wrong key");
         }
     }
 
     @Test
-    void anInsecureCoordinatorTakesTheMarkOffItsPort() {
+    void aWorkerThatStartsFirstTrustsNoOtherAccountAtItsPort() {
+        try (RemoteCoordination worker = RemoteCoordination.open(List.of("localhost:" + (port + 2)), Poll.PATIENCE,
+            Optional.empty(), own); CoordinatorNode _ = start(founder().account(other).insecure(true))) {
+            assertShutOut(other, worker, "wrong key");
+        }
+    }
+
+    @Test
+    void anInsecureCoordinatorAnswersWithAndWithoutTheKeyAndTakesTheMarkOffItsPort() {
         own.readOrMake();
-        own.set(own.markOfPort(port + 2));
-        try (RemoteCoordination early = connect(0, own)) {
-            final CompletableFuture<Answer> asked = early.ask(new Request.Look(0));
-            try (CoordinatorNode node = start(founder().account(own).insecure(true))) {
-                assertFalse(isLocked(node));
-                assertTrue(asked.join() instanceof Answer.Seen);
-            }
+        assertEquals(Optional.empty(), AccountKey.set(own.markOfPort(port + 2)));
+        try (CoordinatorNode _ = start(founder().account(own).insecure(true)); RemoteCoordination holder = connect(own);
+             RemoteCoordination keyless = RemoteCoordination.openInsecure(List.of(link()), Poll.PATIENCE)) {
+            assertInstanceOf(Answer.Seen.class, holder.ask(new Request.Look(0)).join());
+            assertInstanceOf(Answer.Seen.class, keyless.ask(new Request.Look(0)).join());
+            assertTrue(reportTo(own).startsWith("cluster key none;"));
+            assertFalse(Files.exists(own.markOfPort(port + 2)));
         }
     }
 
     @Test
-    void aRaiseLocksAllCoordinatorsOnceTheyHaveOneKey() throws IOException {
-        final Storage.Identity first = unpackLevelNine();
-        try (CoordinatorNode leader = start(upgraded().account(own)); RemoteCoordination client = connect(0, own)) {
-            assertFalse(isLocked(leader));
-            client.group().apply(Change.move(0, raft(0)));
-            try (CoordinatorNode stranger = start(newcomer(first).account(other))) {
-                client.group().apply(Change.addLearner(1, stranger.raftAddress()));
-                Poll.await("the client learns the members", () -> client.group().list().level() == Levels.FLOOR
-                    && client.addresses().size() == 2);
-                final String why =
-                    assertThrows(IllegalArgumentException.class, () -> client.group().apply(Change.upgrade()))
-                        .getMessage();
-                assertTrue(why.contains("would split them"), why);
-            }
-            try (CoordinatorNode learner = start(newcomer(first).account(own));
-                 RemoteCoordination atLearner = connect(1, own)) {
-                assertFalse(isLocked(learner));
-                assertTrue(reportOf(1).matches(".*dropped: (0|0 unsealed, 0 wrong key.*)"), "it began no handshake");
-                Poll.await("the raise is taken", () -> tryRaise(client));
-                final Storage.Identity second = MmapStorage.identityOf(dir.resolve("c1")).orElseThrow();
-                Poll.await("all is marked", () -> Files.exists(own.markOfStore(second.storeId()))
-                    && Files.exists(own.markOfPort(port + 5)) && Files.exists(own.markOfCluster(first.clusterId())));
-                assertShutOut(client, 0);
-                assertShutOut(atLearner, 1);
-                assertEquals(2, client.group().apply(Change.add(1, raft(1))).members().size());
-                assertEquals(Answer.Heard.ACCEPTED, client.ask(Play.submit(Play.JOB, 3, 1, Play.RENEWED)).join());
-            }
-        }
-    }
-
-    @Test
-    void aCoordinatorThatLagsIsLockedByTheMarkOfItsDirectory() throws IOException {
+    void anOlderDirectoryLocksAtItsStartKeepsItsJobsAndTakesNewOnesAfterTheRaise() throws IOException {
         final Storage.Identity identity = unpackLevelNine();
-        own.readOrMake();
-        own.set(own.markOfCluster(identity.clusterId())); // as another service with the same members leaves it
-        try (CoordinatorNode node = start(upgraded().account(own)); RemoteCoordination client = connect(0, own)) {
-            assertFalse(isLocked(node));
-            own.set(own.markOfStore(identity.storeId()));
-            assertShutOut(client, 0);
-            assertEquals(Levels.FLOOR, client.group().list().level());
+        final JobSpec job = new WordCount().define(Map.of()).output(dir.resolve("out"))
+            .input(Files.writeString(dir.resolve("in"), "to be").toString()).spec();
+        try (CoordinatorNode node = start(upgraded().account(own)); RemoteCoordination remote = connect(own)) {
+            assertEquals(1, warningsOfLevel(node).size(), node.notices()::toString);
+            assertShutOut(own, RemoteCoordination.openInsecure(List.of(link()), Poll.PATIENCE), "unsealed");
+            assertEquals(List.of(), Stream.of(own.markOfPort(port + 2), own.markOfStore(identity.storeId()),
+                own.markOfCluster(identity.clusterId())).filter(Files::notExists).toList());
+
+            final JobClient client = new JobClient(remote);
+            final String why = assertThrows(InvalidJobException.class, () -> client.submit(1, job)).getMessage();
+            assertTrue(why.endsWith("run 'mr member upgrade'") && why.lines().count() == 1, why);
+            assertEquals(Levels.STRICT_JOBS, remote.group().apply(Change.upgrade()).level());
+            client.submit(1, job);
+            assertEquals(List.of(Ended.DONE, Ended.RUNNING, Ended.RUNNING),
+                client.lookAtAll().stream().map(JobStatus::ended).toList());
         }
         try (CoordinatorNode node = start(upgraded().account(own))) {
-            assertTrue(isLocked(node));
+            assertEquals(List.of(), warningsOfLevel(node));
         }
     }
 
     @Test
-    void withoutAHomeOnlyAnOlderServiceRunsAndItStaysAtItsLevel() throws IOException {
+    void withoutAHomeOnlyInsecureProcessesRun() throws IOException {
         final AccountKey homeless = new AccountKey(Files.createFile(dir.resolve("file")).resolve("keys"));
+        assertThrows(RaftException.class, () -> connect(homeless));
         assertThrows(RaftException.class, () -> start(founder().account(homeless)));
         assertFalse(Files.exists(dir.resolve("c0")));
 
         unpackLevelNine();
-        try (CoordinatorNode node = start(upgraded().account(homeless));
-             RemoteCoordination client = connect(0, homeless)) {
-            assertFalse(isLocked(node));
-            awaitLevel(client, Levels.FLOOR);
-            final String why =
-                assertThrows(IllegalArgumentException.class, () -> client.group().apply(Change.upgrade())).getMessage();
-            assertTrue(why.contains("'mr keygen'"), why);
+        final String why = assertThrows(RaftException.class, () -> start(upgraded().account(homeless))).getMessage();
+        assertTrue(why.contains(AccountKey.VARIABLE) && why.contains("--insecure"), why);
+        try (CoordinatorNode _ = start(upgraded().account(homeless).insecure(true));
+             RemoteCoordination keyless = RemoteCoordination.openInsecure(List.of(link()), Poll.PATIENCE)) {
+            assertEquals(2, new JobClient(keyless).lookAtAll().size());
         }
     }
 
-    /** Asserts that the coordinator comes to demand the key, and then drops another account's question. */
-    private void assertShutOut(RemoteCoordination holder, int id) {
-        final String locked = "cluster key " + own.readOrMake().fingerprints() + ";";
-        Poll.await("the coordinator locks", () -> reportOf(id).startsWith(locked));
-        final String before = reportOf(id);
-        try (RemoteCoordination stranger = connect(id, other)) {
+    /** Asserts that the coordinator of {@code owner} drops the stranger's question, and closes the stranger. */
+    private void assertShutOut(AccountKey owner, RemoteCoordination stranger, String reason) {
+        try (stranger; RemoteCoordination holder = connect(owner)) {
             final CompletableFuture<Answer> refused = stranger.ask(new Request.Look(0));
-            Poll.await("the coordinator counts the stranger's datagrams", () -> {
-                final String report = reportOf(id);
-                return !report.equals(before) && report.matches(".*: [1-9]\\d* unsealed.*");
-            });
+            Poll.await("the coordinator counts the stranger's datagrams",
+                () -> reportTo(owner).matches(".* [1-9]\\d* " + reason + ".*"));
             assertEquals(0, holder.group().list().leader());
             assertFalse(refused.isDone());
         }
     }
 
-    private String reportOf(int id) {
-        try (RemoteCoordination holder =
-            RemoteCoordination.open(List.of(link(id)), Poll.PATIENCE, Optional.of(own.readOrMake()))) {
-            return holder.keyReports().get(Endpoint.parse(link(id))).orElseThrow();
+    private String reportTo(AccountKey account) {
+        try (RemoteCoordination holder = connect(account)) {
+            return holder.keyReports().get(Endpoint.parse(link())).orElseThrow();
         }
     }
 
-    private static boolean isLocked(CoordinatorNode node) {
-        return node.notices().toString().contains("admits only processes that can read");
+    private static List<String> warningsOfLevel(CoordinatorNode node) {
+        return node.notices().stream().filter(line -> line.contains("'mr member upgrade'")).toList();
     }
 
     private static void awaitLevel(RemoteCoordination client, int level) {
         Poll.await("the group is at level " + level, () -> client.group().list().level() == level);
-    }
-
-    /** Returns false while the leader has yet to hear a member. */
-    private static boolean tryRaise(RemoteCoordination client) {
-        try {
-            return client.group().apply(Change.upgrade()).level() >= Levels.KEYED_LINKS;
-        } catch (IllegalArgumentException refused) {
-            return false;
-        }
     }
 
     private Storage.Identity unpackLevelNine() throws IOException {
@@ -192,33 +170,25 @@ final class CoordinatorLockTest {
     }
 
     private CoordinatorNode.Options founder() {
-        return new CoordinatorNode.Options(0, new TreeMap<>(Map.of(0, raft(0))), link(0), dir.resolve("c0"),
+        return new CoordinatorNode.Options(0, new TreeMap<>(Map.of(0, raft())), link(), dir.resolve("c0"),
             MmapStorage.isEmpty(dir.resolve("c0")), false, Coordinator.LEASE);
     }
 
     private CoordinatorNode.Options upgraded() {
-        return options(0, Map.of(), OptionalLong.empty());
+        return new CoordinatorNode.Options(0, new TreeMap<>(), link(), dir.resolve("c0"), false, false, Poll.NEVER,
+            Optional.empty(), new CoordinatorNode.Start(Optional.of(raft()), false, false, OptionalLong.empty(),
+                Optional.empty(), AeronConfig.DEFAULT_MTU, true, Optional.empty()));
     }
 
-    private CoordinatorNode.Options newcomer(Storage.Identity first) {
-        return options(1, Map.of(0, raft(0)), OptionalLong.of(first.clusterId()));
+    private RemoteCoordination connect(AccountKey account) {
+        return RemoteCoordination.open(List.of(link()), Poll.PATIENCE, Optional.empty(), account);
     }
 
-    private CoordinatorNode.Options options(int id, Map<Integer, String> others, OptionalLong joins) {
-        return new CoordinatorNode.Options(id, new TreeMap<>(others), link(id), dir.resolve("c" + id), false, false,
-            Coordinator.LEASE, Optional.empty(), new CoordinatorNode.Start(Optional.of(raft(id)), joins.isPresent(),
-                false, joins, Optional.empty(), AeronConfig.DEFAULT_MTU, true, Optional.empty()));
+    private String raft() {
+        return "127.0.0.1:" + port;
     }
 
-    private RemoteCoordination connect(int id, AccountKey account) {
-        return RemoteCoordination.open(List.of(link(id)), Poll.PATIENCE, Optional.empty(), account);
-    }
-
-    private String raft(int id) {
-        return "127.0.0.1:" + (port + 3 * id);
-    }
-
-    private String link(int id) {
-        return "127.0.0.1:" + (port + 3 * id + 2);
+    private String link() {
+        return "127.0.0.1:" + (port + 2);
     }
 }

@@ -28,6 +28,7 @@ import io.balsa.admin.StatusAnswer;
 import io.balsa.aeron.ClusterKey;
 import io.balsa.aeron.Endpoint;
 import io.balsa.harness.Poll;
+import io.balsa.mapreduce.cli.TestKeys;
 import io.balsa.mapreduce.wire.Answer;
 import io.balsa.mapreduce.wire.JobClient;
 import io.balsa.mapreduce.wire.RemoteCoordination;
@@ -44,10 +45,12 @@ import io.balsa.raft.testkit.FreePorts;
 import org.agrona.DirectBuffer;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.api.io.TempDir;
 
 /** A coordinator on a log on disk, in this process. */
 @Tag("system")
+@ExtendWith(TestKeys.class)
 final class CoordinatorNodeTest {
     @TempDir
     private Path dir;
@@ -170,7 +173,8 @@ final class CoordinatorNodeTest {
              RemoteCoordination holder =
                  RemoteCoordination.open(List.of(node.address()), Poll.PATIENCE, key)) {
             final CompletableFuture<Answer> refused = stranger.ask(Play.submit(JOB, 7, 1, Play.RENEWED));
-            final String counted = "cluster key " + key.get().fingerprints() + "; .*: [1-9]\\d* unsealed.*";
+            final String counted =
+                "cluster key " + key.get().fingerprints() + "; .*: 0 unsealed, [1-9]\\d* wrong key.*";
             Poll.await("the coordinator counts the stranger's datagrams",
                 () -> holder.keyReports().get(Endpoint.parse(node.address())).orElseThrow().matches(counted));
             assertFalse(refused.isDone());

@@ -19,6 +19,7 @@ import java.util.function.Consumer;
 
 import io.balsa.aeron.shared.RequestLink;
 import io.balsa.harness.Poll;
+import io.balsa.mapreduce.cli.TestKeys;
 import io.balsa.mapreduce.wire.Answer;
 import io.balsa.mapreduce.wire.AttemptId;
 import io.balsa.mapreduce.wire.JobFlags;
@@ -29,8 +30,10 @@ import io.balsa.raft.testkit.FreePorts;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.extension.ExtendWith;
 
 /** What a coordinator does beside its replicated state. Its thread runs only where a test starts it. */
+@ExtendWith(TestKeys.class)
 final class CoordinatorTest {
     private static final Duration TICK = Duration.ofMillis(50);
     private static final Duration LEASE = Duration.ofSeconds(10);

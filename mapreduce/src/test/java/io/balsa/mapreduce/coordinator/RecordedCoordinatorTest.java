@@ -17,6 +17,7 @@ import java.util.TreeMap;
 import io.balsa.aeron.AeronConfig;
 import io.balsa.harness.Poll;
 import io.balsa.mapreduce.Counters;
+import io.balsa.mapreduce.cli.TestKeys;
 import io.balsa.mapreduce.task.OutputFile;
 import io.balsa.mapreduce.task.Run;
 import io.balsa.mapreduce.task.Split;
@@ -34,6 +35,7 @@ import io.balsa.raft.testkit.FreePorts;
 import io.balsa.raft.testkit.internal.DirectoryArchive;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.Parameter;
 import org.junit.jupiter.params.ParameterizedClass;
@@ -44,6 +46,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 @ValueSource(strings = {"f1143fa", "98f7ee6", "fcb8a450", "5df88623", "b8e52cdb", "25bf9b79", "e4ef2f68", "7d278b01",
     "c795d7e9", "d2ab1c2f", "89ba38e8", "4245c61a"})
 @Tag("system")
+@ExtendWith(TestKeys.class)
 class RecordedCoordinatorTest {
     private static final long DONE = 0xD0E;
     private static final long HALF = 0xB0B;

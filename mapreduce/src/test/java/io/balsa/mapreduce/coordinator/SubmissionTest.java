@@ -284,47 +284,27 @@ final class SubmissionTest {
     }
 
     @Test
-    void aGroupAtLevelNineStoresJobsInTheFormsOfThatLevel() {
+    void aGroupAtLevelNineRefusesANewJobAndNamesTheCure() throws IOException {
         group.level = Levels.FLOOR;
-        final JobClient client = client(this::ask, Poll.PATIENCE);
-        final List<JobSpec> jobs = List.of(job(1).spec(),
-            Job.named("cat").mapperCommand("cat").reduces(0).input(dir + "/in").output(dir.resolve("out")).spec());
-        for (int id = 1; id <= jobs.size(); id++) {
-            client.submit(id, jobs.get(id - 1));
-            assertFalse(stored(id).decode().isStrict());
-        }
-        assertEquals(List.of(0, Levels.HADOOP_RULES), List.of(stored(1).level(), stored(2).level()));
-        assertEquals(Answer.Refused.LOW_LEVEL, ask(Play.planned(1, 1, jobs.getFirst())), "a late copy is not logged");
+        assertRefused("needs level 10; run 'mr member upgrade'", JOB, job(1));
+        assertEquals(List.of(), Texts.allFiles(dir.resolve("out")));
     }
 
     @Test
-    void onlyAGroupThatRemovesSurplusOutputsTakesAJobBesideThem() throws IOException {
-        Files.writeString(Files.createDirectories(dir.resolve("out")).resolve("mr-out-1"), "old");
-        final JobSpec spec = job(1).overwrite(true).spec();
-        final JobClient client = client(this::ask, Poll.PATIENCE);
-        client.submit(1, spec);
-        assertTrue(stored(1).decode().isStrict());
+    void aGroupAtLevelNineTakesTheSecondAttemptOfAClientOfTheLastRelease() {
         group.level = Levels.FLOOR;
-        final String why = assertThrows(InvalidJobException.class, () -> client.submit(2, spec)).getMessage();
-        assertTrue(why.contains("holds mr-out-1 of a job with more outputs, which a service below level 10"), why);
-        assertTrue(group.jobs().find(2).isEmpty());
+        final String why = assertInstanceOf(Answer.Refused.class, ask(Play.planned(JOB, 1, job(1).spec()))).message();
+        assertTrue(why.startsWith("a job is written in version 4,"), why);
+        assertEquals(Answer.Heard.ACCEPTED, ask(Play.planned(JOB, 1, job(1).spec().withoutStrictRules())));
+        assertFalse(stored(JOB).decode().isStrict());
     }
 
     @Test
-    void aCoordinatorOfTheLastReleaseGetsAJobThatItCanRead() {
-        final Answer unreadable = new Answer.Refused(
-            "a job is written in version 4, this program reads up to 3; use the same program everywhere");
-        client(request -> request instanceof Request.Submit submit && submit.spec().decode().isStrict() ? unreadable
-            : ask(request), Poll.PATIENCE).submit(JOB, job(1).spec());
-        assertEquals(0, stored(JOB).level());
-    }
-
-    @Test
-    void aNewGroupGetsAMomentToRiseBeforeAJobLosesItsRules() {
+    void aNewGroupGetsAMomentToRiseBeforeAJobIsRefused() {
         group.level = Levels.FIRST;
         final Request.Submit strict = Play.planned(JOB, 1, job(1).spec());
         assertEquals(new Answer.NotLeader(""), ask(strict));
-        nowNs.addAndGet(TimeUnit.SECONDS.toNanos(2));
+        nowNs.addAndGet(TimeUnit.SECONDS.toNanos(10));
         assertEquals(Answer.Refused.LOW_LEVEL, ask(strict));
     }
 

@@ -1,7 +1,6 @@
 package io.balsa.mapreduce.wire;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
-import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
@@ -10,12 +9,9 @@ import java.net.InetAddress;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.attribute.PosixFilePermissions;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
-import java.util.Optional;
 import java.util.stream.IntStream;
-import java.util.stream.Stream;
 
 import io.balsa.aeron.ClusterKey;
 import io.balsa.aeron.Endpoint;
@@ -25,11 +21,10 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.ValueSource;
+import org.junit.jupiter.params.provider.CsvSource;
 
 /** Holds where an account's key is kept, and when a worker or client uses it. */
 final class AccountKeyTest {
-    private final List<Optional<ClusterKey>> switches = new ArrayList<>();
     private Path folder;
     private AccountKey account;
 
@@ -67,63 +62,21 @@ final class AccountKeyTest {
         assertTrue(why.contains(cause) && why.contains("'mr keygen'") && why.lines().count() == 1, why);
     }
 
-    @ParameterizedTest
-    @ValueSource(strings = {"127.0.0.1", "[::1]", "here"})
-    void aClientUsesTheKeyWhileOneOfItsPortsIsMarked(String host) {
-        final ClientLock lock = lockOf(host + ":7600", host + ":7601");
-        lock.follow();
-        assertFalse(Files.exists(folder));
-        assertTrue(lock.advice().orElseThrow().contains("~/.balsa-mr/key as --cluster-key-file"));
-
-        final ClusterKey key = account.readOrMake();
-        account.set(account.markOfPort(7602));
-        lock.follow();
-        assertEquals(List.of(), switches);
-
-        account.set(account.markOfPort(7601));
-        lock.follow();
-        lock.follow();
-        assertEquals(List.of(Optional.of(key)), switches);
-        assertTrue(lock.advice().orElseThrow().endsWith("delete " + account.markOfPort(7601)));
-
-        AccountKey.clear(account.markOfPort(7601));
-        lock.follow();
-        assertEquals(List.of(Optional.of(key), Optional.empty()), switches);
-    }
-
-    @ParameterizedTest
-    @ValueSource(strings = {"192.0.2.1", "there"})
-    void theMarkOfAPortSaysNothingOfAnotherHost(String host) {
-        account.readOrMake();
-        account.set(account.markOfPort(7600));
-        final ClientLock lock = lockOf(host + ":7600");
-        lock.follow();
-        assertEquals(List.of(), switches);
-        assertEquals(Optional.empty(), lock.advice());
-    }
-
     @Test
-    void aLostKeyOpensNoClient() throws IOException {
-        final ClusterKey key = account.readOrMake();
-        account.set(account.markOfPort(7600));
-        final ClientLock running = lockOf("127.0.0.1:7600");
-        running.follow();
-
-        Files.delete(account.file());
-        final String why = assertThrows(IllegalArgumentException.class, lockOf("127.0.0.1:7600")::follow).getMessage();
-        assertTrue(why.contains(account.file().toString()), why);
-        Files.delete(account.markOfPort(7600));
-        running.follow();
-        account.readOrMake();
-        running.follow();
-        assertEquals(List.of(Optional.of(key)), switches);
+    void aClientMakesAMissingKeyAndOnlyReadsOneThatExists() throws IOException {
+        final ClusterKey key = account.forClient();
+        assertEquals(account.readOrMake(), key);
+        Files.setPosixFilePermissions(folder, PosixFilePermissions.fromString("rwxr-x---"));
+        assertEquals(key, account.forClient());
     }
 
-    private ClientLock lockOf(String... addresses) {
+    @ParameterizedTest
+    @CsvSource({"127.0.0.1, true", "[::1], true", "here, true", "192.0.2.1, false", "there, false"})
+    void theKeyServesOnlyIfAllAddressesLeadToLoopback(String host, boolean serves) {
         final Map<String, String> names = Map.of("here", "127.0.1.1", "there", "192.0.2.1");
         final HostAddresses hosts = new HostAddresses(
-            host -> InetAddress.getAllByName(names.getOrDefault(host, host)), Runnable::run, () -> 0);
-        return new ClientLock(account, new KnownCoordinators(Stream.of(addresses).map(Endpoint::parse).toList(), hosts),
-            switches::add);
+            name -> InetAddress.getAllByName(names.getOrDefault(name, name)), Runnable::run, () -> 0);
+        final List<Endpoint> given = List.of(Endpoint.parse("127.0.0.1:7600"), Endpoint.parse(host + ":7601"));
+        assertEquals(serves, new KnownCoordinators(given, hosts).areOnLoopback());
     }
 }
