@@ -197,14 +197,6 @@ public final class RequestLink implements AutoCloseable {
         return loop.sealStatus();
     }
 
-    /**
-     * Replaces the cluster key of a link whose peers are on loopback. Its connections and open questions stay, and go
-     * on once both ends fit again. One thread at a time may call this.
-     */
-    public void switchKey(Optional<ClusterKey> key) {
-        loop.switchKey(key);
-    }
-
     /** Returns how many links this one has lately sent to, or 0 once it has stopped. Any thread may call this. */
     public int peerCount() {
         return loop.peerCount();

@@ -20,7 +20,6 @@ import java.util.stream.Collectors;
 
 import io.aeron.exceptions.AeronException;
 import io.balsa.aeron.AeronConfig;
-import io.balsa.aeron.ClusterKey;
 import io.balsa.aeron.Endpoint;
 import io.balsa.aeron.SealStatus;
 import io.balsa.aeron.internal.ClientSecret;
@@ -185,10 +184,6 @@ public final class LinkLoop {
 
     public SealStatus sealStatus() {
         return role.gates().status();
-    }
-
-    public void switchKey(Optional<ClusterKey> key) {
-        role.gates().switchTo(key);
     }
 
     public int peerCount() {

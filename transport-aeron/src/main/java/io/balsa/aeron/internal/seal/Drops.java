@@ -23,7 +23,7 @@ final class Drops {
     /** The kind of key for messages: "cluster" or "client". */
     private final String kind;
     /** The public name of this process's keys, such as their fingerprints. It is no secret. */
-    private volatile String key;
+    private final String key;
     private final Consumer<String> operator;
     private final Map<DropReason, AtomicLong> counts = new EnumMap<>(DropReason.class);
     private final Map<DropReason, Set<InetAddress>> logged = new EnumMap<>(DropReason.class);
@@ -46,11 +46,6 @@ final class Drops {
             advice(reason).ifPresent(advice -> operator.accept("datagrams from " + source.getAddress().getHostAddress()
                 + " port " + source.getPort() + " are dropped, and counted in the status: " + advice));
         }
-    }
-
-    /** Takes the public name of the keys that the process has switched to. */
-    void rename(String newKey) {
-        key = newKey;
     }
 
     SealStatus status() {

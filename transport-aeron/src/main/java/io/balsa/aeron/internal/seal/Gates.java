@@ -5,10 +5,8 @@ import java.security.SecureRandom;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
-import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Consumer;
 import java.util.function.Function;
-import java.util.function.Supplier;
 
 import io.balsa.aeron.ClusterKey;
 import io.balsa.aeron.Endpoint;
@@ -20,16 +18,11 @@ public final class Gates {
     private final PortName.Directory ports;
     /** Whether the keys are client keys, each of which is valid for one stream only. */
     private final boolean sealsByStream;
+    private final boolean sendsSealed;
+    private final boolean acceptsUnsealed;
     private final Drops drops;
-    private final AtomicInteger switches = new AtomicInteger();
-    private volatile Ring ring;
-    /** The key of {@code ring}; empty also for client keys. */
-    private Optional<ClusterKey> clusterKey = Optional.empty();
+    private final Optional<SealContext> context;
     private NanoClock clock = System::nanoTime;
-
-    /** Holds the keys in use, if there are any, and whether unsealed datagrams are sent or accepted. */
-    private record Ring(Optional<SealContext> context, boolean sendsSealed, boolean acceptsUnsealed) {
-    }
 
     /**
      * Describes the gates of a process in a cluster.
@@ -37,31 +30,21 @@ public final class Gates {
      * @param operator takes warnings, on the driver's thread
      */
     public Gates(Optional<ClusterKey> key, PortName.Directory ports, Consumer<String> operator) {
-        this(ports, false, new Drops("cluster", nameOf(key), operator));
-        clusterKey = key;
-        ring = ringOf(key);
+        this(ports, key.map(HandshakeKey::of), false, key.map(ClusterKey::sendsSealed).orElse(false),
+            key.map(ClusterKey::acceptsUnsealed).orElse(true),
+            new Drops("cluster", key.map(ClusterKey::fingerprints).orElse(SealStatus.NONE.key()), operator));
     }
 
-    private Gates(PortName.Directory ports, boolean sealsByStream, Drops drops) {
+    private Gates(PortName.Directory ports, Optional<List<HandshakeKey>> keys, boolean sealsByStream,
+                  boolean sendsSealed, boolean acceptsUnsealed, Drops drops) {
         this.ports = ports;
         this.sealsByStream = sealsByStream;
+        this.sendsSealed = sendsSealed;
+        this.acceptsUnsealed = acceptsUnsealed;
         this.drops = drops;
-    }
-
-    private static String nameOf(Optional<ClusterKey> key) {
-        return key.map(ClusterKey::fingerprints).orElse(SealStatus.NONE.key());
-    }
-
-    private Ring ringOf(Optional<ClusterKey> key) {
-        return new Ring(key.map(HandshakeKey::of).map(this::contextOf), key.map(ClusterKey::sendsSealed).orElse(false),
-            key.map(ClusterKey::acceptsUnsealed).orElse(true));
-    }
-
-    private SealContext contextOf(List<HandshakeKey> accepted) {
-        final SealContext context = new SealContext(accepted, drops, () -> clock.nanoTime(), new SecureRandom(),
-            new Session.Scratch(), Session.KEY_BUDGET);
-        context.warmUp();
-        return context;
+        context = keys.map(accepted -> new SealContext(accepted, drops, () -> clock.nanoTime(), new SecureRandom(),
+            new Session.Scratch(), Session.KEY_BUDGET));
+        context.ifPresent(SealContext::warmUp);
     }
 
     /**
@@ -71,31 +54,8 @@ public final class Gates {
      * @param keyName a public name of the keys; empty for gates that pass unsealed datagrams, and those only
      */
     public static Gates forClientKeys(Optional<String> keyName, PortName.Directory ports, Consumer<String> operator) {
-        final Gates gates =
-            new Gates(ports, true, new Drops("client", keyName.orElse(SealStatus.NONE.key()), operator));
-        gates.ring = new Ring(keyName.map(name -> gates.contextOf(new ArrayList<>())), keyName.isPresent(),
-            keyName.isEmpty());
-        return gates;
-    }
-
-    /**
-     * Replaces the cluster key of all {@link #switchable} gates, from their next datagram on. The peers must be on
-     * loopback, since other publications keep the size of datagrams that {@link #overhead} gave them. The key that is
-     * in use changes nothing. One thread at a time may call this.
-     */
-    public void switchTo(Optional<ClusterKey> key) {
-        if (key.equals(clusterKey)) {
-            return;
-        }
-        clusterKey = key;
-        ring = ringOf(key);
-        switches.incrementAndGet();
-        drops.rename(nameOf(key));
-    }
-
-    /** Returns a gate that takes a new one from {@code factory} after each {@link #switchTo}. */
-    public Gate switchable(Supplier<Gate> factory) {
-        return new SwitchedGate(switches::get, factory);
+        return new Gates(ports, keyName.map(name -> new ArrayList<>()), true, keyName.isPresent(), keyName.isEmpty(),
+            new Drops("client", keyName.orElse(SealStatus.NONE.key()), operator));
     }
 
     /**
@@ -103,7 +63,7 @@ public final class Gates {
      * been made with a {@code keyName}. Only the driver's thread may call this.
      */
     public void admit(int stream, byte[] secret) {
-        ring.context.orElseThrow().keys().add(HandshakeKey.ofClient(stream, secret));
+        context.orElseThrow().keys().add(HandshakeKey.ofClient(stream, secret));
     }
 
     /**
@@ -111,7 +71,7 @@ public final class Gates {
      * recorded handshake opens none of them again when the key returns. Only the driver's thread may call this.
      */
     public void revoke(int stream) {
-        final List<HandshakeKey> keys = ring.context.orElseThrow().keys();
+        final List<HandshakeKey> keys = context.orElseThrow().keys();
         keys.stream().filter(key -> key.stream() == stream).forEach(HandshakeKey::revoke);
         keys.removeIf(HandshakeKey::isRevoked);
     }
@@ -127,14 +87,13 @@ public final class Gates {
      * only unencrypted datagrams.
      */
     public Gate sendingTo(InetSocketAddress address, Gate.Wire wire) {
-        final Ring present = ring;
-        if (!present.sendsSealed) {
+        if (!sendsSealed) {
             return new Gate.Unsealed(wire, drops);
         }
         final Function<SealContext, Initiator> initiator =
             keys -> new Initiator(keys, wire, name -> ports.expects(name, address), () -> ports.uses(address));
-        return sealsByStream ? new KeyedInitiators(present.context.orElseThrow(), initiator)
-            : initiator.apply(present.context.orElseThrow());
+        return sealsByStream ? new KeyedInitiators(context.orElseThrow(), initiator)
+            : initiator.apply(context.orElseThrow());
     }
 
     /**
@@ -144,15 +103,13 @@ public final class Gates {
      * @param quietWire writes to the same socket as {@code wire}, but reports no failures; it sends the challenges
      */
     public Gate listeningAt(InetSocketAddress bound, Gate.Wire wire, Gate.Wire quietWire) {
-        final Ring present = ring;
-        return present.context.isPresent()
-            ? new Responder(present.context.get(), wire, quietWire, ports.own(bound), present.acceptsUnsealed)
+        return context.isPresent() ? new Responder(context.get(), wire, quietWire, ports.own(bound), acceptsUnsealed)
             : new Gate.Unsealed(wire, drops);
     }
 
     /** Returns the bytes that a gate adds to each datagram that it sends. */
     public int overhead() {
-        return ring.sendsSealed ? Envelope.OVERHEAD : 0;
+        return sendsSealed ? Envelope.OVERHEAD : 0;
     }
 
     /** Returns the keys' public name and the drop counts of all gates. Any thread may call this. */
@@ -165,12 +122,12 @@ public final class Gates {
      * It is always empty for the gates of {@link #forClientKeys}.
      */
     public Optional<String> exposure(InetSocketAddress bound) {
-        if (sealsByStream || !ring.acceptsUnsealed || bound.getAddress().isLoopbackAddress()) {
+        if (sealsByStream || !acceptsUnsealed || bound.getAddress().isLoopbackAddress()) {
             return Optional.empty();
         }
         return Optional.of("UDP " + new Endpoint(bound.getAddress().getHostAddress(), bound.getPort())
             + " listens beyond loopback and demands no cluster key: every host that reaches it is trusted. "
-            + (ring.context.isPresent() ? "Remove 'none' from the key once all processes send with the key"
+            + (context.isPresent() ? "Remove 'none' from the key once all processes send with the key"
                 : "Give all processes a cluster key; see SECURITY.md"));
     }
 }
