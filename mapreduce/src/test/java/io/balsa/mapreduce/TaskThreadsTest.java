@@ -80,7 +80,7 @@ final class TaskThreadsTest {
     void tasksThatWaitUnderAMonitorGetTheirProcessorBack() throws Exception {
         final int tasks = 8 * PROCESSORS;
         final JobResult result = MapReduce.run(job(tasks, context -> {
-            synchronized (context) { // pins its carrier on JDK 21
+            synchronized (context) {
                 context.blocking(() -> {
                     Thread.sleep(20);
                     return 0;

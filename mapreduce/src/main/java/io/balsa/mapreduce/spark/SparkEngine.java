@@ -17,7 +17,7 @@ import org.apache.spark.api.java.JavaSparkContext;
 /** Spark, started for one job. Settings are Spark's own, {@code spark.master} among them. */
 public final class SparkEngine implements Engine {
     private static final String WANTED = "4.";
-    private static final String REMEDY = "; set SPARK_HOME to a Spark 4, whose jars are in its folder jars"
+    private static final String REMEDY = "; set SPARK_HOME to Spark 4.2 or newer, whose jars are in its folder jars"
         + (Boolean.getBoolean("mr.checkout")
             ? ", or fetch them with 'mvn -q -Pspark -pl mapreduce -am package -Dmaven.test.skip'" : "");
     /** Spark keeps 300 MiB for itself and refuses to start with less than one and a half of that. */

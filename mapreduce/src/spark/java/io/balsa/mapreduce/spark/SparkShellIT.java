@@ -95,7 +95,8 @@ final class SparkShellIT {
         launcher = mr;
         final Exit said = mr(Map.of("SPARK_HOME", ""), "out", "wc", "--engine", "spark");
         assertEquals(4, said.status(), said.errors());
-        assertTrue(said.errors().endsWith("set SPARK_HOME to a Spark 4, whose jars are in its folder jars\n"),
+        assertTrue(
+            said.errors().endsWith("set SPARK_HOME to Spark 4.2 or newer, whose jars are in its folder jars\n"),
             said.errors());
     }
 
