@@ -10,6 +10,8 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Set;
+import java.util.TreeSet;
 import java.util.jar.JarFile;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
@@ -109,11 +111,14 @@ class ExampleIT {
         table.forEach(System.out::println);
     }
 
-    /** Runs the tests of the plain example. Those of the two others take minutes, so they are only compiled. */
+    /**
+     * Compiles each example, and runs those tests of the plain one that {@link #aPlainMavenProjectBuildsAndRuns} does
+     * not run from the same sources. The tests of the two others take minutes.
+     */
     @ParameterizedTest
-    @CsvSource({"engine/example, test", "engine/example/spring, test-compile", "engine/example/rocksdb, test-compile"})
+    @CsvSource({"engine/example, true", "engine/example/spring, false", "engine/example/rocksdb, false"})
     @Tag("processes")
-    void theLastReleasesExampleWorksWithTheseJars(String example, String goal)
+    void theLastReleasesExampleWorksWithTheseJars(String example, boolean isRun)
         throws IOException, InterruptedException {
         final Path release = LastRelease.build().root();
         prepare(release.resolve(example),
@@ -127,12 +132,34 @@ class ExampleIT {
                 Files.delete(sourceOf(test, project));
             }
         }
-        final String said = maven(goal, "-DforkCount=2",
-            "-Dtest=*Test" + breaks.stream().map(test -> ",!" + test).collect(Collectors.joining())).expect(0).output();
-        assertEquals(goal.equals("test"), said.contains("Failures: 0, Errors: 0, Skipped: 0\n"), said);
+        final List<String> tests = isRun ? testsOfChangedPackages(release.resolve(example)) : List.of();
+        if (tests.isEmpty()) {
+            maven("test-compile").expect(0);
+        } else {
+            final String said = maven("test", "-DforkCount=2", "-Dtest=" + String.join(",", tests)
+                + breaks.stream().map(test -> ",!" + test).collect(Collectors.joining())).expect(0).output();
+            assertTrue(said.contains("Failures: 0, Errors: 0, Skipped: 0
+"), said);
+        }
         for (final String test : breaks) {
             assertBroken(test, release.resolve(example));
         }
+    }
+
+    /** Returns patterns for the tests of each package in which today's example has changed or deleted a source. */
+    private static List<String> testsOfChangedPackages(Path released) throws IOException {
+        final Set<String> changed = new TreeSet<>();
+        try (Stream<Path> files = Files.walk(released.resolve("src"))) {
+            for (final Path source : files.filter(file -> file.toString().endsWith(".java")).toList()) {
+                final Path todays = ROOT.resolve("engine/example").resolve(released.relativize(source));
+                if (!Files.exists(todays) || Files.mismatch(source, todays) >= 0) {
+                    changed.add(source.getParent().getFileName().toString());
+                }
+            }
+        }
+        // That is the only package which others import.
+        return changed.contains("processes") ? List.of("*Test")
+            : changed.stream().map(name -> name + "/*Test").toList();
     }
 
     /** Returns the tests of this example that {@code .ci/promised/breaks} names. */
