@@ -27,7 +27,7 @@
       <type name="from" primitiveType="uint16"/>
       <type name="to" primitiveType="uint16"/>
       <type name="reserved" primitiveType="uint32"
-            description="in a Hello, bit 0: the sender has sessions; bit 1: it buffers 16 MiB of a snapshot, not 2; for the others see Credentials, StorageFence and FoundingFence. In a Forward and a ForwardRun, bit 0, always set: the sender takes a ForwardRefusal. In an AppendEntries, bit 0: the members' states differ. In an AppendResult: see there"/>
+            description="in a Hello, bit 0: the sender has sessions; bit 1: it buffers 16 MiB of a snapshot, not 2; for the others see Credentials, StorageFence and FoundingFence. In a Forward and a ForwardRun, bit 0 means nothing, but 2.0.0 sets it. In an AppendEntries, bit 0: the members' states differ. In an AppendResult: see there"/>
     </composite>
     <enum name="BooleanType" encodingType="uint8">
       <validValue name="NO">0</validValue>
@@ -82,7 +82,6 @@
       <validValue name="DIGESTED">0</validValue>
       <validValue name="NO_DIGEST" description="none was asked for, or the sender has passed the entry">1</validValue>
       <validValue name="HAS_LEFT" description="the sender gives no digest until its next start">2</validValue>
-      <validValue name="HAS_HASH" description="the same, since its state machine has a hash; only from 1.7.0">3</validValue>
       <validValue name="WANTS_ROUND" description="answers no question: the sender has started">4</validValue>
     </enum>
   </types>
@@ -246,11 +245,11 @@
   </sbe:message>
 
   <sbe:message name="ForwardRun" id="18" sinceVersion="3" description="To a leader that knows level 6: session entries to append, in this order">
-    <field name="envelope" id="1" type="Envelope" description="reserved: as in a Forward"/>
+    <field name="envelope" id="1" type="Envelope"/>
     <data name="entries" id="2" type="varDataEncoding" description="at least one, each behind its length as an int32"/>
   </sbe:message>
 
-  <sbe:message name="ForwardRefusal" id="17" sinceVersion="3" description="The leader lacks the memory for an entry; only where the reserved field of its Forward had bit 0">
+  <sbe:message name="ForwardRefusal" id="17" sinceVersion="3" description="The leader lacks the memory for an entry">
     <field name="envelope" id="1" type="Envelope"/>
     <field name="origin" id="2" type="int64" description="as in the entry"/>
     <field name="ticket" id="3" type="int64"/>
@@ -305,7 +304,7 @@
     <field name="unheard" id="4" type="uint8" description="1: the sender has had no LeaderCount of the receiver for two seconds"/>
   </sbe:message>
 
-  <sbe:message name="GroupNotice" id="25" description="From host to host, with an envelope as in LeaderCount, so older hosts drop it; see GroupNotices">
+  <sbe:message name="GroupNotice" id="25" description="From host to host, with an envelope as in LeaderCount; see GroupNotices">
     <field name="envelope" id="1" type="Envelope"/>
     <field name="clusterId" id="2" type="int64"/>
     <field name="nameId" id="3" type="int64" description="the cluster id that follows from the group's name alone"/>

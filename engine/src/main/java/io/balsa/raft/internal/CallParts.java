@@ -85,7 +85,7 @@ final class CallParts<R> {
         passedOn = new ForwardedChanges(core, peers.links, peers.credentials, peers.outbox, heartbeatNs);
         final LongPredicate precedeUpgrade = waitedNs -> time.isEmpty() || time.get().precedeUpgrade(waitedNs);
         floor = new FloorRaise(config, core, configurations, peers.links, peers.credentials, identity.upgrades,
-            identity.registrar, passedOn, precedeUpgrade);
+            identity.registrar, precedeUpgrade);
         proposals.awaitFloor(floor);
         changes = new Changes(core, configurations, identity.registrar, identity.upgrades, identity.versions,
             identity.missingVotes, identity.otherGroups, transport, peers.addresses, peers.credentials.firstStates(),

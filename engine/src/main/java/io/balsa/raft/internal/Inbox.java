@@ -66,8 +66,8 @@ import org.agrona.DirectBuffer;
  */
 public final class Inbox implements Transport.FrameHandler {
     private static final int ENVELOPE_END = MessageHeaderDecoder.ENCODED_LENGTH + EnvelopeDecoder.ENCODED_LENGTH;
-    /** The schema's version in 1.7.0. Under an earlier one, the decoders would give null values for some fields. */
-    private static final int MIN_SCHEMA_VERSION = 3;
+    /** The schema's version in 2.0.0. Under an earlier one, the decoders would give null values for some fields. */
+    private static final int MIN_SCHEMA_VERSION = 4;
 
     private final RaftCore core;
     private final RaftLog log;
@@ -190,8 +190,12 @@ public final class Inbox implements Transport.FrameHandler {
         header.wrap(buffer, offset);
         envelope.wrap(buffer, offset + MessageHeaderDecoder.ENCODED_LENGTH);
         final boolean toUs = header.schemaId() == MessageHeaderDecoder.SCHEMA_ID
-            && header.version() >= MIN_SCHEMA_VERSION
             && envelope.clusterId() == clusterId && envelope.to() == selfId && envelope.from() != selfId;
+        if (toUs && header.version() < MIN_SCHEMA_VERSION) {
+            dropped++;
+            trouble.onOldRelease(envelope.from(), nowNs);
+            return;
+        }
         final boolean isHandshake = toUs && header.templateId() == HelloDecoder.TEMPLATE_ID;
         if (isHandshake && handshakes.refusesOtherGroup(header, envelope, buffer, offset, length, nowNs)) {
             dropped++;
@@ -296,7 +300,7 @@ public final class Inbox implements Transport.FrameHandler {
      */
     private static int minBlockLength(int templateId) {
         return switch (templateId) {
-            case HelloDecoder.TEMPLATE_ID -> FieldRanges.helloBlockLength(MIN_SCHEMA_VERSION);
+            case HelloDecoder.TEMPLATE_ID -> HelloDecoder.BLOCK_LENGTH;
             case RequestVoteDecoder.TEMPLATE_ID -> RequestVoteDecoder.BLOCK_LENGTH;
             case VoteDecoder.TEMPLATE_ID -> VoteDecoder.BLOCK_LENGTH;
             case TimeoutNowDecoder.TEMPLATE_ID -> TimeoutNowDecoder.BLOCK_LENGTH;

@@ -4,11 +4,9 @@ import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
 
-import io.balsa.raft.Leadership;
 import io.balsa.raft.Outcome;
 import io.balsa.raft.internal.call.HandOvers;
 import io.balsa.raft.internal.thread.NodeLog;
-import io.balsa.raft.spi.Levels;
 import org.jspecify.annotations.NullMarked;
 import org.jspecify.annotations.Nullable;
 
@@ -62,7 +60,7 @@ final class StopPreparation {
         long transfers = countSince(Step.TRANSFERRING, nowNs - timeoutNs / 2 / (1 + members / MAX_TRANSFERS));
         long writes = countSince(Step.WRITING, nowNs - STALL_NS);
         for (final Attempt attempt : attempts) {
-            if (attempt.step == Step.NEW && (!attempt.canTransfer() || transfers++ < MAX_TRANSFERS)) {
+            if (attempt.step == Step.NEW && (!attempt.leads() || transfers++ < MAX_TRANSFERS)) {
                 attempt.enter(Step.TRANSFERRING, nowNs);
             }
             if (attempt.step == Step.TRANSFERRING && attempt.pollTransfer(nowNs)) {
@@ -105,15 +103,13 @@ final class StopPreparation {
             stepNs = nowNs;
         }
 
-        /** Programs of level 1 do not take over when they are told to. */
-        boolean canTransfer() {
-            final Leadership known = parts.leadership.get();
-            return known.leads() && known.level() >= Levels.MEMBERS;
+        boolean leads() {
+            return parts.leadership.get().leads();
         }
 
         /** Returns whether the transfer is over. If it has failed, the member writes as the leader. */
         boolean pollTransfer(long nowNs) {
-            final boolean isOver = !canTransfer() || nowNs - stepNs >= Math.min(transferNs, timeoutNs / 4)
+            final boolean isOver = !leads() || nowNs - stepNs >= Math.min(transferNs, timeoutNs / 4)
                 || (transfer != null && !transfer.isWorthRepeating());
             if (!isOver && (transfer == null || transfer.outcome().isDone())) {
                 transfer = parts.handOvers.ask(Outcome.Rejected.NO_LEADER);

@@ -48,7 +48,7 @@
  * <tr><td>{@code internal} <td>{@code Wiring} builds the parts, {@code DutyCycle} runs them in turn, the runners
  * own the threads
  * <tr><td>{@code internal.host} <td>shares one transport and one loop among many groups
- * <tr><td>{@code internal.compare} <td>finds members that differ, where the state machine has no hash
+ * <tr><td>{@code internal.compare} <td>finds a state that differs from the others, or from its own past
  * <tr><td>{@code internal.apply} <td>calls the state machine; the group's time; the feed
  * <tr><td>{@code internal.snapshot} <td>takes, sends and receives snapshots
  * <tr><td>{@code internal.session} <td>sessions, streams, and forwarding to the leader

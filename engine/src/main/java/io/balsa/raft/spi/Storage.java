@@ -267,7 +267,7 @@ public interface Storage extends AutoCloseable {
     /**
      * Stores a digest of the member's state, of at most 1 KiB. The engine calls this from any thread, one call at a
      * time and every few seconds, so it should force nothing: a storage may forget the record, or return to an older
-     * one. It must forget it when it is emptied, and after a run of 1.7.0.
+     * one. It must forget it when it is emptied.
      *
      * @param record no bytes to delete the record, which must be durable
      * @throws StorageException when that has failed

@@ -56,7 +56,6 @@ final class LoopPartsTest {
         "Barrier", "awaits a read of its own",
         "Checkpoints.stop", "waits for the disk, so closeState calls it after the answers",
         "FeedOrigin", "awaits a read of its own",
-        "FloorRaise", "awaits a request of its own",
         "PeerChanges", "holds only the requests of peers, whose futures Changes.stop completes",
         "SnapshotSender.stop", "ends the transfers of a former leader, which have no callers");
 

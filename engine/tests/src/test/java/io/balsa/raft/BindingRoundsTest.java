@@ -1,7 +1,6 @@
 package io.balsa.raft;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
-import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertInstanceOf;
 import static org.junit.jupiter.api.Assertions.assertLinesMatch;
 import static org.junit.jupiter.api.Assertions.assertTrue;
@@ -260,23 +259,17 @@ class BindingRoundsTest {
     }
 
     @Test
-    void roundsOnlyWarnWhileAVoterMayRunTheLastRelease() {
-        final boolean[] lacksFlag = {false};
-        group = new ComparedGroup(4, settings -> lacksFlag[0] ? settings.stateHashEvery(0) : settings,
+    void roundsBindAtTheFloorAlthoughAVoterTakesNoPart() {
+        final boolean[] takesNoPart = {false};
+        group = new ComparedGroup(4, settings -> takesNoPart[0] ? settings.stateHashEvery(0) : settings,
             machine -> machine.binds = true, directory -> directory.foundedToday().reopenedAtLevel(Levels.FLOOR));
         group.nodes.nodesMayStop();
         group.change(Change.remove(3));
         group.change(Change.addLearner(3, ""));
-        lacksFlag[0] = true;
+        takesNoPart[0] = true;
         group.restart(4, Fees.binding(0, false));
         group.machine(3).fee = 1;
         group.work(20);
-        assertEquals(List.of(), stopped());
-        assertFalse(group.alarmed().isEmpty());
-
-        lacksFlag[0] = false;
-        group.restart(4, Fees.binding(0, false));
-        group.rest(5);
         assertEquals(List.of(3), stopped());
     }
 

@@ -20,10 +20,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/**
- * Checks that an older group of three rises to the floor by itself, and that its commands wait for that. A member
- * without no-ops stands for one of 1.7.0: it knows the floor's level, and raises the group only on request.
- */
+/** Checks that an older group of three rises to the floor by itself, and that its commands wait for that. */
 class FloorTest {
     private static final Duration LONG = Duration.ofSeconds(15);
     private static final byte[] COMMAND = {1, 2, 3};
@@ -121,25 +118,6 @@ class FloorTest {
         foundAt(OLD);
         runs(Levels.FLOOR, 2);
         assertTrue(awaitTrouble(2).contains("node 1 knows level 2 only"), trouble(2)::toString);
-    }
-
-    @Test
-    void aFollowerAsksALeaderThatRaisesNothingByItselfAndItsCallersWait() {
-        foundAt(OLD);
-        withoutNoOps.addAll(List.of(1, 3));
-        group.stops(3);
-        runs(Levels.FLOOR, 1, 2);
-        group.winsElection(1);
-        proposes(1);
-        final long opened = group.log(1).lastIndex();
-        final CompletableFuture<SubmitOutcome<Long>> submitted = submit(2);
-        final String trouble = awaitTrouble(2);
-        assertTrue(trouble.contains("the group stays at level 2: node 3 does not answer"), trouble);
-        assertEquals(opened, group.log(1).lastIndex());
-
-        runs(Levels.FLOOR, 3);
-        assertInstanceOf(SubmitOutcome.Applied.class, await(submitted));
-        assertEquals(Levels.FLOOR, level(1));
     }
 
     @Test

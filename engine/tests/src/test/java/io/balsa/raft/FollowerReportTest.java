@@ -19,7 +19,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-/** Pins the bytes of each second meaning in an AppendResult, as 1.7.0 writes and reads them. All are little-endian. */
+/** Pins the bytes of each second meaning in an AppendResult, as 2.0.0 writes and reads them. All are little-endian. */
 class FollowerReportTest {
     private static final int RESERVED = 36;
     private static final int PREV_LOG_INDEX = 72;

@@ -15,6 +15,9 @@ import io.balsa.raft.internal.peer.Links;
 import io.balsa.raft.internal.peer.Outbox;
 import io.balsa.raft.spi.RaftLog;
 import io.balsa.raft.spi.Transport;
+import io.balsa.raft.wire.BooleanType;
+import io.balsa.raft.wire.MessageHeaderEncoder;
+import io.balsa.raft.wire.Wish;
 import org.agrona.concurrent.UnsafeBuffer;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.DisplayName;
@@ -100,6 +103,23 @@ class InboxTest {
         assertEquals(3 * 10, agent.status().framesDropped());
         assertEquals(0, agent.status().lastIndex());
         assertEquals(0, agent.status().term());
+    }
+
+    @Test
+    void aPeerOfAnEarlierSchemaIsRefusedAndNamedWhileItSends() {
+        final UnsafeBuffer hello =
+            new UnsafeBuffer(new ScriptedPeer(2).hello(Wish.NOTHING, BooleanType.NO, "").getFirst());
+        new MessageHeaderEncoder().wrap(hello, 0).version(3);
+        final long timeoutNs = agent.config().electionTimeout().toNanos();
+        for (int sent = 1; sent <= 4; sent++) {
+            network.port(2).offer(1, Transport.CONTROL, hello, 0, hello.capacity());
+            agent.doWork(sent * timeoutNs);
+            assertEquals(sent, agent.status().framesDropped());
+        }
+        assertEquals(Optional.of("node 2 runs a release of Balsa before 2.0.0: its messages are dropped. Stop it, and"
+            + " start it on this release"), agent.status().quorumTrouble());
+        agent.doWork(10 * timeoutNs);
+        assertEquals(Optional.empty(), agent.status().quorumTrouble());
     }
 
     private RaftAgent<Long> agentOfTwo() {

@@ -33,7 +33,7 @@ final class Loopback {
     private final int ringBytes;
     private final List<Port> ports = new ArrayList<>();
     private Port beside;
-    /** Whether all handshakes lose the id of their founding, as those of 1.7.0 lack it. */
+    /** Whether all handshakes lose the id of their founding, as in a group that has none. */
     boolean dropsFoundingIds;
 
     Loopback(int nodes, int maxFrame) {
@@ -128,7 +128,7 @@ final class Loopback {
         final AtomicLong cycles = new AtomicLong();
         /** By peer: how often it was to be looked for again. */
         final int[] lookedFor;
-        /** Whether its handshakes lose their flags, as those of an earlier version lack them. */
+        /** Whether its handshakes lose their flags, as with a small heap and without rounds. */
         boolean dropsHandshakeFlags;
         /** Frames of this template are accepted, and kept in {@link #held} instead of being sent. */
         int holdsTemplate;

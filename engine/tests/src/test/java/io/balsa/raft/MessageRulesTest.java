@@ -99,7 +99,7 @@ final class MessageRulesTest {
     @EnumSource(mode = EnumSource.Mode.EXCLUDE, names = "HELLO")
     void aMessageOfAnEarlierSchemaIsDropped(MessageRule rule) throws ReflectiveOperationException {
         final MutableDirectBuffer frame = rule.newFrame();
-        new MessageHeaderEncoder().wrap(frame, 0).version(2);
+        new MessageHeaderEncoder().wrap(frame, 0).version(3);
         assertFalse(passes(Peer.VOTER, frame));
     }
 

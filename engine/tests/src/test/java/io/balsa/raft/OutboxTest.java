@@ -12,7 +12,6 @@ import io.balsa.raft.internal.peer.Outbox;
 import io.balsa.raft.spi.RaftLog;
 import io.balsa.raft.spi.Transport;
 import io.balsa.raft.wire.AppendPartDecoder;
-import io.balsa.raft.wire.EnvelopeDecoder;
 import io.balsa.raft.wire.MessageHeaderDecoder;
 import org.agrona.concurrent.UnsafeBuffer;
 import org.junit.jupiter.api.DisplayName;
@@ -45,17 +44,6 @@ class OutboxTest {
             offsets.add(part.partOffset());
         }, 100);
         return offsets;
-    }
-
-    /** A leader of 1.7.0 tells of its lack of memory only then. */
-    @Test
-    void eachForwardSaysThatItsSenderTakesARefusal() {
-        outbox.forward(0, 1, new byte[1], 0, 0);
-        outbox.forwardRun(0, new UnsafeBuffer(new byte[1]), 1);
-        final List<Long> flags = new ArrayList<>();
-        network.port(2).poll((buffer, offset, length) -> flags
-            .add(new EnvelopeDecoder().wrap(buffer, offset + MessageHeaderDecoder.ENCODED_LENGTH).reserved()), 100);
-        assertEquals(List.of(1L, 1L), flags);
     }
 
     @Test

@@ -77,6 +77,8 @@ final class SentMessages {
     private static final HexFormat HEX = HexFormat.of();
     private static final byte[] COMMAND = {0x11, 0x22, 0x33};
     private static final byte[] VOTERS = {4, 0, 5, 0};
+    /** The last release sets this bit, and no receiver reads it. */
+    private static final long UNUSED_FORWARD_BIT = 1;
 
     private final MutableDirectBuffer frame = new UnsafeBuffer(new byte[1024]);
     private final MessageHeaderEncoder header = new MessageHeaderEncoder();
@@ -230,11 +232,11 @@ final class SentMessages {
 
     private void forward() {
         final ForwardEncoder forward = new ForwardEncoder().wrapAndApplyHeader(frame, 0, header);
-        address(forward.envelope()).reserved(Outbox.TAKES_REFUSAL);
+        address(forward.envelope()).reserved(UNUSED_FORWARD_BIT);
         add("forward",
             forward.ticket(701).entryLength(702).partOffset(703).putPart(COMMAND, 0, COMMAND.length).limit());
         final ForwardRunEncoder run = new ForwardRunEncoder().wrapAndApplyHeader(frame, 0, header);
-        address(run.envelope()).reserved(Outbox.TAKES_REFUSAL);
+        address(run.envelope()).reserved(UNUSED_FORWARD_BIT);
         add("forward-run", run.putEntries(COMMAND, 0, COMMAND.length).limit());
         final ForwardRefusalEncoder refusal = new ForwardRefusalEncoder().wrapAndApplyHeader(frame, 0, header);
         address(refusal.envelope());

@@ -17,11 +17,14 @@ import org.junit.jupiter.api.Test;
 /** Reads and writes the messages between members and hosts as the last release does. */
 class SentMessagesTest {
     private static final int HEADER = 8;
+    /** The schema of the last release has this outcome, but its members never send it. */
+    private static final String NEVER_SENT = "digest-answer-HAS_HASH ";
 
     private final List<String> recorded;
 
     SentMessagesTest() throws IOException {
-        recorded = Files.readAllLines(Path.of("src/test/resources/4245c61a/messages.txt"));
+        recorded = Files.readAllLines(Path.of("src/test/resources/4245c61a/messages.txt")).stream()
+            .filter(line -> !line.startsWith(NEVER_SENT)).toList();
     }
 
     @Test

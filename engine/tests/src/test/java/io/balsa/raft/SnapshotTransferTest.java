@@ -157,8 +157,8 @@ class SnapshotTransferTest {
     }
 
     @Test
-    @DisplayName("a follower of an earlier version is sent no more than the 2 MiB that it buffers")
-    void noMoreThanAnEarlierVersionBuffers() {
+    @DisplayName("a follower with a small heap is sent no more than the 2 MiB that it buffers")
+    void noMoreThanASmallHeapBuffers() {
         nodeThreeIsBehind(3 * MEGABYTE, 64L << 20);
         group.network.port(3).dropsHandshakeFlags = true;
         ledgers.set(2, new Ledger(3 * MEGABYTE));

@@ -14,6 +14,7 @@ import io.balsa.raft.spi.Transport;
 import io.balsa.raft.wire.DigestAnswerDecoder;
 import io.balsa.raft.wire.DigestQuestionDecoder;
 import io.balsa.raft.wire.EnvelopeDecoder;
+import io.balsa.raft.wire.HelloDecoder;
 import io.balsa.raft.wire.MessageHeaderDecoder;
 import org.agrona.concurrent.UnsafeBuffer;
 import org.junit.jupiter.api.Test;
@@ -199,6 +200,16 @@ class StateDifferenceTest {
         assertTrue(taken >= 4 && taken <= 7, taken + " times");
         group.rest(30);
         assertEquals(List.of(taken), group.taken());
+    }
+
+    /** Without this flag, the rounds of a leader of 2.0.0 at level 9 would only warn. */
+    @Test
+    void aHandshakeSaysThatItsSenderObeysRulings() {
+        group.restart(3, new Fees());
+        final byte[] hello = recordDuring(3, HelloDecoder.TEMPLATE_ID, () -> group.rest(1)).getFirst();
+        final long flags =
+            new EnvelopeDecoder().wrap(new UnsafeBuffer(hello), MessageHeaderDecoder.ENCODED_LENGTH).reserved();
+        assertEquals(3 << 20, flags & 3 << 20);
     }
 
     @Test

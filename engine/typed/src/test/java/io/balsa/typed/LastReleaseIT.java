@@ -65,18 +65,18 @@ class LastReleaseIT {
         }
     }
 
-    /** The faulty third member shows that the first two were compared. */
+    /** Only a majority can stop the faulty third member, so the first two have agreed. */
     @Test
     void withoutAHashBothVersionsDigestAStateAlike() throws Exception {
         start(0, false, Kind.UNHASHED, true);
         start(1, true, Kind.UNHASHED, true);
         start(2, true, Kind.FAULTY, true);
-        String difference = "";
-        while (!difference.contains("[2]")) {
+        String reason = "";
+        while (reason.isEmpty()) {
             addSome(0);
-            difference = ask(0, "difference");
+            reason = ask(2, "ended");
         }
-        assertTrue(difference.contains("nodes [0, 1] against [2]"), difference);
+        assertTrue(reason.contains("nodes [0, 1] against [2]"), reason);
     }
 
     private void start(int id, boolean isTodays, Kind kind, boolean founds) throws IOException {

@@ -9,6 +9,7 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.TreeMap;
 
 import io.balsa.node.BalsaNode;
@@ -95,7 +96,7 @@ final class TallyProcess {
             case "first" -> status.snapshots().firstIndex();
             case "last" -> status.lastIndex();
             case "agreed" -> status.stateCheck().agreedIndex();
-            case "difference" -> node.raft().metrics().stateDifference().orElse("");
+            case "ended" -> node.raft().ended().getNow(Optional.empty()).orElse("");
             case "installed" -> status.snapshots().installed();
             default -> throw new IllegalArgumentException("no request is called " + words[0]);
         };

@@ -222,7 +222,7 @@ public final class FirstState {
 
     /**
      * Returns whether to freeze the state now. The first membership is the usual place. It may not come, since a
-     * founder has fallen silent or knows only level 1, and a leader of 1.7.0 may put a command before it.
+     * founder has fallen silent or knows only level 1.
      */
     private boolean isDue(long nowNs, boolean isTick) {
         if (claims.difference().isPresent() || !applier.mayFreeze()) {

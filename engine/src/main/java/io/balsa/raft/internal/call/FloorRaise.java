@@ -1,11 +1,8 @@
 package io.balsa.raft.internal.call;
 
 import java.util.Optional;
-import java.util.concurrent.CompletableFuture;
 import java.util.function.LongPredicate;
 
-import io.balsa.raft.Change;
-import io.balsa.raft.ChangeOutcome;
 import io.balsa.raft.Outcome;
 import io.balsa.raft.RaftConfig;
 import io.balsa.raft.core.Configurations;
@@ -14,10 +11,8 @@ import io.balsa.raft.core.Role;
 import io.balsa.raft.internal.identity.Credentials;
 import io.balsa.raft.internal.identity.Registrar;
 import io.balsa.raft.internal.identity.Upgrades;
-import io.balsa.raft.internal.peer.ChangeFields;
 import io.balsa.raft.internal.peer.Links;
 import io.balsa.raft.internal.status.Members;
-import io.balsa.raft.shared.ChangeRefusals;
 import io.balsa.raft.spi.Levels;
 
 /**
@@ -25,8 +20,7 @@ import io.balsa.raft.spi.Levels;
  * level 1 is left to {@link Upgrades}, since its first membership needs all founders. Only the loop thread uses this
  * class.
  *
- * <p>The leader waits for no silent member. A follower asks its leader for an upgrade, since a leader of 1.7.0 raises
- * nothing by itself. It asks only a leader whose newest level is the floor: a higher level would end the rollback.
+ * <p>The leader waits for no silent member. A follower only names a member that knows too low a level.
  *
  * <p>A member without {@linkplain Upgrades#hasFloor a floor} does none of this, and serves at the group's level.
  */
@@ -38,7 +32,6 @@ public final class FloorRaise {
     private final Links links;
     private final Credentials credentials;
     private final Registrar registrar;
-    private final ForwardedChanges forwarded;
     private final LongPredicate precedeUpgrade;
     private final boolean hasFloor;
     private final long electionTimeoutNs;
@@ -49,12 +42,8 @@ public final class FloorRaise {
     private long termSinceNs;
     /** The earliest time of the next attempt. */
     private long attemptNs;
-    /** The row of a live member that knows no level as high as the floor, or {@link #NO_ROW}. */
+    /** The row of a member below the floor, or {@link #NO_ROW}. A leader counts only live members. */
     private int lowRow = NO_ROW;
-    /** This follower's latest request, or null. */
-    private CompletableFuture<ChangeOutcome> request;
-    /** Why the leader refused this follower's last answered request, or null. */
-    private String refusal;
 
     /**
      * Creates the rule of one member.
@@ -63,14 +52,12 @@ public final class FloorRaise {
      *     precede it; it returns false if the raise is to wait longer
      */
     public FloorRaise(RaftConfig config, RaftCore core, Configurations configurations, Links links,
-                      Credentials credentials, Upgrades upgrades, Registrar registrar, ForwardedChanges forwarded,
-                      LongPredicate precedeUpgrade) {
+                      Credentials credentials, Upgrades upgrades, Registrar registrar, LongPredicate precedeUpgrade) {
         this.core = core;
         this.configurations = configurations;
         this.links = links;
         this.credentials = credentials;
         this.registrar = registrar;
-        this.forwarded = forwarded;
         this.precedeUpgrade = precedeUpgrade;
         hasFloor = upgrades.hasFloor();
         electionTimeoutNs = config.electionTimeout().toNanos();
@@ -92,7 +79,7 @@ public final class FloorRaise {
         return holdsCommands() && lowRow == NO_ROW && credentials.firstStates().difference().isEmpty();
     }
 
-    /** Writes the raise as leader, or asks for it as follower. It is called in every cycle, before other changes. */
+    /** Writes the raise as leader. It is called in every cycle, before other changes. */
     public void poll(long nowNs) {
         lowRow = NO_ROW;
         if (!holdsCommands() || core.leaderId() == Outcome.Rejected.NO_LEADER) {
@@ -102,20 +89,12 @@ public final class FloorRaise {
             term = core.currentTerm();
             termSinceNs = nowNs;
             attemptNs = nowNs;
-            refusal = null;
         }
-        if (core.role() == Role.LEADER) {
-            raise(nowNs);
-        } else {
-            askLeader(nowNs);
-        }
-    }
-
-    private void raise(long nowNs) {
+        final boolean leads = core.role() == Role.LEADER;
         for (int row = 0; row < links.rows().count() && lowRow == NO_ROW; row++) {
-            lowRow = isLowMember(row) && isLive(row, nowNs) ? row : NO_ROW;
+            lowRow = isLowMember(row) && (!leads || isLive(row, nowNs)) ? row : NO_ROW;
         }
-        if (isImminent() && nowNs - attemptNs >= 0 && core.administration().mayChange()
+        if (leads && isImminent() && nowNs - attemptNs >= 0 && core.administration().mayChange()
             && precedeUpgrade.test(nowNs - termSinceNs)) {
             attemptNs = nowNs + heartbeatNs; // each attempt that the core refuses costs a time entry
             core.administration().change(registrar.at(Levels.FLOOR), nowNs);
@@ -132,38 +111,14 @@ public final class FloorRaise {
         return nowNs - termSinceNs < electionTimeoutNs || !links.isSilent(row, electionTimeoutNs, nowNs);
     }
 
-    private void askLeader(long nowNs) {
-        if (request != null && request.isDone()) {
-            refusal = request.join() instanceof ChangeOutcome.Refused refused ? refused.reason() : null;
-            request = null;
-        }
-        final int row = links.rowOf(core.leaderId());
-        if (row < 0 || !links.isKnown(row)) {
-            return;
-        }
-        if (credentials.speaks(row) < Levels.FLOOR) {
-            lowRow = row;
-        } else if (credentials.speaks(row) == Levels.FLOOR && request == null && nowNs - attemptNs >= 0) {
-            attemptNs = nowNs + electionTimeoutNs; // seldom, since each answer overtakes an operator's fenced change
-            request = new CompletableFuture<>();
-            forwarded.ask(ChangeFields.of(Change.upgrade()), request);
-        }
-    }
-
     /** Says what keeps the group below the floor, if an operator must act. */
     public Optional<String> describeTrouble() {
-        if (!holdsCommands() || (lowRow == NO_ROW && refusal == null)) {
+        if (!holdsCommands() || lowRow == NO_ROW) {
             return Optional.empty();
         }
-        final String need = "commands need the group to rise from level " + newest().level() + " to " + Levels.FLOOR;
-        final String restart = "start it on this release with a Storage of level " + Levels.FLOOR;
-        if (lowRow != NO_ROW) {
-            return Optional.of(need + ", and node " + links.id(lowRow) + " knows level " + credentials.speaks(lowRow)
-                + " only: stop that node, and " + restart);
-        }
-        return Optional.of(need + ", which the leader refuses (" + refusal + "): "
-            + (refusal.contains(ChangeRefusals.KNOWS_LEVEL) ? "stop each node that knows a lower level, and " + restart
-                : "start the members that are down, or stop that leader and start it on this release"));
+        return Optional.of("commands need the group to rise from level " + newest().level() + " to " + Levels.FLOOR
+            + ", and node " + links.id(lowRow) + " knows level " + credentials.speaks(lowRow) + " only: stop that node,"
+            + " and start it on this release with a Storage of level " + Levels.FLOOR);
     }
 
     private Members newest() {

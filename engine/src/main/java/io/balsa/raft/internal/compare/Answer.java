@@ -78,7 +78,8 @@ record Answer(DigestOutcome outcome, int rules, SortedMap<String, Long> componen
     /** Reads a message that ends at the offset {@code end}, or returns null if it is malformed. */
     static @Nullable Answer read(DigestAnswerDecoder message, int end) {
         if (message.limit() + DigestAnswerDecoder.ComponentsDecoder.HEADER_SIZE > end || message.stateValues() < 0
-            || message.outcomeRaw() > DigestOutcome.WANTS_ROUND.value()) {
+            || (message.outcomeRaw() > DigestOutcome.HAS_LEFT.value()
+                && message.outcomeRaw() != DigestOutcome.WANTS_ROUND.value())) {
             return null;
         }
         final DigestAnswerDecoder.ComponentsDecoder group = message.components();
@@ -100,8 +101,7 @@ record Answer(DigestOutcome outcome, int rules, SortedMap<String, Long> componen
             }
             components.merge(name, digest, Long::sum);
         }
-        final Fingerprint fingerprint = message.actingVersion() < DigestAnswerDecoder.fingerprintSinceVersion()
-            ? Fingerprint.NONE : LastField.read(message.buffer(), message.limit(), end, Fingerprint::decode);
+        final Fingerprint fingerprint = LastField.read(message.buffer(), message.limit(), end, Fingerprint::decode);
         return fingerprint == null ? null
             : new Answer(message.outcome(), message.rules(), components, message.stateValues(), fingerprint);
     }

@@ -87,7 +87,7 @@ final class DigestRounds {
         }
         dropFindingWithoutMembers(nowNs);
         if (refusal.isOn()) {
-            refusal.review(doRoundsBind() && core.isMajority(membersThatMayAnswer()));
+            refusal.review(core.isMajority(membersThatMayAnswer()));
         }
         sendDue(nowNs);
     }
@@ -119,8 +119,7 @@ final class DigestRounds {
             return;
         }
         member.answer = answer;
-        member.hasHash |= answer.outcome() == DigestOutcome.HAS_HASH;
-        member.isOut |= member.hasHash || answer.outcome() == DigestOutcome.HAS_LEFT;
+        member.isOut |= answer.outcome() == DigestOutcome.HAS_LEFT;
         if (index > 0 && answer.hasDigest()) {
             digests.put(member.id, answer);
             if (Findings.differ(digests)) {
@@ -150,10 +149,6 @@ final class DigestRounds {
     /** Doubts that a repeat has left wait for the usual pause, so that a snapshot with the time cannot end it. */
     private boolean isUrgent() {
         return refusal.isOn() || (majorities.hasDoubts() && !isRepeat);
-    }
-
-    private boolean doRoundsBind() {
-        return members.obeyRulings(core.voterRows());
     }
 
     /** Returns the mask of the members that have not left the rounds, whether or not they are present. */
@@ -209,11 +204,7 @@ final class DigestRounds {
         findings.onRound(index, digests, isComplete, members::mayDiffer, nowNs);
         findings.nameUncompared(round, digests);
         aloneIndex = round.keySet().equals(Set.of(members.self())) && core.voterRows() == 0 ? index : aloneIndex;
-        if (doRoundsBind()) {
-            refusal.onRound(index, majorities.judge(index, round), majorities.areMajority(round.keySet()));
-        } else {
-            majorities.reset();
-        }
+        refusal.onRound(index, majorities.judge(index, round), majorities.areMajority(round.keySet()));
         ask(0, nowNs);
     }
 
@@ -259,8 +250,7 @@ final class DigestRounds {
         }
         for (int place = 0; place < members.count() - 1; place++) {
             final Participant peer = members.at(place);
-            if (peer != null && peer.answer == null && !peer.hasHash && nowNs >= peer.askNs
-                && members.isPresent(peer, nowNs)) {
+            if (peer != null && peer.answer == null && nowNs >= peer.askNs && members.isPresent(peer, nowNs)) {
                 peer.askNs = nowNs + REPEAT_NS;
                 final Ruling ruling = new Ruling(majorities.binding(), index > 0 && isRepeat, peer.outvote);
                 outbox.digestQuestion(peer.row,

@@ -7,7 +7,6 @@ import io.balsa.raft.core.Rows;
 import io.balsa.raft.internal.identity.Credentials;
 import io.balsa.raft.internal.peer.Links;
 import io.balsa.raft.internal.status.Members;
-import io.balsa.raft.spi.Levels;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -30,8 +29,6 @@ final class Participants implements Rows.Table {
         private final long boot;
         /** Whether it has said that it gives no more digests. */
         boolean isOut;
-        /** Whether it has said that it has a hash and gives none, as 1.7.0 does. */
-        boolean hasHash;
         /** Whether its directory counts toward a majority. */
         boolean counts;
         /** Whether the log has said that its digests follow other rules. */
@@ -95,16 +92,6 @@ final class Participants implements Rows.Table {
         return member;
     }
 
-    /** Returns whether each of these voters is known to obey a {@link Ruling}. Level 10 shuts out 1.7.0. */
-    boolean obeyRulings(long voterRows) {
-        for (long rest = voterRows; rest != 0; rest &= rest - 1) {
-            if (!credentials.obeysRulings(Long.numberOfTrailingZeros(rest))) {
-                return ((Members) configurations.newest()).level() >= Levels.KEYED_LINKS;
-            }
-        }
-        return true;
-    }
-
     /** Returns whether the leader hears this member, and sends it entries. */
     boolean isPresent(Participant member, long nowNs) {
         return member.row < 0 || (links.isKnown(member.row) && credentials.canRead(member.row)
@@ -117,8 +104,7 @@ final class Participants implements Rows.Table {
         if (row < 0 || links.storeId(row) == Links.UNKNOWN) {
             return isListed(id);
         }
-        final Participant member = at(row);
-        return member != null && !member.hasHash;
+        return at(row) != null;
     }
 
     /** Returns whether the peer in this row may yet give a digest, as far as known. */

@@ -54,8 +54,7 @@ record Question(long term, long serial, long index, long values, Verdict verdict
             return null;
         }
         final String place = message.place();
-        final Ruling ruling = message.actingVersion() < DigestQuestionDecoder.rulingSinceVersion() ? Ruling.NONE
-            : LastField.read(message.buffer(), message.limit(), end, Ruling::decode);
+        final Ruling ruling = LastField.read(message.buffer(), message.limit(), end, Ruling::decode);
         if (ruling == null || place.getBytes(UTF_8).length > MAX_PLACE_BYTES) {
             return null;
         }

@@ -7,14 +7,12 @@ import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Holds the part of a {@link Question} that binds its receiver. A leader of 1.7.0 sends none.
+ * Holds the part of a {@link Question} that binds its receiver.
  *
  * @param isRepeat whether the round tests a difference again, so that an earlier digest of its entry is of no use
  * @param outvote is null unless the receiver must stop
  */
 record Ruling(Binding binding, boolean isRepeat, @Nullable Outvote outvote) {
-    static final Ruling NONE = new Ruling(Binding.NONE, false, null);
-
     private static final Outvote NO_OUTVOTE = new Outvote(0, 0, 0);
     private static final int HEAD_BYTES = 1 + 3 * Long.BYTES + Integer.BYTES;
 

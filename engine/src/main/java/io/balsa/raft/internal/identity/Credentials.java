@@ -30,7 +30,10 @@ public final class Credentials implements Rows.Table {
     public static final long IS_FOUNDER = 4;
     /** Handshake flag: the sender takes a DigestQuestion and a DigestAnswer. */
     public static final long COMPARES_STATES = 1 << 20;
-    /** Handshake flag: the sender also stops, or refuses calls, for what a round finds. */
+    /**
+     * Handshake flag: the sender also stops, or refuses calls, for what a round finds. Only a leader of 2.0.0 reads it:
+     * below level 10, its rounds bind only if all voters have the flag.
+     */
     public static final long OBEYS_RULINGS = 1 << 21;
     /** The second byte of the flags is the level that the sender knows to be committed. */
     static final int LEVEL_SHIFT = 8;
@@ -50,7 +53,6 @@ public final class Credentials implements Rows.Table {
     private final boolean[] lacksSessions = new boolean[Rows.MAX];
     private final boolean[] hasSnapshotRoom = new boolean[Rows.MAX];
     private final boolean[] comparesStates = new boolean[Rows.MAX];
-    private final boolean[] obeysRulings = new boolean[Rows.MAX];
     private final int[] committedLevel = new int[Rows.MAX];
     private final short[] wish = new short[Rows.MAX];
     private final String[] address = new String[Rows.MAX];
@@ -78,7 +80,6 @@ public final class Credentials implements Rows.Table {
         lacksSessions[row] = false;
         hasSnapshotRoom[row] = false;
         comparesStates[row] = false;
-        obeysRulings[row] = false;
         committedLevel[row] = 0;
         wish[row] = Wish.NOTHING.value();
         address[row] = "";
@@ -114,7 +115,6 @@ public final class Credentials implements Rows.Table {
         lacksSessions[row] = (flags & HAS_SESSIONS) == 0;
         hasSnapshotRoom[row] = (flags & HAS_SNAPSHOT_ROOM) != 0;
         comparesStates[row] = (flags & COMPARES_STATES) != 0;
-        obeysRulings[row] = (flags & OBEYS_RULINGS) != 0;
         committedLevel[row] = (int) (flags >>> LEVEL_SHIFT) & 0xFF;
         if (isLevelCredible(row)) { // no leader sends this node the entry of a level that it does not know
             Levels.requireKnown(committedLevel[row], ownLevel);
@@ -154,11 +154,6 @@ public final class Credentials implements Rows.Table {
     /** Returns whether this peer's last handshake had {@link #COMPARES_STATES}. */
     public boolean comparesStates(int row) {
         return comparesStates[row];
-    }
-
-    /** Returns whether this peer's last handshake had {@link #OBEYS_RULINGS}. */
-    public boolean obeysRulings(int row) {
-        return obeysRulings[row];
     }
 
     /** Returns the level that this peer knows to be committed; 0 if it does not say. */

@@ -153,7 +153,7 @@ public final class HandshakeReceiver {
 
     /** Wraps {@code hello} around the frame, and returns false if a field is truncated or out of range. */
     private boolean isWellFormed(MessageHeaderDecoder header, DirectBuffer buffer, int offset, int length) {
-        if (header.blockLength() < FieldRanges.helloBlockLength(header.version())
+        if (header.blockLength() < HelloDecoder.BLOCK_LENGTH
             || length < MessageHeaderDecoder.ENCODED_LENGTH + header.blockLength()) {
             return false;
         }

@@ -43,7 +43,7 @@
  * <h2>Second foundings</h2>
  * {@code FoundingId} refuses a node that states another id of the founding, and {@code OtherGroups} answers and reports
  * it. Neither side stops, unless it is a sole founder at the address of the other's member. The rules below are for
- * peers that state no id: empty directories, groups below level 8, and members of 1.7.0.
+ * peers that state no id: empty directories, and groups without one, as below level 8.
  *
  * <p>A member learns that it is out from its own log, or from a directory that its log lists. A founding whose log
  * lists no other directory has not <i>grown</i>. It accepts a removal notice from any member, and then follows no

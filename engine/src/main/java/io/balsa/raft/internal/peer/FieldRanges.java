@@ -32,23 +32,16 @@ public final class FieldRanges {
     }
 
     /**
-     * Checks the flags, enums, terms and indexes that the sender's version has. {@code keptTerm} and {@code keptIndex}
-     * need only be non-negative, since they may be {@code Links.NO_CLAIM}.
+     * Checks the flags, enums, terms and indexes. {@code keptTerm} and {@code keptIndex} need only be non-negative,
+     * since they may be {@code Links.NO_CLAIM}.
      */
     public static boolean hold(HelloDecoder hello) {
         return areFlags(hello.answerRaw() | hello.olderCopyRaw() | hello.votesRaw() | hello.recoversRaw())
             && hello.countsWhenRaw() <= CountsWhen.APPENDED.value()
             && areNumbers(hello.term() | hello.lastLogIndex() | hello.lastLogTerm())
             && hello.keptTerm() >= 0 && hello.keptIndex() >= 0 && hello.firstIndex() >= 0
-            && (hello.actingVersion() < HelloDecoder.firstStateSinceVersion()
-                || hello.firstStateRaw() <= FirstStateStage.BUILT_ON.value())
+            && hello.firstStateRaw() <= FirstStateStage.BUILT_ON.value()
             && hello.wishRaw() <= Wish.TO_BE_NAMED.value() && hello.standingHereRaw() <= StandingHere.REMOVED.value();
-    }
-
-    /** Returns the block length of a handshake in this version of the schema. */
-    public static int helloBlockLength(int version) {
-        return version < HelloDecoder.foundingSinceVersion() ? HelloDecoder.foundingEncodingOffset()
-            : HelloDecoder.BLOCK_LENGTH;
     }
 
     public static boolean hold(RequestVoteDecoder request) {

@@ -62,9 +62,6 @@ public final class Outbox implements Rows.Table {
         }
     }
 
-    /** This flag is set in the reserved field of each Forward. A leader of 1.7.0 sends a ForwardRefusal only then. */
-    public static final long TAKES_REFUSAL = 1;
-
     /** This flag in the reserved field of an AppendEntries tells the follower {@link StateChecks#statesDiffer}. */
     public static final long STATES_DIFFER = 1;
 
@@ -344,7 +341,7 @@ public final class Outbox implements Rows.Table {
         final int length = bytes.length - start;
         int sent = sentBefore;
         while (sent < length) {
-            address(forward.wrapAndApplyHeader(frame, 0, header).envelope(), row).reserved(TAKES_REFUSAL);
+            address(forward.wrapAndApplyHeader(frame, 0, header).envelope(), row);
             final int room = maxAppendFrame - forward.limit() - ForwardEncoder.partHeaderLength();
             final int part = Math.min(room, length - sent);
             forward.ticket(ticket).entryLength(length).partOffset(sent).putPart(bytes, start + sent, part);
@@ -367,7 +364,7 @@ public final class Outbox implements Rows.Table {
      * frame. Returns whether the transport has taken it.
      */
     public boolean forwardRun(int row, DirectBuffer run, int length) {
-        address(forwardRun.wrapAndApplyHeader(frame, 0, header).envelope(), row).reserved(TAKES_REFUSAL);
+        address(forwardRun.wrapAndApplyHeader(frame, 0, header).envelope(), row);
         return send(row, Transport.APPEND, forwardRun.putEntries(run, 0, length).limit()) == Transport.ACCEPTED;
     }
 

@@ -21,11 +21,11 @@ import org.agrona.DirectBuffer;
  * the core when the whole snapshot is durable. What has been written of a snapshot stays good when messages are lost
  * and when another leader goes on with the same one.
  *
- * <p>Senders of earlier versions go back whenever an answer repeats a position. So a position is repeated only when the
- * sender asks, once for a gap, and when the sender may wait for room.
+ * <p>An answer that brings no news makes the {@link SnapshotSender} pause, since it suggests a loss. A position is
+ * repeated only when the sender asks, once for a gap, and when the sender may wait for room.
  */
 public final class SnapshotReceiver {
-    /** Senders of all versions go on while fewer bytes are unwritten. */
+    /** A sender never waits for room while fewer bytes are unwritten. */
     private static final int MIN_WINDOW = 1 << 20;
 
     private final RaftCore core;

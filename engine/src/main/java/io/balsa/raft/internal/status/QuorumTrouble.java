@@ -16,7 +16,7 @@ import io.balsa.raft.spi.Durability;
  * Explains why this member cannot help to form a quorum, if an operator must act: too many members ended without a
  * clean stop under {@link Durability#MEMORY_QUORUM}, members differ in their durability or in their founding members,
  * the group was founded twice, a new group waits for a founder, listed voters cannot regain their right to vote,
- * or a member does not know the group's version.
+ * a member does not know the group's version, or it runs too old a release.
  */
 public final class QuorumTrouble implements Rows.Table {
     private static final int NO_STRANGER = -1;
@@ -43,7 +43,7 @@ public final class QuorumTrouble implements Rows.Table {
     private long strangerNs;
     /** Whether {@code stranger} has a member's id, and has founded the group in another directory. */
     private boolean isRivalFounder;
-    /** The explanation for a {@code stranger} of another founding, and null for any other. */
+    /** The explanation for a {@code stranger} of another founding or an old release, and null for any other. */
     private String disagreement;
     private volatile Optional<String> foundingTrouble = Optional.empty();
     /** The last finding of {@link #onMissingVotes}, and since when it has been the same. */
@@ -101,6 +101,12 @@ public final class QuorumTrouble implements Rows.Table {
             + " has it as founded on " + new TreeSet<>(its) + ": the two exchange no votes or entries. If one of"
             + " them serves, close the other's members, move their directories away, and let those hosts join."
             + " Otherwise delete the group, and found its next generation with the same members on each host", nowNs);
+    }
+
+    /** Notes a node whose messages have a schema that is too old. */
+    public void onOldRelease(int nodeId, long nowNs) {
+        onOtherGroup(nodeId, "node " + nodeId + " runs a release of Balsa before 2.0.0: its messages are dropped. Stop"
+            + " it, and start it on this release", nowNs);
     }
 
     /** Notes a node of another founding. Of several such nodes the first is named, for as long as it sends. */

@@ -15,16 +15,16 @@ import io.balsa.raft.spi.Storage;
 import io.balsa.raft.spi.StorageException;
 
 /**
- * Keeps {@link Storage#past} in the file {@code .past}, which is hidden, since 1.7.0 leaves hidden files alone. It is
- * overwritten in place and never forced: the page cache outlasts {@code kill -9}, an older record is still true, and a
- * torn one is ignored. Big endian:
+ * Keeps {@link Storage#past} in the file {@code .past}. It is overwritten in place and never forced: the page cache
+ * outlasts {@code kill -9}, an older record is still true, and a torn one is ignored. Big endian:
  *
  * <pre>
  *  | storeId 8 | boot counter 8 | length 2 | record | crc32c 4 | the rest of a longer record |
  * </pre>
  *
  * <p>Each start passes the record on to its boot counter before it raises that, so a start that fails loses nothing. A
- * run of 1.7.0 leaves the record behind, which voids it: that run may have repaired the state by a replay.
+ * directory that 1.7.0 has run since has a later counter, which voids the record: that run may have repaired the state
+ * by a replay.
  */
 public final class PastFile {
     private static final String NAME = ".past";

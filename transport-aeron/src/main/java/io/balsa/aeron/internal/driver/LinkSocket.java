@@ -185,11 +185,6 @@ final class LinkSocket extends ListeningSocket {
     }
 
     @Override
-    short statusFlags(ReceiveFlow image) {
-        return paths.has(image) ? ReturnFrames.RETURNS_ANSWERS : 0;
-    }
-
-    @Override
     void replyTo(ReceiveFlow image, ByteBuffer datagram) {
         final AskingSocket socket = returned.get(image);
         if (socket == null) {

@@ -18,11 +18,6 @@ import org.agrona.DirectBuffer;
  * </pre>
  */
 final class ReturnFrames {
-    /**
-     * A flag of status messages: the receiver has understood the path id. Without it, an asker of 1.7.0 blames a late
-     * answer on its own firewall.
-     */
-    static final short RETURNS_ANSWERS = 1;
     static final int CHALLENGE_LENGTH = HeaderFlyweight.MIN_HEADER_LENGTH + Long.BYTES;
     private static final int SETUP_LENGTH = SetupFlyweight.HEADER_LENGTH + Long.BYTES;
     private static final int NO_TYPE = -1;

@@ -444,7 +444,7 @@ public final class SimDisk implements CommittedLog.Disk {
 
     /**
      * Returns a founder's disk as above, which has the first entry of an election. Founders get that far without the
-     * others if they run version 1.7.0, or if they have heard empty directories under the others' ids.
+     * others if they have heard empty directories under the others' ids. 1.7.0 has left such disks too.
      */
     SimDisk refoundedAndElected(RandomGenerator itsRandom) {
         final SimDisk other = refounded(itsRandom);

@@ -31,6 +31,7 @@ class DigestMessagesTest {
     private static final int MAX_FRAME = 4 << 10;
     private static final int HEADER = MessageHeaderDecoder.ENCODED_LENGTH;
 
+    private static final Ruling NO_RULING = new Ruling(Binding.NONE, false, null);
     private static final Ruling LONGEST_RULING = new Ruling(
         new Binding(-3, IntStream.range(-1, Fingerprint.MAX_PARTS - 1).boxed().collect(Collectors.toSet())), true,
         new Ruling.Outvote(8, -1, -2));
@@ -84,7 +85,7 @@ class DigestMessagesTest {
 
     @Test
     void bothMessagesArriveAsTheyWereSent() {
-        for (final Question question : List.of(new Question(1, 2, 0, 0, Verdict.NONE, Ruling.NONE),
+        for (final Question question : List.of(new Question(1, 2, 0, 0, Verdict.NONE, NO_RULING),
             asking(List.of(0, 65_534), ", in größe: nodes [0] against [65534]"))) {
             assertEquals(question, questionIn(frameOf(question)));
         }
@@ -129,8 +130,8 @@ class DigestMessagesTest {
 
     @Test
     void valuesThatNoMemberSendsAreMalformed() {
-        assertNull(questionIn(frameOf(new Question(1, 1, -1, 0, Verdict.NONE, Ruling.NONE))));
-        assertNull(questionIn(frameOf(new Question(1, 1, 0, -1, Verdict.NONE, Ruling.NONE))));
+        assertNull(questionIn(frameOf(new Question(1, 1, -1, 0, Verdict.NONE, NO_RULING))));
+        assertNull(questionIn(frameOf(new Question(1, 1, 0, -1, Verdict.NONE, NO_RULING))));
         assertNull(answerIn(frameOf(new Answer(DigestOutcome.NULL_VAL, 0, new TreeMap<>(), 0, Fingerprint.NONE))));
         assertNull(answerIn(frameOf(new Answer(DigestOutcome.DIGESTED, 0, new TreeMap<>(), -1, Fingerprint.NONE))));
         assertNull(answerIn(
@@ -138,6 +139,13 @@ class DigestMessagesTest {
         assertNull(
             answerIn(frameOf(new Answer(DigestOutcome.DIGESTED, 0, new TreeMap<>(Map.of("n".repeat(41), 1L)), 0,
                 Fingerprint.NONE))));
+    }
+
+    @Test
+    void theUnusedOutcomeIsMalformed() {
+        final byte[] frame = frameOf(Answer.HAS_LEFT);
+        frame[HEADER + DigestAnswerDecoder.outcomeEncodingOffset()] = 3;
+        assertNull(answerIn(frame));
     }
 
     @Test

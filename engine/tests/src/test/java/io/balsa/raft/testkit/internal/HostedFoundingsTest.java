@@ -67,7 +67,7 @@ class HostedFoundingsTest {
     private final Set<Integer> unshared = new HashSet<>();
     private SplittableRandom random = new SplittableRandom(1);
     private int bytesCutFromHandshakes;
-    /** Without the id of the founding, as from a member of 1.7.0, only the founders keep the groups apart. */
+    /** Without the id of the founding, as in a group that has none, only the founders keep the groups apart. */
     private boolean statesIds;
 
     @Test
