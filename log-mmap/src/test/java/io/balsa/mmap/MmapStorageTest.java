@@ -36,8 +36,6 @@ import io.balsa.raft.spi.Storage;
 import io.balsa.raft.spi.StorageException;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.condition.EnabledForJreRange;
-import org.junit.jupiter.api.condition.JRE;
 import org.junit.jupiter.api.io.TempDir;
 
 /** A node's directory as a whole: who may open it, what it remembers, what a person is told. */
@@ -297,7 +295,6 @@ class MmapStorageTest {
     }
 
     @Test
-    @EnabledForJreRange(min = JRE.JAVA_23)
     @Tag("system")
     void aJvmThatRefusesUnsafeIsToldInOneLineHowToAllowIt() throws Exception {
         final Path dir = Directories.formatted(temp.resolve("node"));

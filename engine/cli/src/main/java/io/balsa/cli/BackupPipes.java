@@ -9,7 +9,6 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
 import java.nio.file.attribute.BasicFileAttributes;
-import java.util.Arrays;
 import java.util.Set;
 import java.util.function.Function;
 
@@ -159,14 +158,13 @@ public final class BackupPipes {
 
         /** Stops early where the bytes are no backup: they may never end, and the first ones show what is wrong. */
         void fill(InputStream in) throws IOException {
-            // On JDK 21, transferTo and readNBytes(int) seek, which a pipe refuses.
-            final byte[] part = new byte[PART_BYTES];
-            int length = in.readNBytes(part, 0, PART_BYTES);
-            final boolean isBackup = SnapshotCopy.canBeginWith(Arrays.copyOf(part, length));
-            do {
-                append(Arrays.copyOf(part, length));
-                length = isBackup ? in.readNBytes(part, 0, PART_BYTES) : 0;
-            } while (length > 0);
+            byte[] part = in.readNBytes(PART_BYTES);
+            final boolean isBackup = SnapshotCopy.canBeginWith(part);
+            append(part);
+            while (isBackup && part.length > 0) {
+                part = in.readNBytes(PART_BYTES);
+                append(part);
+            }
         }
 
         private void append(byte[] part) {

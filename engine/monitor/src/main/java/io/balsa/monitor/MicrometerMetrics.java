@@ -21,7 +21,6 @@ public final class MicrometerMetrics implements MeterBinder, AutoCloseable {
     private final Tags tags;
     private final List<RegistrySink> sinks = new ArrayList<>();
     private final Runnable update = this::update;
-    /** Under {@code synchronized}, a virtual thread of JDK 21 would keep its carrier while a source waits. */
     private final Lock lock = new ReentrantLock();
 
     /**

@@ -78,10 +78,7 @@ public final class Monitor implements AutoCloseable {
     private final List<Runnable> subscribers = new CopyOnWriteArrayList<>();
     private final List<VirtualRounds> hostedRounds = new CopyOnWriteArrayList<>();
     private final CountDownLatch closed = new CountDownLatch(1);
-    /**
-     * Serializes sampling. Under {@code synchronized}, a virtual thread of JDK 21 would pin its carrier while a node
-     * hangs.
-     */
+    /** Serializes sampling. */
     private final Lock reading = new ReentrantLock();
     private volatile boolean hasFailed;
     private volatile Sample sample;

@@ -14,7 +14,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Repeats a task, one round at a time, each on a new virtual thread. A shared platform thread keeps the time, since
- * JDK 21 loses a sleeping virtual thread for good if the heap is full when it is due.
+ * JDK 25 can lose a virtual thread for good whose sleep begins or ends in a full heap.
  */
 @NullMarked
 final class VirtualRounds {

@@ -2,7 +2,6 @@ package io.balsa.raft.shared;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
-import java.io.DataInputStream;
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.file.AccessDeniedException;
@@ -41,8 +40,7 @@ public final class SmallFiles {
      * @param name what messages call the file
      */
     public static String read(Path file, String name, int maxBytes) {
-        // On JDK 21 the file's own readNBytes seeks, which a pipe refuses.
-        try (InputStream in = new DataInputStream(Files.newInputStream(file))) {
+        try (InputStream in = Files.newInputStream(file)) {
             final byte[] bytes = in.readNBytes(maxBytes + 1);
             if (bytes.length > maxBytes) {
                 throw new IllegalArgumentException(name + " is longer than " + maxBytes + " bytes; check its path");

@@ -1,6 +1,5 @@
 package io.balsa.mmap.internal.disk;
 
-import java.security.PrivilegedAction;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -53,7 +52,8 @@ public final class ChronicleStart {
             return;
         }
         final AtomicReference<Throwable> failure = new AtomicReference<>();
-        final Thread thread = detached(ChronicleStart::initialise);
+        final Thread thread = new Thread(topGroup(), ChronicleStart::initialise, "balsa-chronicle-start", 0, false);
+        thread.setContextClassLoader(ChronicleStart.class.getClassLoader());
         thread.setUncaughtExceptionHandler((ended, thrown) -> failure.set(thrown));
         thread.start();
         Threads.join(thread);
@@ -61,14 +61,6 @@ public final class ChronicleStart {
             throw failure.get() instanceof Error error ? error : new ExceptionInInitializerError(failure.get());
         }
         isStarted = true;
-    }
-
-    @SuppressWarnings("removal") // up to JDK 23, only this call keeps the callers' class loaders out of a new thread
-    private static Thread detached(Runnable task) {
-        final PrivilegedAction<Thread> making = () -> new Thread(topGroup(), task, "balsa-chronicle-start", 0, false);
-        final Thread thread = java.security.AccessController.doPrivileged(making);
-        thread.setContextClassLoader(ChronicleStart.class.getClassLoader());
-        return thread;
     }
 
     private static ThreadGroup topGroup() {

@@ -17,7 +17,6 @@ import org.agrona.concurrent.UnsafeBuffer;
 public final class JvmFlags {
     /** The last JDK that allows memory access by {@code sun.misc.Unsafe} by default, with at most a warning. */
     private static final int LAST_TO_ALLOW_UNSAFE = 25;
-    private static final int FIRST_TO_WARN_OF_UNSAFE = 24;
     private static final String UNNAMED = "ALL-UNNAMED";
     /** Loads the native part of Chronicle's calls of the C library. */
     private static final String NATIVE_MODULE = "org.jnrproject.jffi";
@@ -64,9 +63,7 @@ public final class JvmFlags {
             missing.add("--add-opens java.base/sun.nio.ch=" + nameIfPresent(TRANSPORT_MODULE));
             // With these the JVM prints no warning, and one that refuses sun.misc.Unsafe needs no second attempt.
             missing.add("--enable-native-access=" + nameIfPresent(NATIVE_MODULE));
-            if (Runtime.version().feature() >= FIRST_TO_WARN_OF_UNSAFE) {
-                missing.add("--sun-misc-unsafe-memory-access=allow");
-            }
+            missing.add("--sun-misc-unsafe-memory-access=allow");
             throw new RaftException("the memory-mapped log needs JVM flags that are missing; start java with: "
                 + String.join(" ", missing));
         }
@@ -106,7 +103,7 @@ public final class JvmFlags {
             throw new RaftException("the memory-mapped log needs sun.misc.Unsafe, which Java "
                 + Runtime.version().feature()
                 + " refuses here; start java with --sun-misc-unsafe-memory-access=allow, or where it does not know that"
-                + " flag, take JDK 25 or 21", refused);
+                + " flag, take JDK 25", refused);
         }
     }
 }

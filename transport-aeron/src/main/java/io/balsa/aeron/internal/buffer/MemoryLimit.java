@@ -8,8 +8,7 @@ import java.util.List;
 /**
  * Reads how much memory this process may use, as a container's limit says. Files in shared memory count towards it like
  * the heap, however much room their file system shows. {@code OperatingSystemMXBean} cannot stand in: it needs the
- * module {@code jdk.management}, gives the host's memory where there is no limit, and on JDK 21 misses the limits of
- * enclosing groups, such as a systemd slice.
+ * module {@code jdk.management}, and gives the host's memory where there is no limit.
  */
 public final class MemoryLimit {
     /** There is no limit, or none that can be read here. */

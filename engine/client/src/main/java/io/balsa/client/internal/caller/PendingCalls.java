@@ -146,7 +146,7 @@ final class PendingCalls {
 
     /**
      * Ends the calls, after a fault of the agent. Until the heap has room it ends only those that block a platform
-     * thread, since JDK 21 loses a virtual thread that is woken in a full heap.
+     * thread. Waking a virtual thread would lose it, or wait for memory that another blocked caller may hold.
      */
     void abandon(boolean heapHasRoom) {
         Pending<?> next = newest;

@@ -7,8 +7,8 @@ import java.util.stream.Stream;
 import io.balsa.raft.shared.Threads;
 
 /**
- * Occupies every carrier of virtual threads until it is closed, as callers that wait under a monitor do on JDK 21. It
- * spins to have that effect on every JDK, so hold it briefly. Expects one carrier for each processor.
+ * Occupies every carrier of virtual threads until it is closed, as callers that wait under a native frame do. It spins,
+ * so hold it briefly. Expects one carrier for each processor.
  */
 public final class HeldCarriers implements AutoCloseable {
     private final CountDownLatch mounted = new CountDownLatch(Runtime.getRuntime().availableProcessors());

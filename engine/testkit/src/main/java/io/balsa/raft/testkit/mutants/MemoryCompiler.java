@@ -8,7 +8,6 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.stream.Collectors;
-
 import javax.tools.Diagnostic;
 import javax.tools.DiagnosticCollector;
 import javax.tools.FileObject;
@@ -22,7 +21,7 @@ import javax.tools.ToolProvider;
 
 /** Compiles changed sources against the present class path; what it makes stays in memory. */
 final class MemoryCompiler {
-    private static final List<String> OPTIONS = List.of("--release", "21", "-proc:none", "-nowarn", "-Xlint:none",
+    private static final List<String> OPTIONS = List.of("--release", "25", "-proc:none", "-nowarn", "-Xlint:none",
         "-parameters", "-classpath", System.getProperty("java.class.path"));
 
     private final JavaCompiler javac = ToolProvider.getSystemJavaCompiler();
@@ -30,6 +29,8 @@ final class MemoryCompiler {
     private final StandardJavaFileManager files = javac.getStandardFileManager(null, null, null);
 
     /**
+     * Compiles the sources together.
+     *
      * @param sources by class name
      * @return class files by class name
      * @throws IllegalStateException if the sources do not compile
