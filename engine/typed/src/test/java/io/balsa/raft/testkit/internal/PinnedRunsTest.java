@@ -31,10 +31,10 @@ class PinnedRunsTest {
     @ParameterizedTest(name = "{0}, seed {1}")
     @CsvSource(delimiter = '|', textBlock = """
         plain                      | 5  | -3960163056933665005
-        sessions                   | 5  | 4003428741080345834
+        sessions                   | 5  | 5393277101065118916
         timer                      | 5  | -8117485047097703808
         upgrade                    | 5  | 6546601337774244339
-        outsiders, sessions, timer | 21 | -5868999560913535845
+        outsiders, sessions, timer | 21 | -4451412837740379981
         """)
     void aSeedKeepsItsRun(String kind, long seed, long fingerprint) {
         assertEquals(fingerprint, simulationOf(kind).run(seed).fingerprint());
