@@ -5,17 +5,22 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import java.io.IOException;
+import java.io.InputStream;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
+import java.util.zip.GZIPInputStream;
 
 import io.balsa.harness.Poll;
 import io.balsa.kv.resp.HostPort;
 import io.balsa.kv.server.RespSocket;
+import io.balsa.raft.spi.Levels;
 import io.balsa.raft.testkit.FreePorts;
 import org.junit.jupiter.api.Tag;
-import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Stops a real node while a key lives, and looks for that key once its lifetime has passed. */
 @Tag("system")
@@ -29,11 +34,21 @@ class ExpiredWhileDownTest {
     private Path dir;
     private final int port = FreePorts.neighbours(2);
 
-    @Test
-    void anExpiredKeyStaysExpiredAfterARestartAndARestore() throws IOException {
+    @ParameterizedTest(name = "the store begins at level 9: {0}")
+    @ValueSource(booleans = {false, true})
+    void anExpiredKeyStaysExpiredAfterARestartAndARestore(boolean isOld) throws IOException {
+        if (isOld) {
+            try (InputStream old = new GZIPInputStream(getClass().getResourceAsStream("/89ba38e8/backup.gz"))) {
+                Files.copy(old, dir.resolve("old"));
+            }
+            Backup.restore(dir.resolve("old"), Map.of(0, dir.resolve("first")), options("first").build().members(),
+                "first");
+        }
         final Path backup = dir.resolve("backup");
         final long setMs;
-        try (KvNode node = KvNode.start(options("first").bootstrap(true).build()); RespSocket client = at(node)) {
+        try (KvNode node = KvNode.start(options("first").bootstrap(!isOld).build()); RespSocket client = at(node)) {
+            Poll.await("the level is reached", () -> node.status().members().membership().level() >= Levels.GAPS);
+            assertEquals("+OK", client.ask("FLUSHALL"));
             assertEquals("+OK", client.ask("SET", "kept", "1", "PX", Long.toString(HOUR_MS)));
             assertEquals("+OK", client.ask("SET", "token", "valid", "PX", Long.toString(LIFETIME_MS)));
             setMs = System.currentTimeMillis();

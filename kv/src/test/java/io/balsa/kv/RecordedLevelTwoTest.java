@@ -74,9 +74,9 @@ class RecordedLevelTwoTest {
             group.start(dir, false);
             final long before;
             try (RespSocket client = group.client(1)) {
+                assertRises(group);
                 assertEquals("+OK", client.ask("SET", "dated", "now", "PXAT", "" + EXPIRY));
                 before = (Long) client.ask("PEXPIRETIME", "log:string");
-                assertEquals(Math.max(level, Levels.FLOOR), group.admin().list().level());
             }
 
             group.nodes.forEach(KvNode::close);
@@ -87,7 +87,7 @@ class RecordedLevelTwoTest {
                 assertEquals(EXPIRY, client.ask("PEXPIRETIME", "dated"));
                 assertEquals(1L, client.ask("DEL", "dated"));
                 final long after = (Long) client.ask("PEXPIRETIME", "log:string");
-                assertEquals(hasOldExpiries(), after > before, "only a lifetime stands still while all nodes are down");
+                assertTrue(hasOldExpiries() || after == before, "a deadline stays");
             }
             assertReplies(group, 2);
         }
@@ -114,7 +114,11 @@ class RecordedLevelTwoTest {
                 assertEquals("9-10", client.ask("XADD", "snapshot:emptied", "9-*", "a", "b"), "behind its last id");
             }
         }
-        assertEquals(Math.max(level, Levels.FLOOR), group.admin().list().level());
+        assertRises(group);
+    }
+
+    private static void assertRises(LevelTwoGroup group) {
+        Poll.await("the store rises by itself", () -> group.admin().list().level() == Levels.GAPS);
     }
 
     /** Tells whether the recorded deadlines are stored as lifetimes. */

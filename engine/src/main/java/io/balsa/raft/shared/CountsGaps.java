@@ -5,7 +5,8 @@ import io.balsa.raft.spi.Timed;
 
 /**
  * Marks a state machine whose lifetimes also count a <i>gap</i>, the time in which its whole group was down, from
- * {@link Levels#GAPS} on. It must {@linkplain Timed#countsLifetimes count lifetimes} and keep the date.
+ * {@link Levels#GAPS} on. It must {@linkplain Timed#countsLifetimes count lifetimes} and keep the date. Its group
+ * rises to that level by itself, and no further, once all members answer and know it.
  */
 public interface CountsGaps {
     /** Stands for a missing bound of the date. */

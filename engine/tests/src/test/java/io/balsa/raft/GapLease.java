@@ -15,7 +15,7 @@ import io.balsa.raft.spi.Timed;
 import org.agrona.DirectBuffer;
 
 /** Grants one lease, whose lifetime counts gaps. A command takes it if it is free, and then gets the reply 1. */
-final class GapLease implements StateMachine<Long>, Timed, CountsGaps {
+class GapLease implements StateMachine<Long>, Timed, CountsGaps {
     private final long leaseMs;
     private final LongSupplier clock;
     private boolean keepsBound;

@@ -285,18 +285,102 @@ class GapsTest {
         foundAndTakeLease();
         stopAllFor(HOUR);
         askedMs += HOUR;
-        level = Levels.GAPS;
+        assertEquals(CountsGaps.UNBOUNDED, machines[1].latestDate());
+        level = Levels.newest();
         start(1, 2, 3);
         group.elect(1);
         assertRest(1, 1_000);
-        assertEquals(CountsGaps.UNBOUNDED, machines[1].latestDate());
-        final CompletableFuture<ChangeOutcome> upgrade = group.agent(1).change(Change.upgrade());
-        group.runsUntil(upgrade::isDone, "the upgrade ends");
         group.runsFor(2 * ABOUT_MS);
+        assertEquals(Levels.GAPS, levelAt(1), "a higher level would end the rollback");
         stopAllFor(MINUTE);
         start(1, 2, 3);
         group.elect(1);
         assertRest(1, 1_000 + 2 * ABOUT_MS);
+    }
+
+    @Test
+    void theRaiseWaitsUntilEachMemberAnswersAndKnowsItsLevel() {
+        level = Levels.FLOOR;
+        foundAndTakeLease();
+        level = Levels.newest();
+        start(1, 2);
+        group.elect(1);
+        group.runsFor(1_000);
+        assertRest(1, 2_000);
+        assertEquals(Levels.FLOOR, levelAt(3), "node 3 knows no more");
+
+        group.stops(2);
+        group.runsFor(1_000);
+        start(3);
+        group.runsFor(1_000);
+        assertRest(1, 2_000);
+        assertEquals(Levels.FLOOR, levelAt(3), "node 2 may return with an older program");
+
+        start(2);
+        group.runsUntil(() -> levelAt(2) == Levels.GAPS, "the group rises");
+    }
+
+    @Test
+    void noCommandWaitsForTheRaise() {
+        level = Levels.FLOOR;
+        foundAndTakeLease();
+        level = Levels.newest();
+        start(1, 2);
+        group.elect(1);
+        group.runsFor(1_000);
+        final long usualMs = timeOfACommandMs();
+        start(3);
+        for (final long endMs = trueMs() + 1_000; trueMs() < endMs;) {
+            assertTrue(timeOfACommandMs() <= usualMs + 1);
+        }
+        assertEquals(Levels.GAPS, levelAt(1));
+    }
+
+    private long timeOfACommandMs() {
+        final long offeredMs = trueMs();
+        final AgentGroup.Answers answers = AgentGroup.offer(group.agent(1), 1, 1);
+        group.runsUntil(() -> answers.committed == 1, "the command is committed");
+        final long tookMs = trueMs() - offeredMs;
+        group.runsFor(5);
+        return tookMs;
+    }
+
+    /** A leader that reached the level first would hold commands and reads until it had measured a gap. */
+    @Test
+    void aLeaderReplaysItsLogBeforeTheRaise() {
+        level = Levels.FLOOR;
+        foundAndTakeLease();
+        final AgentGroup.Answers answers = AgentGroup.offer(group.agent(1), 200, 1);
+        group.runsUntil(() -> answers.committed == 200, "the commands are committed");
+        stopAllFor(MINUTE);
+        level = Levels.newest();
+        start(1, 2, 3);
+        group.appliesOneInACycle(1);
+        group.winsElection(1);
+        final long lastIndex = group.log(1).lastIndex();
+        group.runsUntil(() -> levelAt(1) == Levels.GAPS, "the group rises");
+        assertTrue(group.agent(1).status().appliedIndex() >= lastIndex);
+    }
+
+    @Test
+    void aGroupThatCountsNoGapsStaysAtTheFloor() {
+        for (final int known : List.of(Levels.FLOOR, Levels.newest())) {
+            for (int id = 1; id <= 3; id++) {
+                group.restarts(id, new GapLease(LEASE_MS, this::trueMs) {
+                    @Override
+                    public boolean countsGaps() {
+                        return false;
+                    }
+                }, storage -> storage.reopenedAtLevel(known));
+            }
+            group.elect(1);
+            group.runsFor(1_000);
+            assertEquals(Levels.FLOOR, levelAt(1));
+        }
+    }
+
+    private int levelAt(int id) {
+        return group.agent(id).leadership().level();
     }
 
     @Test

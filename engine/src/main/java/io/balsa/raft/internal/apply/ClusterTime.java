@@ -146,6 +146,15 @@ public final class ClusterTime {
         return isWaiting && log.roomFor(entry.capacity()) == RaftLog.Room.DISK_FULL && !core.aMajorityHasRoom();
     }
 
+    /**
+     * Returns whether this leader should raise its group from the floor to {@link Levels#GAPS}, which its state machine
+     * needs. It first adopts the time, or its commands and reads would wait for the measurement of a gap.
+     */
+    public boolean wantsGapLevel() {
+        final int level = ((Members) configurations.newest()).level();
+        return call.countsGaps && level >= Levels.FLOOR && level < Levels.GAPS && writtenTerm == core.currentTerm();
+    }
+
     /** Makes time entries wait while {@code lacksFirstState}. It is called before the first cycle. */
     public void holdWhile(BooleanSupplier lacksFirstState) {
         isHeld = lacksFirstState;

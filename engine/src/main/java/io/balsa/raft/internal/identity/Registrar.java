@@ -70,6 +70,14 @@ public final class Registrar {
         }
     }
 
+    /** Appends the raise to exactly {@code level}, if this member may change the group and all members know it. */
+    public void tryRaise(int level, long nowNs) {
+        if (core.administration().mayChange() && upgrades.isKnownToAll(level, newest().membership(), nowNs)
+            && credentials.firstStates().difference().isEmpty()) {
+            core.administration().change(at(level), nowNs);
+        }
+    }
+
     /** Returns whether a group at level 1 is about to get its first membership without an operator. */
     public boolean mayRise(long nowNs) {
         final int level = upgrades.levelOfFirstMembership(newest().voters(), nowNs);

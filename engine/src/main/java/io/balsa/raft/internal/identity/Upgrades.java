@@ -18,7 +18,9 @@ import io.balsa.raft.spi.RaftLog;
 /**
  * Decides to which {@linkplain Levels level} a group may rise; the leader acts on it. A higher level shuts older
  * programs out, so every member must know it. A group leaves level 1 by itself once all its founders are heard, and
- * {@code FloorRaise} takes a group from a later level to {@link Levels#FLOOR}. Any other raise needs an operator.
+ * {@code FloorRaise} takes a group from a later level to {@link Levels#FLOOR}. A group whose state machine
+ * {@linkplain io.balsa.raft.shared.CountsGaps counts gaps}, which is the store, goes on to {@link Levels#GAPS} while it
+ * serves. Any other raise needs an operator.
  */
 public final class Upgrades {
     /** Stands for the level of a member that does not answer. */
@@ -122,6 +124,11 @@ public final class Upgrades {
             }
         }
         return true;
+    }
+
+    /** Returns whether each member answers this leader, and knows {@code level}. */
+    boolean isKnownToAll(int level, Membership members, long nowNs) {
+        return members.members().stream().allMatch(member -> levelOf(member.id(), nowNs) >= level);
     }
 
     /** Names each member that keeps the group from the {@link #target}, and why, as a part of a sentence. */
