@@ -6,7 +6,6 @@ import java.util.Optional;
 
 import io.balsa.aeron.ClusterKey;
 import io.balsa.kv.resp.Connector;
-import io.balsa.kv.resp.KeyedLinks;
 import io.balsa.kv.resp.TlsContext;
 import org.jspecify.annotations.NullMarked;
 
@@ -62,20 +61,17 @@ public final class Credentials {
     }
 
     /**
-     * Authenticates with the cluster key in the place of a password. The key gives all rights, and is never sent. From
-     * level 10 it also encrypts the connection, without any TLS settings. Until a node has proved that level, the
-     * client asks for it in the clear, where the answer can be forged; {@link #withClusterKeyTls} rules that out.
+     * Authenticates with the cluster key in the place of a password. The key gives all rights, and is never sent. It
+     * also encrypts the connection, without any TLS settings, so a node without a key cannot be reached. Only a key
+     * whose first entry is {@code none} logs in without TLS.
      */
     public Credentials withClusterKey(ClusterKey key) {
         return loggingIn(new Connector.Login.Key(Objects.requireNonNull(key)));
     }
 
-    /**
-     * Authenticates as {@link #withClusterKey} does, and never connects without TLS. Nodes of 1.7.0, and nodes without
-     * the key, cannot be reached so.
-     */
+    /** Authenticates as {@link #withClusterKey} does, and uses TLS even if the key's first entry is {@code none}. */
     public Credentials withClusterKeyTls(ClusterKey key) {
-        return loggingIn(new Connector.Login.Key(Objects.requireNonNull(key), KeyedLinks.ofClient(true)));
+        return loggingIn(new Connector.Login.Key(Objects.requireNonNull(key), true));
     }
 
     private Credentials secured(Optional<TlsContext.Identity> own, Optional<Path> trusted) {

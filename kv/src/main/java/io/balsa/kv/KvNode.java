@@ -29,7 +29,6 @@ import io.balsa.mmap.MmapConfig;
 import io.balsa.monitor.HttpSettings;
 import io.balsa.monitor.shared.Descriptors;
 import io.balsa.node.OpenNode;
-import io.balsa.raft.Leadership;
 import io.balsa.raft.RaftConfig;
 import io.balsa.raft.RaftNode;
 import io.balsa.raft.RaftStatus;
@@ -38,7 +37,6 @@ import io.balsa.raft.shared.Cleanup;
 import io.balsa.raft.shared.ThreadGuard;
 import io.balsa.raft.shared.member.NodeAccess;
 import io.balsa.raft.spi.Durability;
-import io.balsa.raft.spi.Levels;
 import io.balsa.raft.spi.RaftException;
 
 /**
@@ -395,10 +393,7 @@ public final class KvNode implements AutoCloseable {
         final long beganNs = System.nanoTime();
         final boolean isPrepared = serverFailure.isEmpty() && NodeAccess.of(raft).prepareStop(STOP_TIMEOUT);
         final Duration left = STOP_TIMEOUT.minusNanos(System.nanoTime() - beganNs);
-        final Leadership known = raft.leadership();
-        // programs of level 1 do not take over when they are told to
-        final boolean handsOver = known.leads() && known.level() >= Levels.MEMBERS;
-        if (handsOver) { // while clients are still served, and passed on to the next leader
+        if (raft.leadership().leads()) { // while clients are still served, and passed on to the next leader
             raft.handOver(OptionalInt.empty(),
                 isPrepared && left.compareTo(handOverTimeout) < 0 ? left : handOverTimeout);
         }

@@ -26,9 +26,9 @@
  *                               1 if keys were left out, else 0; then the keys of the prefix, after the key given
  * BALSA.TYPEDRANGE              between nodes: a range of keys, with their types
  * BALSA.EXEC                    between nodes: a whole transaction
- * BALSA.TRY [client sequence acknowledged command...]
+ * BALSA.TRY client sequence acknowledged command...
  *                               between nodes: as BALSA.DO, but if this node lacks a script that the command names,
- *                               -UNAVAILABLE, and the number stays free. Without arguments, OK: 1.7.0 asks so first
+ *                               -UNAVAILABLE, and the number stays free
  * BALSA.PACKED                  between nodes, before a request: its reply comes as one bulk string
  * BALSA.READINDEX               an index; a state that shows the entries up to it shows all acknowledged before
  * BALSA.SNAPSHOT [index]        has this node take a snapshot of a state that shows the entries up to index at least;

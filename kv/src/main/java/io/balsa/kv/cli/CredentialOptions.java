@@ -47,8 +47,8 @@ final class CredentialOptions {
             + ClusterKey.FILE_VARIABLE + " or " + ClusterKey.VARIABLE + ")")
     private Path clusterKeyFile;
 
-    @Option(names = "--cluster-key-tls", description = "with the cluster key, use TLS without asking the node for its "
-        + "level; needs no certificates (default: " + KEY_TLS + "=true)")
+    @Option(names = "--cluster-key-tls", description = "with the cluster key, use TLS even while its first entry is "
+        + "'none' (default: " + KEY_TLS + "=true)")
     private boolean keyTls;
 
     Credentials load(Map<String, String> environment) {

@@ -79,7 +79,6 @@ final class SearchRoute {
             if (cluster.isPresent()) {
                 StatusReply.ask(connection, Math.min(loginByNs, System.nanoTime() + timeoutNs))
                     .requireCluster(cluster.getAsLong(), node);
-                connector.learnFrom(connection);
             }
             return connection;
         } catch (IOException | RuntimeException | Error e) {

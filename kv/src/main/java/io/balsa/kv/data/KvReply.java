@@ -132,14 +132,6 @@ public sealed interface KvReply {
         }
 
         /**
-         * Returns an OOM error disguised as DISKFULL, and any other error unchanged. Nodes and clients of the first
-         * version do not know OOM, and would take it for the reply of an executed command. {@link #read} undoes this.
-         */
-        public Failure forSessions() {
-            return code == Code.OOM ? new Failure(Code.DISKFULL, OOM_PREFIX + message) : this;
-        }
-
-        /**
          * Returns the message without its promise that the command was not executed, for a command of which another
          * attempt may have been. The promise is found in the text, since a leader's refusal arrives only as text.
          */
@@ -156,8 +148,8 @@ public sealed interface KvReply {
         }
 
         /**
-         * Returns the failure that a node's error line stands for, undoing {@link #forSessions}. A protocol error about
-         * the limits of an unauthenticated client becomes NOAUTH.
+         * Returns the failure that a node's error line stands for. A node of 2.0.0 sends the OOM of a session's
+         * command as DISKFULL. A protocol error about the limits of an unauthenticated client becomes NOAUTH.
          */
         public static Failure read(Code code, String message) {
             if (code == Code.ERR && message.startsWith(ErrorWords.UNAUTHENTICATED)) {

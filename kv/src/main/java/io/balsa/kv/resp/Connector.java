@@ -24,15 +24,15 @@ import io.balsa.raft.spi.Levels;
 
 /**
  * Opens connections to nodes: with or without TLS, and logs in. A holder of the cluster key that has no {@code tls}
- * uses {@link KeyTls} where {@link KeyedLinks} says so. A failed handshake is never followed by a login in the clear.
- * For any thread.
+ * uses {@link KeyTls}, unless the key's first entry is {@code none}. No answer and no failure makes it give TLS up,
+ * since anybody on the path could cause those. For any thread.
  */
 public record Connector(Optional<TlsContext> tls, Login login) {
     /** Connects without TLS, as the default user. */
     public static final Connector PLAIN = new Connector(Optional.empty(), new Login.None());
     /** What a node with TLS answers, in the clear, to a client without. */
     public static final String TLS_ONLY = "this port speaks TLS only; connect with TLS (--tls)";
-    /** Why a node refuses a proof of the cluster key that has come in the clear. */
+    /** Why a node refuses a proof of the cluster key that has come in the clear. Clients know it by its words. */
     public static final String KEY_NEEDS_TLS = "from level " + Levels.KEYED_LINKS + " a login with the cluster key "
         + "needs TLS, which the clients of 2.0.0 use by themselves; upgrade this client";
     /** Why a node refuses a user and its password, in the words of Redis. */
@@ -54,11 +54,15 @@ public record Connector(Optional<TlsContext> tls, Login login) {
             }
         }
 
-        /** Proves to hold the cluster key. Outside {@link KeyTls} it stays the default user at a node without one. */
-        record Key(ClusterKey key, KeyedLinks links) implements Login {
-            /** Logs in as a client that has yet to learn the level. */
+        /**
+         * Proves to hold the cluster key. Outside {@link KeyTls} it stays the default user at a node without one.
+         *
+         * @param usesKeyTls whether it begins with {@link KeyTls} where it has no TLS settings
+         */
+        record Key(ClusterKey key, boolean usesKeyTls) implements Login {
+            /** Uses TLS unless the first entry of {@code key} is {@code none}, when some nodes may lack the key. */
             public Key(ClusterKey key) {
-                this(key, KeyedLinks.ofClient(false));
+                this(key, key.sendsSealed());
             }
         }
     }
@@ -74,22 +78,9 @@ public record Connector(Optional<TlsContext> tls, Login login) {
         boolean accepts(KvReply.Failure notLeader, RespConnection connection, long deadlineNs) throws IOException;
     }
 
-    /** Returns a connector like this one, whose login with the key goes by {@code links}. */
-    public Connector with(KeyedLinks links) {
-        return login instanceof Login.Key holder ? new Connector(tls, new Login.Key(holder.key(), links)) : this;
-    }
-
-    /** Remembers the level that {@code connection} has proved. Its node must be known to be of the right cluster. */
-    public void learnFrom(RespConnection connection) {
-        if (login instanceof Login.Key holder) {
-            holder.links().onProvedLevel(connection.provedLevel());
-        }
-    }
-
-    /** Tells whether new connections use {@link KeyTls} because the level is committed. Does not block. */
+    /** Tells whether each connection begins with {@link KeyTls}. */
     public boolean usesKeyTls() {
-        return tls.isEmpty() && login instanceof Login.Key holder && holder.links().areCommitted()
-            && holder.key().sendsSealed();
+        return tls.isEmpty() && login instanceof Login.Key holder && holder.usesKeyTls();
     }
 
     /** Connects and logs in, with {@code deadlineNs} as both deadlines of {@link #open(HostPort, long, long)}. */
@@ -117,7 +108,7 @@ public record Connector(Optional<TlsContext> tls, Login login) {
      * @param leavesFor if present, the node is asked who leads before it gets a password, which saves a slow check at a
      *     follower. The connection may still be to a follower, as with any other login, or if it knows no leader
      * @param cluster the id that a learned address must show. The caller still checks it after the login, since not
-     *     every kind of login asks for it, and then calls {@link #learnFrom}
+     *     every kind of login asks for it
      * @throws OtherClusterException if the node tells another id before it gets a password, or after it refuses the key
      * @throws NotLeaderException if the node names a leader that {@code leavesFor} accepts
      */
@@ -126,17 +117,15 @@ public record Connector(Optional<TlsContext> tls, Login login) {
         throws IOException {
         final long timeoutNs = answerByNs - System.nanoTime();
         final LongSupplier nextAnswerByNs = () -> Math.min(loginByNs, System.nanoTime() + timeoutNs);
-        final KeyedLinks.Way way = tls.isEmpty() && login instanceof Login.Key(ClusterKey key, KeyedLinks links)
-            ? links.wayFor(key) : KeyedLinks.Way.CLEAR;
-        if (way != KeyedLinks.Way.TLS) {
+        if (!usesKeyTls()) {
             try {
                 final RespConnection connection =
                     new RespConnection(address, resolved, tls.map(context -> context::secure), answerByNs);
                 boolean isLoggedIn = false;
                 try {
-                    isLoggedIn = enterDirectMode(connection, address, way, nextAnswerByNs.getAsLong())
-                        && logIn(connection, address, nextAnswerByNs, Math.min(loginByNs, answerByNs + MAX_LOGIN_NS),
-                            leavesFor, cluster);
+                    requireOk(address, connection.ask(nextAnswerByNs.getAsLong(), "BALSA.DIRECT"));
+                    isLoggedIn = logIn(connection, address, nextAnswerByNs,
+                        Math.min(loginByNs, answerByNs + MAX_LOGIN_NS), leavesFor, cluster);
                 } finally {
                     if (!isLoggedIn) {
                         connection.close();
@@ -152,20 +141,7 @@ public record Connector(Optional<TlsContext> tls, Login login) {
         return openWithKeyTls(address, resolved, nextAnswerByNs, cluster);
     }
 
-    /** Switches to direct mode. Returns false if {@code way} asks for the level, and the answer calls for TLS. */
-    private static boolean enterDirectMode(RespConnection connection, HostPort address, KeyedLinks.Way way,
-                                           long deadlineNs)
-        throws IOException {
-        final KvReply reply = way == KeyedLinks.Way.ASK ? connection.ask(deadlineNs, "BALSA.DIRECT", "LEVEL")
-            : connection.ask(deadlineNs, "BALSA.DIRECT");
-        if (way == KeyedLinks.Way.ASK && reply instanceof KvReply.Int(long level)) {
-            return !KeyedLinks.takesTls(level);
-        }
-        requireOk(address, reply);
-        return true;
-    }
-
-    /** Logs in. Returns false if the node takes the key only under TLS, as when the level has just risen. */
+    /** Logs in. Returns false if the node takes the key only under TLS, as after the last round of a key. */
     private boolean logIn(RespConnection connection, HostPort address, LongSupplier answerByNs, long passwordByNs,
                           Optional<HintRule> leavesFor, OptionalLong cluster)
         throws IOException {
@@ -214,9 +190,6 @@ public record Connector(Optional<TlsContext> tls, Login login) {
                     requireCluster(connection, address, cluster, answerByNs.getAsLong());
                     throw e;
                 }
-                if (cluster.isEmpty()) {
-                    learnFrom(connection);
-                }
                 return connection;
             } catch (IOException | RuntimeException | Error e) {
                 connection.close();
@@ -226,8 +199,9 @@ public record Connector(Optional<TlsContext> tls, Login login) {
             if (e.getCause() instanceof EOFException closed) {
                 throw new EOFException("the node closed the connection in the TLS handshake: " + closed.getMessage());
             }
-            throw new IOException("no TLS handshake under the cluster key (" + e.getMessage() + "); check that the "
-                + "node has the key and runs 2.0.0 or later, and give the --tls options if it has a certificate", e);
+            throw isAlert(e) ? explained(e) : new IOException("no TLS handshake under the cluster key ("
+                + e.getMessage() + "); check that the node has the key, and give the --tls options if it has a "
+                + "certificate", e);
         }
     }
 
@@ -330,9 +304,13 @@ public record Connector(Optional<TlsContext> tls, Login login) {
                 default -> "check the authority (--tls-ca), and that the node has a --tls-cert that names its host";
             }, false, e);
         }
-        return String.valueOf(e.getMessage()).contains("Received fatal alert")
+        return isAlert(e)
             ? new DeniedException("it refused the TLS handshake (" + e.getMessage()
                 + "); check the client certificate (--tls-cert)", false, e)
             : new IOException("no TLS handshake (" + e.getMessage() + "); does the node speak TLS?", e);
+    }
+
+    private static boolean isAlert(SSLException e) {
+        return String.valueOf(e.getMessage()).contains("Received fatal alert");
     }
 }

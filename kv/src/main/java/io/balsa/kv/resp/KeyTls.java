@@ -18,10 +18,13 @@ import java.util.List;
 import javax.net.ssl.KeyManager;
 import javax.net.ssl.SSLContext;
 import javax.net.ssl.SSLEngine;
+import javax.net.ssl.SSLException;
 import javax.net.ssl.SSLParameters;
 import javax.net.ssl.SSLSocket;
 import javax.net.ssl.TrustManager;
 import javax.net.ssl.X509ExtendedTrustManager;
+
+import io.balsa.aeron.ClusterKey;
 
 /**
  * Sets up TLS between holders of the cluster key, without an authority. A node shows a certificate that it has drawn in
@@ -100,7 +103,16 @@ public final class KeyTls {
         final SSLSocket socket = (SSLSocket) Clients.CONTEXT.getSocketFactory()
             .createSocket(connected, address.host(), address.port(), true);
         socket.setSSLParameters(parameters());
-        socket.startHandshake();
+        try {
+            socket.startHandshake();
+        } catch (SSLException e) {
+            if (connected instanceof RecordSocket records && records.hasPlainError("")) {
+                throw new DeniedException("it answers without TLS, as a node without a cluster key does; give the node "
+                    + "the key, or if it is meant to have none, connect without --cluster-key-file, "
+                    + ClusterKey.FILE_VARIABLE + " and " + ClusterKey.VARIABLE, false, e);
+            }
+            throw e;
+        }
         return socket;
     }
 

@@ -93,7 +93,7 @@ public sealed interface Request permits Request.Immediate, Request.Plain, Reques
      * Names the plain requests about the node or connection: QUIT, and the {@code BALSA.} commands. STATUS
      * and NODES describe the node and its group, and AGE asks for the staleness of the last read. DIRECT turns
      * forwarding to the leader off. SHARED says that the connection carries several clients' requests. CLUSTER asks for
-     * the cluster id. DIRECT_LEVEL is DIRECT with the question for the level, a word that 1.7.0 ignores.
+     * the cluster id. DIRECT_LEVEL is DIRECT with the question for the level.
      */
     enum Control implements Request {
         STATUS, NODES, AGE, CLUSTER, DIRECT, DIRECT_LEVEL, SHARED, QUIT

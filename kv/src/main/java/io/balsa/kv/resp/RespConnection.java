@@ -55,7 +55,6 @@ public final class RespConnection implements AutoCloseable {
     private final OutputStream out;
     private final byte[] serverKey;
     private boolean provedKey;
-    /** The committed level that the node has told before its proof of the key in return, or else 0. */
     private long provedLevel;
     private boolean awaitsReceipt;
     private long receiptByNs;
@@ -89,11 +88,6 @@ public final class RespConnection implements AutoCloseable {
         }
     }
 
-    /** Tells whether this connection has TLS. */
-    public boolean isEncrypted() {
-        return serverKey.length > 0;
-    }
-
     /** Returns the encoded public key of the node; empty without TLS. */
     byte[] serverKey() {
         return serverKey;
@@ -111,7 +105,8 @@ public final class RespConnection implements AutoCloseable {
         provedLevel = level;
     }
 
-    long provedLevel() {
+    /** Returns the committed level that the node has told under TLS, before its own proof of the key; or else 0. */
+    public long provedLevel() {
         return provedLevel;
     }
 

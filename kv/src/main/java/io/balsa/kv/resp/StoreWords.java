@@ -84,7 +84,7 @@ public final class StoreWords {
             return inSession(words, false);
         }
         if (name.equals("BALSA.TRY")) {
-            return words.size() == 1 ? new Request.Immediate(KvReply.Ok.OK) : inSession(words, true);
+            return inSession(words, true);
         }
         if (words.size() == 1 && name.equals("BALSA.REVISION")) {
             return new Request.Plain(new Call.Revision());

@@ -29,7 +29,6 @@ import io.balsa.kv.resp.TlsContext;
 import io.balsa.kv.server.access.HttpAccess;
 import io.balsa.kv.server.access.Logins;
 import io.balsa.kv.server.access.ReplicatedUsers;
-import io.balsa.kv.server.access.RolloutBrake;
 import io.balsa.kv.server.admin.ClientSnapshots;
 import io.balsa.kv.server.admin.SentinelCommands;
 import io.balsa.kv.server.connection.ClientConnection;
@@ -175,9 +174,7 @@ public final class RespServer implements AutoCloseable {
             statusLinks, new Census(replica, channels, statusLinks),
             new ClientPaths(protection.tls(), new LeaderPath(replica, peerPorts),
                 new FollowerHeaps(replica, router.gate(), peerPorts)),
-            sentinel, new RolloutBrake(
-                protection.requiresPasswords() && !serverSocket.getInetAddress().isLoopbackAddress(), replica, machine,
-                router));
+            sentinel);
         this.shared = new Shared(replica, machine, router,
             new SessionPool(settings.maxConnections), new ScanCursors(MAX_CURSORS, CURSOR_BYTES),
             budget(settings.readBudget, stallClockNs), budget(2 * settings.readBudget, stallClockNs),
@@ -185,7 +182,7 @@ public final class RespServer implements AutoCloseable {
             settings.requestDeadline.toNanos(), new AtomicLong(), new WebPages(System::nanoTime,
                 message -> GuardedLogger.of(RespServer.class).log(System.Logger.Level.WARNING, message)),
             this::batchBytes,
-            Logins.of(protection, new ReplicatedUsers(machine, router), new SecureRandom(), peerPorts.links()),
+            Logins.of(protection, new ReplicatedUsers(machine, router), new SecureRandom(), peerPorts::hasKeyedLinks),
             new SizeRefusals(), node, clock);
         machine.shareHeapWith(shared.budget()::used);
         router.answerScriptsBy((request, deadlineNs) -> NodeCommands.answerScript(shared, request, deadlineNs));
@@ -341,7 +338,6 @@ public final class RespServer implements AutoCloseable {
             }
         }
         if (!closed) {
-            shared.node().brake().review();
             confirmedUsers.complete(shared.machine().users());
         }
     }
@@ -395,8 +391,7 @@ public final class RespServer implements AutoCloseable {
 
     /** Returns why clients should avoid this node although its replica is ready, or empty. Does not block. */
     public Optional<String> unreadiness() {
-        return accepts ? shared.node().paths().unreadiness(Instant.now()).or(shared.node().brake()::unreadiness)
-            : Optional.of("the node stops");
+        return accepts ? shared.node().paths().unreadiness(Instant.now()) : Optional.of("the node stops");
     }
 
     public int port() {

@@ -29,7 +29,7 @@ class CredentialOptionsTest {
     private static final int HANDSHAKE_RECORD = 22;
 
     @Test
-    void theOptionOrItsVariableSkipsTheQuestionInTheClear() throws Exception {
+    void theOptionOrItsVariableInsistsOnTlsWhileTheKeyBeginsWithNone() throws Exception {
         assertEquals('*', firstByteOf(load(Map.of())));
         assertEquals('*', firstByteOf(load(Map.of(VARIABLE, "false"))));
         assertEquals(HANDSHAKE_RECORD, firstByteOf(load(Map.of(VARIABLE, "true"))));
@@ -44,10 +44,10 @@ class CredentialOptionsTest {
             .getMessage().contains("needs a login with the cluster key"));
     }
 
-    /** Loads the credentials in an environment that has a cluster key besides {@code variables}. */
+    /** Loads the credentials in an environment that has a key of the first round besides {@code variables}. */
     private static Credentials load(Map<String, String> variables, String... arguments) {
         final Map<String, String> environment = new HashMap<>(variables);
-        ClusterKey.generate().exportTo(environment);
+        environment.put(ClusterKey.VARIABLE, "none," + "A".repeat(43) + "=");
         return CommandLine.populateCommand(new CredentialOptions(), arguments).load(environment);
     }
 

@@ -15,14 +15,17 @@ import java.io.IOException;
 import java.net.InetAddress;
 import java.net.ServerSocket;
 import java.net.Socket;
+import java.net.SocketTimeoutException;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.FutureTask;
 
+import io.balsa.aeron.ClusterKey;
 import io.balsa.kv.data.ErrorWords;
 import io.balsa.kv.data.KvReply;
 import io.balsa.kv.server.GuardedNodes;
+import io.balsa.kv.server.Protection;
 import io.balsa.kv.store.Caller;
 import io.balsa.raft.spi.Levels;
 import org.junit.jupiter.api.AfterEach;
@@ -31,16 +34,17 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** Has a holder of the cluster key connect to scripted servers that lack the key, or that are of 1.7.0. */
+/** Has a holder of the cluster key connect to servers that lack the key. */
 @Tag("system")
 class KeyTlsTest {
     private static final KeyTls STRANGER = new KeyTls();
     private static final int HANDSHAKE_RECORD = 22;
+    private static final String NEW = "N".repeat(42) + "A=";
+    private static final Connector.Login FIRST_ROUND = new Connector.Login.Key(ClusterKey.parse("none," + NEW));
 
     private final ServerSocket port = new ServerSocket(0, 8, InetAddress.getLoopbackAddress());
     private final HostPort address = new HostPort("127.0.0.1", port.getLocalPort());
-    private final Connector fresh = new Connector(Optional.empty(), new Connector.Login.Key(KEY));
-    private final Connector insisting = fresh.with(KeyedLinks.ofClient(true));
+    private final Connector holder = new Connector(Optional.empty(), new Connector.Login.Key(KEY));
 
     private interface Script {
         KvReply answer(List<String> words) throws IOException;
@@ -57,7 +61,7 @@ class KeyTlsTest {
     @ParameterizedTest
     @ValueSource(strings = {"no challenge", "OK", "nil", "reflection", "the challenge"})
     void aServerWithoutTheKeyGetsNoRequest(String answer) throws Exception {
-        final FutureTask<List<String>> heard = serve(true, words -> switch (words.size() == 3 ? answer : "") {
+        final FutureTask<List<String>> heard = serve(words -> switch (words.size() == 3 ? answer : "") {
             case "OK" -> KvReply.Ok.OK;
             case "nil" -> KvReply.Bulk.ABSENT;
             case "reflection" -> bulk(words.get(1));
@@ -65,7 +69,7 @@ class KeyTlsTest {
             default -> words.size() == 2 ? new KvReply.Int(Levels.KEYED_LINKS)
                 : answer.equals("no challenge") ? KvReply.Failure.error("this node has no cluster key") : bulk("c");
         });
-        final DeniedException denied = assertThrows(DeniedException.class, () -> open(insisting, address));
+        final DeniedException denied = assertThrows(DeniedException.class, () -> open(holder, address));
         assertTrue(denied.getMessage().contains("does not prove"), denied::getMessage);
         assertFalse(denied.isEverywhere());
         assertEquals(List.of("BALSA.DIRECT", "BALSA.KEY"), heard.get().stream().distinct().toList());
@@ -79,9 +83,9 @@ class KeyTlsTest {
             try (RespConnection relay =
                 new RespConnection(real, real.resolved(), Optional.of(KeyTls::secure), deadlineNs())) {
                 final FutureTask<List<String>> heard =
-                    serve(true, words -> relay.ask(deadlineNs(), words.toArray(String[]::new)));
+                    serve(words -> relay.ask(deadlineNs(), words.toArray(String[]::new)));
                 assertEquals("the cluster key is not that of this node",
-                    assertThrows(DeniedException.class, () -> open(insisting, address)).getMessage());
+                    assertThrows(DeniedException.class, () -> open(holder, address)).getMessage());
                 assertEquals(List.of("BALSA.DIRECT", "BALSA.KEY", "BALSA.KEY"), heard.get());
                 assertEquals(KvReply.Code.NOAUTH, ((KvReply.Failure) relay.ask(deadlineNs(), "GET", "k")).code());
             }
@@ -99,40 +103,52 @@ class KeyTlsTest {
         assertTrue(KeyProof.match(proof, KEY, challenge, serverKey).isEmpty());
     }
 
-    @Test
-    void aFailedHandshakeIsNotFollowedByALoginInTheClear() throws Exception {
-        final FutureTask<Integer> second = new FutureTask<>(() -> {
-            assertEquals(List.of("BALSA.DIRECT"), serve(false, words -> new KvReply.Int(Levels.KEYED_LINKS)).get());
-            return refuseHandshake("+OK\r\n");
-        });
-        Thread.startVirtualThread(second);
-        final IOException failure = assertThrows(IOException.class, () -> open(fresh, address));
-        assertTrue(failure.getMessage().startsWith("no TLS handshake under the cluster key"), failure::getMessage);
-        assertEquals(HANDSHAKE_RECORD, second.get());
-    }
-
-    @Test
-    void aClientRemembersOnlyTheProvedLevelAndThenAsksNothing() throws Exception {
-        try (GuardedNodes nodes = new GuardedNodes(GuardedNodes.keyed(CHEAP))) {
-            final HostPort real = new HostPort("127.0.0.1", nodes.port(LEADER));
-            nodes.cluster.level = Levels.FIRST;
-            assertTrue(open(fresh, real));
-            nodes.cluster.level = Levels.FLOOR;
-            assertFalse(open(fresh, real));
-            nodes.cluster.level = Levels.KEYED_LINKS;
-            assertTrue(open(fresh, real), "the session is resumed");
-        }
-        final FutureTask<Integer> first = new FutureTask<>(() -> refuseHandshake("+OK\r\n"));
+    /** Each answer is one that a party on the path can forge. */
+    @ParameterizedTest
+    @ValueSource(strings = {":9\r\n", "+OK\r\n", "-ERR this node has no cluster key\r\n", ""})
+    void noAnswerLeadsToAConnectionInTheClear(String forged) throws Exception {
+        final FutureTask<Integer> first = new FutureTask<>(() -> refuseHandshake(forged));
         Thread.startVirtualThread(first);
-        assertThrows(IOException.class, () -> open(fresh, address));
+        assertThrows(IOException.class, () -> open(holder, address));
         assertEquals(HANDSHAKE_RECORD, first.get());
+        port.setSoTimeout(1); // a second connection would wait in the backlog by now
+        assertThrows(SocketTimeoutException.class, port::accept);
+    }
+
+    @ParameterizedTest
+    @ValueSource(ints = {Levels.FIRST, Levels.FLOOR, Levels.KEYED_LINKS})
+    void aNodeWithTheKeyGetsTlsAtEachLevel(int level) throws Exception {
+        try (GuardedNodes nodes = new GuardedNodes(GuardedNodes.keyed(CHEAP))) {
+            nodes.cluster.level = level;
+            assertTrue(open(holder, new HostPort("127.0.0.1", nodes.port(LEADER))));
+        }
     }
 
     @Test
-    void aNodeOfTheFormerReleaseGetsItsThreeRequestsOnOneConnection() throws Exception {
-        final FutureTask<List<String>> heard = serve(false, words -> words.size() == 1 ? bulk("c") : KvReply.Ok.OK);
-        assertFalse(open(fresh, address));
-        assertEquals(List.of("BALSA.DIRECT", "BALSA.KEY", "BALSA.KEY"), heard.get());
+    void aNodeWithoutAKeyIsNamedAndTakesOnlyAKeyThatBeginsWithNone() throws Exception {
+        try (GuardedNodes nodes = new GuardedNodes(Protection.NONE)) {
+            final HostPort keyless = new HostPort("127.0.0.1", nodes.port(LEADER));
+            final DeniedException denied = assertThrows(DeniedException.class, () -> open(holder, keyless));
+            assertTrue(denied.getMessage().startsWith("it answers without TLS, as a node without a cluster key does"),
+                denied::getMessage);
+            assertFalse(denied.isEverywhere());
+            try (RespConnection plain = new Connector(Optional.empty(), FIRST_ROUND).open(keyless, deadlineNs())) {
+                assertEquals(KvReply.Ok.OK, plain.ask(deadlineNs(), "SET", "k", "v"));
+            }
+        }
+    }
+
+    @Test
+    void aKeyThatBeginsWithNoneTurnsToTlsAtANodeThatRequiresIt() throws Exception {
+        try (GuardedNodes nodes = new GuardedNodes(
+            new Protection(Optional.empty(), false, Optional.of(ClusterKey.parse(NEW)), false, 0, CHEAP))) {
+            final Connector behind = new Connector(Optional.empty(), FIRST_ROUND);
+            final HostPort node = new HostPort("127.0.0.1", nodes.port(LEADER));
+            nodes.cluster.level = Levels.FLOOR;
+            assertFalse(open(behind, node));
+            nodes.cluster.level = Levels.KEYED_LINKS;
+            assertTrue(open(behind, node));
+        }
     }
 
     @Test
@@ -140,7 +156,7 @@ class KeyTlsTest {
         final String full = ErrorWords.MAX_CLIENTS + " reached";
         final FutureTask<Integer> first = new FutureTask<>(() -> refuseHandshake("-ERR " + full + "\r\n"));
         Thread.startVirtualThread(first);
-        assertEquals(full, assertThrows(IOException.class, () -> open(insisting, address)).getMessage());
+        assertEquals(full, assertThrows(IOException.class, () -> open(holder, address)).getMessage());
         assertEquals(HANDSHAKE_RECORD, first.get());
     }
 
@@ -148,30 +164,28 @@ class KeyTlsTest {
     private static boolean open(Connector connector, HostPort node) throws IOException {
         try (RespConnection connection = connector.open(node, deadlineNs())) {
             assertTrue(connection.canActFor(Caller.KEY_HOLDER));
-            return connection.isEncrypted();
+            return connection.serverKey().length > 0;
         }
     }
 
-    /** Answers the next connection with {@code plain}, stops listening once it ends, and returns its first byte. */
+    /** Answers the next connection with {@code plain}, and returns its first byte. */
     private int refuseHandshake(String plain) throws IOException {
         try (Socket client = port.accept()) {
             final int first = client.getInputStream().read();
             client.getOutputStream().write(plain.getBytes(ISO_8859_1));
+            client.shutdownOutput();
             client.getInputStream().readAllBytes();
             return first;
-        } finally {
-            port.close();
         }
     }
 
     /** Answers the next connection by {@code script}, and gives the names of all requests that have come. */
-    private FutureTask<List<String>> serve(boolean withTls, Script script) {
+    private FutureTask<List<String>> serve(Script script) {
         final FutureTask<List<String>> task = new FutureTask<>(() -> {
             final List<String> names = new ArrayList<>();
             try (Socket plain = port.accept()) {
                 plain.setSoTimeout((int) TIMEOUT.toMillis());
-                final Socket client =
-                    withTls ? STRANGER.server().getSocketFactory().createSocket(plain, null, true) : plain;
+                final Socket client = STRANGER.server().getSocketFactory().createSocket(plain, null, true);
                 final ReplyReader requests = new ReplyReader(client.getInputStream(), ReplyReader.Sender.REDIS);
                 final RespWriter replies = new RespWriter(client.getOutputStream());
                 while (true) {

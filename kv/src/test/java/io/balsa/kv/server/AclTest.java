@@ -289,6 +289,7 @@ class AclTest {
         nodes.start(LEADER, nodes.cluster.machines.get(LEADER), Protection.NONE, TIMEOUT);
         assertStarts("-ERR users need a cluster key", ask(nodes.client(LEADER), "ACL SETUSER x on"));
         assertEquals(0, nodes.cluster.applied());
+        nodes.start(FOLLOWER, nodes.cluster.machines.get(FOLLOWER), GuardedNodes.FIRST_ROUND, TIMEOUT);
         assertEquals(1L, ask(nodes.client(FOLLOWER), "INCR k"), "while a key is brought in node by node");
     }
 
@@ -324,13 +325,13 @@ class AclTest {
     void administrationWithoutAPasswordIsLocalAndNeverForwarded() {
         final Protection insecure = new Protection(Optional.empty(), false, Optional.of(KEY), true, 0, CHEAP);
         final Origin local = new Origin("127.0.0.1", true);
-        final Permissions remote = new Permissions(new Origin("192.0.2.1", false), insecure, () -> true, () -> false);
-        final Permissions forwarded = new Permissions(local, insecure, () -> true, () -> false);
+        final Permissions remote = new Permissions(new Origin("192.0.2.1", false), insecure, () -> true);
+        final Permissions forwarded = new Permissions(local, insecure, () -> true);
         forwarded.logIn(Caller.KEY_HOLDER);
         forwarded.actAs(Caller.ANONYMOUS);
         for (final Request request : List.<Request>of(new AccessRequest.SetUser("x", List.of()),
             new Request.OfGroup.Alter(Change.remove(1)), new Request.OfGroup.MoveLeader(OptionalInt.empty()))) {
-            assertNull(new Permissions(local, insecure, () -> true, () -> false).refusal(Users.INITIAL, request));
+            assertNull(new Permissions(local, insecure, () -> true).refusal(Users.INITIAL, request));
             assertNotNull(remote.refusal(Users.INITIAL, request));
             assertNotNull(forwarded.refusal(Users.INITIAL, request));
         }

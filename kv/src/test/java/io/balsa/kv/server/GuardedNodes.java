@@ -23,6 +23,9 @@ import io.balsa.kv.store.KvStateMachine;
 public final class GuardedNodes implements AutoCloseable {
     public static final ClusterKey KEY = ClusterKey.generate();
     public static final Protection.Costs CHEAP = new Protection.Costs(10, Duration.ZERO, Poll.NEVER);
+    /** Has a key as in its first round, with which a node connects without TLS. */
+    static final Protection FIRST_ROUND = new Protection(Optional.empty(), false,
+        Optional.of(ClusterKey.parse("none," + "N".repeat(42) + "A=")), false, 0, CHEAP);
     public static final Duration TIMEOUT = Poll.PATIENCE;
     static final int PLACES = 32;
     public static final int LEADER = 0;

@@ -10,7 +10,6 @@ import static io.balsa.kv.server.GuardedNodes.assertStarts;
 import static java.nio.charset.StandardCharsets.US_ASCII;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
-import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import java.io.IOException;
 import java.util.List;
@@ -26,6 +25,7 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Watches the bytes that reach a leader which has the cluster key and no certificate. */
@@ -57,7 +57,7 @@ class KeyedForwardingTest {
     }
 
     @ParameterizedTest
-    @ValueSource(ints = {Levels.FIRST, Levels.KEYED_LINKS})
+    @ValueSource(ints = {Levels.FIRST, Levels.FLOOR, Levels.KEYED_LINKS})
     void noValueIsForwardedInTheClear(int level) throws IOException {
         nodes.cluster.level = level;
         final RespSocket client = nodes.client(FOLLOWER);
@@ -67,74 +67,43 @@ class KeyedForwardingTest {
             assertEquals(value, client.ask("GET", "k"));
         }
         assertFalse(hasSeen(VALUE));
-        assertFalse(hasSeen("BALSA.KEY"));
-        assertEquals(level == Levels.FIRST, hasSeen("LEVEL"), "a node that knows the level asks nothing");
+        assertFalse(hasSeen("BALSA"));
     }
 
     @Test
-    void aLevelThatIsOnlyInTheLogCallsForTlsAndIsNotRemembered() throws IOException {
+    void aLevelThatIsOnlyInTheLogRefusesNoPlainProof() throws IOException {
         nodes.cluster.level = Levels.KEYED_LINKS;
         nodes.cluster.lagging.put(LEADER, Levels.FLOOR);
         nodes.cluster.lagging.put(FOLLOWER, Levels.FLOOR);
         assertEquals("+OK", nodes.client(FOLLOWER).ask("SET", "k", VALUE));
-        assertFalse(hasSeen("BALSA"));
         assertEquals("+OK", proveInTheClear(nodes.client(FOLLOWER)));
     }
 
     @Test
-    void theRiseReplacesOpenConnectionsAndLosesNoWrite() throws IOException {
-        nodes.cluster.tellTime(1);
+    void theRiseKeepsTheConnectionsOfNodesAndClients() throws IOException {
         nodes.cluster.level = Levels.FLOOR;
         final RespSocket client = nodes.client(FOLLOWER);
-        final RespSocket popper = nodes.client(FOLLOWER).add("BLPOP", "queue", "0");
-        final RespSocket listener = nodes.client(FOLLOWER);
-        popper.send();
-        assertEquals(List.of("subscribe", "news", 1L), ask(listener, "SUBSCRIBE news"));
         try (KvClient tool = KvClient.connect(List.of(wire.address()), TIMEOUT, Credentials.NONE.withClusterKey(KEY))) {
             assertEquals(1, tool.increment(bytes("n"), 1));
             assertEquals(2L, ask(client, "INCR n"));
-            assertTrue(hasSeen("BALSA.DO"), "level 9 is in the clear");
-
-            nodes.cluster.lagging.put(FOLLOWER, Levels.FLOOR); // the leader closes what the follower still uses
+            wire.accepted.drainPermits();
             nodes.cluster.level = Levels.KEYED_LINKS;
             assertEquals(3L, ask(client, "INCR n"));
             assertEquals(4, tool.increment(bytes("n"), 1));
-            nodes.cluster.lagging.clear();
-
-            seen.setLength(0);
-            assertEquals(1L, ask(client, "RPUSH queue " + VALUE));
-            assertEquals(List.of("queue", VALUE), popper.read());
-            ask(client, "PUBLISH news " + VALUE);
-            assertEquals(List.of("message", "news", VALUE), listener.read());
-            tool.set(bytes("k"), bytes(VALUE));
-            assertEquals(5L, ask(client, "INCR n"));
-            assertFalse(hasSeen(VALUE));
+            assertEquals(0, wire.accepted.availablePermits());
+            assertFalse(hasSeen("BALSA"));
         }
     }
 
+    /** A client of 2.0.0 chooses TLS by this answer. */
     @Test
-    void aFollowerThatKnowsOfTheRiseSendsNothingOnItsOpenConnections() throws IOException {
-        nodes.cluster.level = Levels.FLOOR;
-        final RespSocket client = nodes.client(FOLLOWER);
-        assertEquals("+OK", ask(client, "SET k before"));
-        nodes.cluster.level = Levels.KEYED_LINKS;
-        assertEquals("+OK", client.ask("SET", "k", VALUE));
-        assertTrue(hasSeen("before"));
-        assertFalse(hasSeen(VALUE));
-    }
-
-    @Test
-    void aRiseBetweenTheQuestionAndTheProofLeadsToTls() throws IOException {
-        nodes.cluster.level = Levels.FLOOR;
-        wire.onBytes = text -> {
-            if (text.contains("BALSA.KEY")) {
-                nodes.cluster.level = Levels.KEYED_LINKS;
-            }
-            seen.append(text);
-        };
-        assertTrue(KvClient.status(wire.address(), TIMEOUT, Credentials.NONE.withClusterKey(KEY)).contains("term"));
-        assertTrue(hasSeen(Connector.KEY_NEEDS_TLS));
-        assertFalse(hasSeen("BALSA.STATUS"));
+    void aNodeThatSealsTellsItsLevel() throws IOException {
+        for (final int level : List.of(Levels.FLOOR, Levels.KEYED_LINKS)) {
+            nodes.cluster.level = level;
+            assertEquals((long) level, ask(nodes.client(LEADER), "BALSA.DIRECT LEVEL"));
+        }
+        restart(LEADER, "none," + NEW);
+        assertEquals("+OK", ask(nodes.client(LEADER), "BALSA.DIRECT LEVEL"));
     }
 
     @Test
@@ -166,9 +135,10 @@ class KeyedForwardingTest {
     }
 
     @ParameterizedTest
-    @ValueSource(strings = {" none,NEW NEW,none NEW", "OLD OLD,NEW NEW,OLD NEW"})
-    void nodesOfNeighbouringRoundsOfAKeyForwardToEachOther(String rounds) throws IOException {
-        nodes.cluster.level = Levels.KEYED_LINKS;
+    @CsvSource(delimiter = '|', value = {"9 | ' none,NEW NEW,none NEW'", "10 | ' none,NEW NEW,none NEW'",
+        "10 | OLD OLD,NEW NEW,OLD NEW"})
+    void nodesOfNeighbouringRoundsOfAKeyForwardToEachOther(int level, String rounds) throws IOException {
+        nodes.cluster.level = level;
         final List<String> rings = List.of(rounds.replace("OLD", OLD).replace("NEW", NEW).split(" "));
         for (int round = 1; round < rings.size(); round++) {
             assertForwards(rings.get(round - 1), rings.get(round));

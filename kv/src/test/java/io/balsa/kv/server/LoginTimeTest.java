@@ -58,7 +58,7 @@ class LoginTimeTest {
                 return null;
             });
             Thread.startVirtualThread(distant);
-            try (RespConnection connection = GuardedNodes.keyed(CHEAP).connector().open(
+            try (RespConnection connection = GuardedNodes.FIRST_ROUND.connector().open(
                 new HostPort("127.0.0.1", port.getLocalPort()), System.nanoTime() + timeout.toNanos(),
                 System.nanoTime() + TIMEOUT.toNanos())) {
                 assertTrue(connection.canActFor(Caller.KEY_HOLDER));

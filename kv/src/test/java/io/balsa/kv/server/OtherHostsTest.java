@@ -8,7 +8,6 @@ import static io.balsa.kv.server.GuardedNodes.TIMEOUT;
 import static io.balsa.kv.server.GuardedNodes.ask;
 import static io.balsa.kv.server.GuardedNodes.assertStarts;
 import static org.junit.jupiter.api.Assertions.assertEquals;
-import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertNull;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
@@ -35,7 +34,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** Checks that a client on another host needs a credential, and that a rollout stops before it cuts clients off. */
+/** Checks that a client on another host needs a credential. */
 @Tag("system")
 class OtherHostsTest {
     private static final String ADVICE = "a client on another host needs a password, and this user has none; log in as "
@@ -144,37 +143,15 @@ class OtherHostsTest {
     void aClientCertificateIsACredentialAndTheAdviceWaitsForTheUsers() {
         final Origin remote = new Origin("192.0.2.2", false);
         final Protection certified = new Protection(Optional.empty(), true, Optional.of(KEY), false, 0, CHEAP);
-        assertNull(
-            new Permissions(remote, certified, () -> true, () -> false).refusal(Users.INITIAL, Request.Control.STATUS));
+        assertNull(new Permissions(remote, certified, () -> true).refusal(Users.INITIAL, Request.Control.STATUS));
         assertEquals(Users.NOAUTH,
-            new Permissions(remote, SECURE, () -> false, () -> true).refusal(Users.INITIAL, Request.Control.STATUS));
+            new Permissions(remote, SECURE, () -> false).refusal(Users.INITIAL, Request.Control.STATUS));
     }
 
     @Test
-    void belowLevelTenANodeFirstBecomesReadyWhenAllUsersHavePasswords() throws IOException {
+    void aNodeThatRefusesOtherHostsIsReady() throws IOException {
         nodes.cluster.level = Levels.FLOOR;
-        assertEquals(Optional.empty(), nodes.server(LEADER).unreadiness(), "on loopback");
-        final RespSocket admin = nodes.client(LEADER);
-        assertEquals("+OK", ask(admin, "ACL SETUSER shop on >shop-secret ~* +@all"));
-        nodes.startExposed(FOLLOWER, SECURE);
-        final RespSocket shop = nodes.login(FOLLOWER, "shop");
-        assertStarts("refuses other hosts as a user that has no password", nodes.server(FOLLOWER).unreadiness().get());
-        final RespSocket stranger = nodes.client(FOLLOWER);
-        assertTrue(ask(stranger, "BALSA.STATUS").toString().contains("refuses other hosts as user 'default'"));
-        assertEquals(REFUSED, ask(stranger, "GET k"));
-
-        assertEquals("+OK", ask(shop, "ACL SETUSER default off"));
-        assertEquals(Optional.empty(), nodes.server(FOLLOWER).unreadiness());
-        assertEquals("+OK", ask(shop, "ACL SETUSER guest on nopass"));
-        assertEquals(Optional.empty(), nodes.server(FOLLOWER).unreadiness(), "all nodes would be unready at once");
-        assertFalse(ask(shop, "BALSA.STATUS").toString().contains("refuses other hosts"));
-    }
-
-    @Test
-    void aNewGroupIsReadyWithoutAPassword() throws IOException {
         nodes.startExposed(LEADER, SECURE);
-        assertTrue(nodes.server(LEADER).unreadiness().isPresent());
-        nodes.cluster.level = Levels.KEYED_LINKS;
         assertEquals(REFUSED, ask(nodes.client(LEADER), "BALSA.STATUS"));
         assertEquals(Optional.empty(), nodes.server(LEADER).unreadiness());
     }

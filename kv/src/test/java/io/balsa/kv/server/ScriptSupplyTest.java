@@ -133,12 +133,6 @@ final class ScriptSupplyTest extends AtLevel2 {
         assertEquals("[1]", say(client, "MULTI; EVALSHA " + sha(ADD) + " 0; EXEC"));
     }
 
-    /** A follower of 1.7.0 sends the text with every command unless it gets this answer. */
-    @Test
-    void aTryWithoutACommandIsConfirmed() throws IOException {
-        assertEquals("+OK", say(leader, "BALSA.TRY"));
-    }
-
     @Test
     void aRefusalLeavesTheNumberOfAClientsOwnSessionFree() throws IOException {
         final String call = say(leader, "BALSA.OPEN") + " 1 0 EVALSHA " + loadAtFollower(ADD) + " 0";

@@ -65,7 +65,8 @@ final class StreamsTest extends AtLevel2 {
         say(leader, "XADD s 1-3 " + "x".repeat(16_378) + " a");
         assertTrue(say(follower, "DUMP s").contains(refusal));
         assertTrue(leader.ask("EVAL", RESTORE, "0").toString().contains(refusal));
-        assertFalse(say(follower, "MULTI; SET k v; DUMP s; EXEC").contains(refusal), "as in 1.7.0");
+        assertFalse(say(follower, "MULTI; SET k v; DUMP s; EXEC").contains(refusal),
+            "an entry of level 9 keeps its meaning");
         cluster.level = Levels.CHECKED_DUMPS;
         assertTrue(say(follower, "MULTI; SET k v; DUMP s; EXEC").contains(refusal));
     }

@@ -24,6 +24,12 @@ class KvReplyTest {
     }
 
     @Test
+    void anOomThatANodeSendsAsDiskFullIsRecognised() {
+        assertEquals(new KvReply.Failure(KvReply.Code.OOM, "no room"),
+            KvReply.Failure.read(KvReply.Code.DISKFULL, "OOM no room"));
+    }
+
+    @Test
     void oneValueIsComparedByItsBytes() {
         assertEquals(new KvReply.Bulk(bytes("a")), new KvReply.Bulk(bytes("a")));
         assertNotEquals(new KvReply.Bulk(bytes("")), KvReply.Bulk.ABSENT);

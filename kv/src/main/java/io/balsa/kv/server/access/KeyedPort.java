@@ -1,12 +1,12 @@
 package io.balsa.kv.server.access;
 
 import java.util.Optional;
+import java.util.function.BooleanSupplier;
 import javax.net.ssl.SSLEngine;
 
 import io.balsa.aeron.ClusterKey;
 import io.balsa.kv.data.KvReply;
 import io.balsa.kv.resp.KeyTls;
-import io.balsa.kv.resp.KeyedLinks;
 import io.balsa.kv.server.Protection;
 import io.balsa.raft.spi.Levels;
 
@@ -17,12 +17,13 @@ import io.balsa.raft.spi.Levels;
 public final class KeyedPort {
     /** Empty if the port has TLS for all clients. */
     private final Optional<ClusterKey> key;
-    private final KeyedLinks links;
+    private final BooleanSupplier hasKeyedLinks;
     private final KeyTls tls = new KeyTls();
 
-    public KeyedPort(Protection protection, KeyedLinks links) {
+    /** Takes in {@code hasKeyedLinks} whether {@link Levels#KEYED_LINKS} is known to be committed. */
+    public KeyedPort(Protection protection, BooleanSupplier hasKeyedLinks) {
         this.key = protection.key().filter(any -> protection.tls().isEmpty());
-        this.links = links;
+        this.hasKeyedLinks = hasKeyedLinks;
     }
 
     /** Tells whether a client may begin with a TLS handshake, although the port speaks plain RESP. */
@@ -43,14 +44,15 @@ public final class KeyedPort {
     }
 
     /**
-     * Answers the question for the level. A node that does not seal yet says OK, as 1.7.0 does, since a client that
-     * remembered the level would fail at the nodes that still lack the key.
+     * Answers the question for the level, by which a client of 2.0.0 chooses TLS. A node that does not seal yet says
+     * OK, since such a client remembers the level, and would fail at the nodes that still lack the key.
      */
     public KvReply levelReply(int committedLevel) {
         if (key.filter(ClusterKey::sendsSealed).isEmpty()) {
             return KvReply.Ok.OK;
         }
-        return new KvReply.Int(links.areCommitted() ? Math.max(committedLevel, Levels.KEYED_LINKS) : committedLevel);
+        return new KvReply.Int(
+            hasKeyedLinks.getAsBoolean() ? Math.max(committedLevel, Levels.KEYED_LINKS) : committedLevel);
     }
 
     /**
@@ -58,6 +60,6 @@ public final class KeyedPort {
      * account could pass a plain proof on from the port of a stopped node. Does not block.
      */
     public boolean requiresTls() {
-        return key.isPresent() && links.areCommitted() && !key.get().acceptsUnsealed();
+        return key.isPresent() && hasKeyedLinks.getAsBoolean() && !key.get().acceptsUnsealed();
     }
 }

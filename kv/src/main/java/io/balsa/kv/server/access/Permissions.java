@@ -40,7 +40,6 @@ public final class Permissions {
     /** Whether the client may act only as a user with a password, unless it proves the key. */
     private final boolean needsPassword;
     private final BooleanSupplier usersAreConfirmed;
-    private final BooleanSupplier holdsUpRollout;
     private volatile Caller caller = Caller.ANONYMOUS;
     /** Whether the client has proved that it holds the cluster key. It stays true while it acts for other callers. */
     private volatile boolean provedKey;
@@ -48,13 +47,10 @@ public final class Permissions {
     /** The words of the request taken last, which name it in a refusal. */
     private List<byte[]> words = List.of();
 
-    /** Takes in {@code holdsUpRollout} whether the node's status has the hindrance of the {@link RolloutBrake}. */
-    public Permissions(Origin origin, Protection protection, BooleanSupplier usersAreConfirmed,
-                       BooleanSupplier holdsUpRollout) {
+    public Permissions(Origin origin, Protection protection, BooleanSupplier usersAreConfirmed) {
         this.origin = origin;
         this.needsPassword = !origin.isLocal() && protection.requiresPasswords();
         this.usersAreConfirmed = usersAreConfirmed;
-        this.holdsUpRollout = holdsUpRollout;
     }
 
     public Origin origin() {
@@ -139,15 +135,11 @@ public final class Permissions {
 
     /**
      * Returns why {@code request} is refused, or null. It must be the request last given to {@code admit}, whose words
-     * name it. A client that {@link #lacksCredential} may do only what an unknown caller may. It also gets the status
-     * while this node holds up a rollout, since a check of health passes over a node that refuses it.
+     * name it. A client that {@link #lacksCredential} may do only what an unknown caller may.
      */
     public KvReply.Failure refusal(Users users, Request request) {
         if (!lacksCredential(users)) {
             return refusalBy(users, request);
-        }
-        if (request == Request.Control.STATUS && usersAreConfirmed.getAsBoolean() && holdsUpRollout.getAsBoolean()) {
-            return null;
         }
         final KvReply.Failure refusal = refusalBy(Users.NOBODY, request);
         return Users.NOAUTH.equals(refusal) ? missingCredential() : refusal;

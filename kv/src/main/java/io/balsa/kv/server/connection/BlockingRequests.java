@@ -6,7 +6,6 @@ import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 
-import io.balsa.admin.Hindrance;
 import io.balsa.kv.data.KvReply;
 import io.balsa.kv.resp.AccessRequest;
 import io.balsa.kv.resp.NodeRequest;
@@ -110,17 +109,11 @@ final class BlockingRequests implements AutoCloseable {
                 Duration.ofNanos(shared.requestTimeoutNs())).answer(asked);
             case Control control when control == Control.STATUS ->
                 Response.text(StatusText.json(shared.replica(), shared.machine(), shared.router().gate().limit(),
-                    shared.router().gate().isFull(), hindrances()));
+                    shared.router().gate().isFull(),
+                    shared.node().paths().hindrances(shared.replica().leadership().nodeId(), Instant.now())));
             case Control control when control == Control.NODES -> otherMembers();
             default -> throw new IllegalStateException(request + " is answered at once");
         };
-    }
-
-    private List<Hindrance> hindrances() {
-        final List<Hindrance> all =
-            new ArrayList<>(shared.node().paths().hindrances(shared.replica().leadership().nodeId(), Instant.now()));
-        shared.node().brake().hindrance().ifPresent(all::add);
-        return all;
     }
 
     /** Lists where clients reach the other members. Before level 2 the members are fixed, and the list is empty. */

@@ -99,8 +99,7 @@ public final class ClientConnection implements Client, SocketLoop.Handler {
         this.onAnswer = () -> loop.execute(proceed);
         this.writer = new RespWriter(socket);
         this.conversation = new Conversation(shared.connections().incrementAndGet());
-        this.permissions = new Permissions(origin, shared.access().protection(), shared.router()::usersAreConfirmed,
-            () -> shared.node().brake().hindrance().isPresent());
+        this.permissions = new Permissions(origin, shared.access().protection(), shared.router()::usersAreConfirmed);
         this.awaitsHandshake = shared.access().protection().tls().isPresent();
         this.awaitsFirstByte = shared.access().keyedPort().offersTls();
         this.subscriber = new Subscriber(shared.node().channels(), permissions, this::deliverSoon, this::evict);

@@ -4,7 +4,6 @@ import java.util.concurrent.atomic.LongAdder;
 
 import io.balsa.kv.resp.HostPort;
 import io.balsa.kv.resp.NodeRequest;
-import io.balsa.kv.server.access.RolloutBrake;
 import io.balsa.kv.server.admin.SentinelCommands;
 import io.balsa.kv.server.forward.ClientPaths;
 import io.balsa.kv.server.forward.Upstreams;
@@ -24,5 +23,5 @@ import io.balsa.kv.server.pubsub.LeaderWatch;
  */
 public record NodeServices(HostPort address, long startedNs, OpenConnections open, LongAdder requests,
                            Channels channels, LeaderWatch leaderWatch, Upstreams statusLinks, Census census,
-                           ClientPaths paths, SentinelCommands sentinel, RolloutBrake brake) {
+                           ClientPaths paths, SentinelCommands sentinel) {
 }

@@ -12,12 +12,12 @@ import java.util.concurrent.ConcurrentHashMap;
 import io.balsa.admin.NodeStatus;
 import io.balsa.kv.resp.Connector;
 import io.balsa.kv.resp.HostPort;
-import io.balsa.kv.resp.KeyedLinks;
 import io.balsa.kv.resp.OtherClusterException;
 import io.balsa.kv.resp.RespConnection;
 import io.balsa.kv.resp.StatusReply;
 import io.balsa.kv.server.Replica;
 import io.balsa.raft.RaftStatus;
+import io.balsa.raft.spi.Levels;
 
 /**
  * Connects to the client ports that members advertise, and refuses those at which another cluster answers. Such an
@@ -27,24 +27,26 @@ public final class PeerPorts {
     private static final long SURVEY_TIMEOUT_NS = Duration.ofSeconds(2).toNanos();
 
     private final Replica replica;
-    private final KeyedLinks links;
     private final Connector connector;
     /** The refusal of each foreign address. {@link #survey} drops those that members have ceased to advertise. */
     private final Map<HostPort, String> foreign = new ConcurrentHashMap<>();
+    /** Whether a member has proved the key, and told that {@link Levels#KEYED_LINKS} is committed. */
+    private volatile boolean wasToldOfKeyedLinks;
 
     private record Checked(RespConnection connection, StatusReply status) {
     }
 
     public PeerPorts(Replica replica, Connector connector) {
         this.replica = replica;
-        this.links = KeyedLinks.ofNode(() -> replica.leadership().level(),
-            () -> replica.status().members().membership().level());
-        this.connector = connector.with(links);
+        this.connector = connector;
     }
 
-    /** Returns what this node knows of the level, from its log and from the members that it has connected to. */
-    public KeyedLinks links() {
-        return links;
+    /**
+     * Tells whether {@link Levels#KEYED_LINKS} is committed. A node that lags learns that from the members that it
+     * connects to. Does not wait.
+     */
+    public boolean hasKeyedLinks() {
+        return wasToldOfKeyedLinks || replica.leadership().level() >= Levels.KEYED_LINKS;
     }
 
     /** Tells whether connections must have TLS under the cluster key. Does not wait. */
@@ -127,7 +129,9 @@ public final class PeerPorts {
         try {
             final StatusReply status = StatusReply.ask(connection, Math.min(loginByNs, System.nanoTime() + timeoutNs));
             status.requireCluster(replica.clusterId(), address);
-            connector.learnFrom(connection);
+            if (connection.provedLevel() >= Levels.KEYED_LINKS) {
+                wasToldOfKeyedLinks = true;
+            }
             return new Checked(connection, status);
         } catch (IOException | RuntimeException | Error e) {
             connection.close();

@@ -189,19 +189,12 @@ public final class Upstreams implements AutoCloseable {
 
     /**
      * Removes and returns the connection to {@code address} that was given back last, or null. It must have come
-     * after {@code sinceNs}, if that is present. Those that are in the clear after the level has risen are closed.
+     * after {@code sinceNs}, if that is present.
      */
     private synchronized Upstream takeIdle(HostPort address, OptionalLong sinceNs) {
         final ArrayDeque<Upstream> free = idle.get(address);
-        while (free != null && !free.isEmpty()
-            && (sinceNs.isEmpty() || free.peek().idleSinceNs - sinceNs.getAsLong() >= 0)) {
-            final Upstream kept = free.pop();
-            if (kept.connection.isEncrypted() || !ports.usesKeyTls()) {
-                return kept;
-            }
-            kept.connection.close();
-        }
-        return null;
+        return free != null && !free.isEmpty()
+            && (sinceNs.isEmpty() || free.peek().idleSinceNs - sinceNs.getAsLong() >= 0) ? free.pop() : null;
     }
 
     /**

@@ -685,8 +685,7 @@ public final class Pipeline {
 
     /**
      * Ends a slot that has no answer: as refused, or as unknown if any attempt may have been executed. It sets the
-     * slot's reply. In a refusal, {@code notLeader} replaces NOTLEADER, and {@code forSessions} disguises OOM as
-     * DISKFULL for old clients and nodes, unless this member numbers the slot.
+     * slot's reply. In a refusal, {@code notLeader} replaces NOTLEADER.
      */
     private Verdict refuse(Slot slot, KvReply.Failure failure) {
         if (slot.unknown) {
@@ -694,8 +693,7 @@ public final class Pipeline {
                 + failure.reason());
             return Verdict.UNKNOWN;
         }
-        slot.reply = router.levels().explain(failure.code() == Code.NOTLEADER ? notLeader()
-            : slot.numberedHere ? failure : failure.forSessions());
+        slot.reply = router.levels().explain(failure.code() == Code.NOTLEADER ? notLeader() : failure);
         return Verdict.REFUSED;
     }
 

@@ -31,7 +31,6 @@ import io.balsa.raft.Leadership;
 import io.balsa.raft.RaftStatus;
 import io.balsa.raft.core.Role;
 import io.balsa.raft.shared.Causes;
-import io.balsa.raft.spi.Levels;
 
 /**
  * Answers PUBSUB for this node, the leader and all members that the leader hears, or fails. It asks them one after the
@@ -44,8 +43,6 @@ public final class Census {
     private static final long ANSWER_NS = TimeUnit.SECONDS.toNanos(1);
     private static final long PAUSE_MS = 50;
     private static final List<byte[]> STATUS = List.of("BALSA.STATUS".getBytes(UTF_8));
-    private static final KvReply PATTERNS_UNKNOWN = KvReply.Failure.error("clients of several nodes subscribe to "
-        + "patterns, which NUMPAT counts only from level " + Levels.KEYED_LINKS + "; run 'balsa member upgrade'");
 
     private final Replica replica;
     private final Channels channels;
@@ -65,8 +62,7 @@ public final class Census {
      */
     public KvReply answer(PubSub request, LongPredicate memory, long deadlineNs) {
         // Two nodes may have the same pattern, which counts once.
-        final boolean needsNames =
-            request.question() == Question.NUMPAT && replica.leadership().level() >= Levels.KEYED_LINKS;
+        final boolean needsNames = request.question() == Question.NUMPAT;
         final Count count =
             new Count(needsNames ? new PubSub(Question.PATTERNS, List.of()) : request, memory, deadlineNs);
         try {
@@ -91,7 +87,7 @@ public final class Census {
             "the subscriptions at all nodes cannot be counted (" + cause + "); try again");
     }
 
-    /** Collects the nodes' answers to one request. */
+    /** Collects the nodes' answers to one request, which asks for names or is NUMSUB. */
     private final class Count {
         private final PubSub request;
         private final LongPredicate memory;
@@ -220,42 +216,29 @@ public final class Census {
         }
 
         private boolean isAnswer(List<KvReply> items) {
-            return switch (request.question()) {
-                case CHANNELS, PATTERNS ->
-                    items.stream().allMatch(item -> item instanceof KvReply.Bulk(byte[] name) && name != null);
-                case NUMSUB -> items.size() == 2 * request.names().size() && counts(items).length == items.size() / 2;
-                case NUMPAT -> items.size() == 1 && counts(items).length == 1;
-            };
+            return request.question() == Question.NUMSUB
+                ? items.size() == 2 * request.names().size() && counts(items).length == items.size() / 2
+                : items.stream().allMatch(item -> item instanceof KvReply.Bulk(byte[] name) && name != null);
         }
 
         /** Adds {@code answers} to this node's {@code own}. */
         private KvReply sum(KvReply own) {
-            return switch (request.question()) {
-                case CHANNELS, PATTERNS -> {
-                    final Set<byte[]> names = new TreeSet<>(Arrays::compare);
-                    names.addAll(((KvReply.Values) own).values());
-                    answers.values().stream().flatMap(Collection::stream)
-                        .forEach(name -> names.add(((KvReply.Bulk) name).value()));
-                    yield new KvReply.Values(List.copyOf(names));
+            if (request.question() != Question.NUMSUB) {
+                final Set<byte[]> names = new TreeSet<>(Arrays::compare);
+                names.addAll(((KvReply.Values) own).values());
+                answers.values().stream().flatMap(Collection::stream)
+                    .forEach(name -> names.add(((KvReply.Bulk) name).value()));
+                return new KvReply.Values(List.copyOf(names));
+            }
+            final List<KvReply> pairs = new ArrayList<>(((KvReply.Many) own).items());
+            for (final List<KvReply> answer : answers.values()) {
+                final long[] counts = counts(answer);
+                for (int i = 0; i < counts.length; i++) {
+                    final long before = ((KvReply.Int) pairs.get(2 * i + 1)).value();
+                    pairs.set(2 * i + 1, new KvReply.Int(before + counts[i]));
                 }
-                case NUMSUB -> {
-                    final List<KvReply> pairs = new ArrayList<>(((KvReply.Many) own).items());
-                    for (final List<KvReply> answer : answers.values()) {
-                        final long[] counts = counts(answer);
-                        for (int i = 0; i < counts.length; i++) {
-                            final long before = ((KvReply.Int) pairs.get(2 * i + 1)).value();
-                            pairs.set(2 * i + 1, new KvReply.Int(before + counts[i]));
-                        }
-                    }
-                    yield new KvReply.Many(KvReply.Shape.ARRAY, pairs);
-                }
-                case NUMPAT -> {
-                    final List<KvReply> counts =
-                        Stream.concat(Stream.of(own), answers.values().stream().map(List::getFirst))
-                            .filter(count -> !count.equals(KvReply.Int.ZERO)).toList();
-                    yield counts.size() > 1 ? PATTERNS_UNKNOWN : counts.isEmpty() ? own : counts.getFirst();
-                }
-            };
+            }
+            return new KvReply.Many(KvReply.Shape.ARRAY, pairs);
         }
 
         private static long[] counts(List<KvReply> items) {

@@ -76,7 +76,7 @@ class CensusTest {
     }
 
     @Test
-    void patternsAtSeveralNodesCountOnceAndNeedTheirLevel() throws IOException {
+    void patternsAtSeveralNodesCountOnce() throws IOException {
         start(Poll.NEVER);
         final RespSocket client = at(1);
         assertEquals(0L, ask(client, "PUBSUB NUMPAT"));
@@ -85,8 +85,6 @@ class CensusTest {
         assertEquals(2L, ask(client, "PUBSUB NUMPAT"));
         ask(at(0), "PSUBSCRIBE a*");
         ask(at(1), "PSUBSCRIBE c*");
-        assertStarts("-ERR clients of several nodes subscribe to patterns", ask(client, "PUBSUB NUMPAT"));
-        nodes.cluster.level = Levels.KEYED_LINKS;
         assertEquals(3L, ask(client, "PUBSUB NUMPAT"));
     }
 

@@ -116,12 +116,12 @@ final class GrowthGateTest {
     }
 
     @Test
-    void nodesOfTheFirstVersionHearThatNothingWasDone() throws IOException {
+    void aRefusalLeavesTheNumberOfASessionFree() throws IOException {
         try (RespSocket client = nodes.client(0)) {
             final String session = client.ask("BALSA.OPEN").toString();
             final String refused =
                 client.ask("BALSA.DO", session, "1", "0", "SET", "k", "v".repeat(200_000)).toString();
-            assertTrue(refused.startsWith("-DISKFULL OOM command not allowed"), refused);
+            assertTrue(refused.startsWith("-OOM command not allowed"), refused);
             assertEquals("+OK", client.ask("BALSA.DO", session, "1", "0", "SET", "k", "v"), "the number is free");
         }
     }
