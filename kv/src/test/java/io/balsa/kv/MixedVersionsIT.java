@@ -5,10 +5,10 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import java.io.IOException;
+import java.io.InputStream;
 import java.lang.ProcessBuilder.Redirect;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.util.ArrayList;
 import java.util.Collections;
 import java.util.Comparator;
 import java.util.HexFormat;
@@ -23,6 +23,7 @@ import java.util.function.IntFunction;
 import java.util.stream.LongStream;
 import java.util.stream.Stream;
 
+import io.balsa.admin.NodeStatus;
 import io.balsa.aeron.ClusterKey;
 import io.balsa.client.Admin;
 import io.balsa.client.BalsaClient;
@@ -39,9 +40,9 @@ import io.balsa.raft.ChangeOutcome;
 import io.balsa.raft.Outcome;
 import io.balsa.raft.RaftNode;
 import io.balsa.raft.shared.Trees;
-import io.balsa.raft.spi.Levels;
 import io.balsa.raft.spi.Versioned;
 import io.balsa.raft.testkit.FreePorts;
+import io.balsa.raft.testkit.internal.DirectoryArchive;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.DisplayName;
 import org.junit.jupiter.api.Tag;
@@ -61,7 +62,7 @@ class MixedVersionsIT {
     private static final String[] PATIENT = {"--election-timeout", "3s", "--heartbeat", "50ms"};
     private static final String[] SHORT_LOG = {"--log-segment", "16MiB", "--snapshot-every", "0", "--keep-log", "0"};
     /** The newest level that the last release knows. */
-    private static final int LEVEL = 9;
+    private static final int LEVEL = 10;
     private static final int KEYS = 20;
     private static final int PIPELINE = 64;
     /** The nodes compare digests of their states every so many entries. */
@@ -72,6 +73,8 @@ class MixedVersionsIT {
     private LastRelease release;
     private ProcessCluster cluster;
     private final SortedMap<String, String> expected = new TreeMap<>();
+    /** The options with which nodes and commands get the key. */
+    private List<String> login = List.of();
     private String session;
     private int sequence;
 
@@ -189,16 +192,63 @@ class MixedVersionsIT {
         return member.output().readLine();
     }
 
-    @ParameterizedTest(name = "{0}, with a cluster key: {1}")
-    @CsvSource({"forced, true", "memory-quorum, false"})
-    @DisplayName("the last release and today's version exchange large values, snapshots, leadership and directories")
-    void bothServeInOneGroup(String durability, boolean sealed) throws Exception {
-        try (ProcessCluster started = new ProcessCluster(3, dir, options(durability, sealed))) {
-            cluster = started;
-            serveTogether();
-            upgrade();
-            writeThroughAll(0);
+    /** The store is founded by the last release, or comes from {@code recording} and so begins at level 9. */
+    @ParameterizedTest(name = "{0}, from level {1}")
+    @CsvSource({"forced, 10,", "memory-quorum, 9, /89ba38e8/memory-quorum-stopped"})
+    @DisplayName("a store with a key is upgraded and rolled back, and both versions exchange snapshots and leadership")
+    void aStoreIsUpgradedAndRolledBack(String durability, int level, String recording) throws Exception {
+        if (recording != null) {
+            try (InputStream archive = MixedVersionsIT.class.getResourceAsStream(recording)) {
+                DirectoryArchive.unpack(archive, dir);
+            }
         }
+        ClusterKey.generate().write(dir.resolve("key"));
+        login = List.of("--cluster-key-file", dir.resolve("key").toString());
+        try (ProcessCluster started = new ProcessCluster(3, dir, Stream
+            .of(List.of(SHORT_LOG), login, List.of("--durability", durability)).flatMap(List::stream)
+            .toArray(String[]::new))) {
+            cluster = started;
+            startWithTheLastRelease(level, 0, 1, 2);
+            handOver(0);
+            cluster.runsTodays(1);
+            restart(1, PATIENT);
+            leadsAndRebuilds(0, 1); // the last release leads this version
+            assertSuppliesScripts(1, 0);
+            assertLevel(level);
+
+            handOverWhileWriting(1, 2);
+            leadsAndRebuilds(1, 2); // this version leads the last release
+            for (final int node : List.of(0, 2)) {
+                cluster.runsTodays(node);
+                restart(node, PATIENT);
+            }
+            writeThroughAll(1);
+            assertLevel(LEVEL);
+
+            for (final int node : List.of(0, 2, 1)) {
+                cluster.runs(node, release.storeJar());
+                cluster.stop(node);
+                start(node, PATIENT);
+            }
+            writeThroughAll(cluster.awaitLeader(PATIENCE).node());
+        }
+    }
+
+    /** Counts at {@code writer} until it knows {@link #LEVEL}, at which the leader closes its plain connections. */
+    private void handOverWhileWriting(int leader, int writer) throws Exception {
+        final FutureTask<Long> risen = new FutureTask<>(() -> {
+            handOver(leader);
+            return cluster.awaitNumber(writer, "level", LEVEL, PATIENCE);
+        });
+        Thread.ofPlatform().daemon().start(risen);
+        try (RespSocket client = new RespSocket(cluster.respPort(writer))) {
+            long count = 0;
+            do {
+                assertEquals(++count, client.ask("INCR", "while-rising"));
+            } while (!risen.isDone());
+            expected.put("while-rising", "" + count);
+        }
+        assertEquals(LEVEL, risen.get());
     }
 
     @Test
@@ -206,7 +256,7 @@ class MixedVersionsIT {
     void theLastReleaseTakesAKilledGroupBack() throws Exception {
         try (ProcessCluster started = new ProcessCluster(3, dir, SHORT_LOG)) {
             cluster = started;
-            foundWithTheLastRelease();
+            startWithTheLastRelease(LEVEL, 0);
             cluster.runsTodays(0);
             restart(0, PATIENT);
             handOver(0);
@@ -234,6 +284,9 @@ class MixedVersionsIT {
                 cluster.start(node, PATIENT);
             }
             final int leader = cluster.awaitLeader(PATIENCE).node();
+            for (int node = 0; node < 3; node++) { // reads wait for the replay, and for the clock of each voter
+                cluster.awaitCaughtUp(node, PATIENCE);
+            }
             assertPushed(acknowledged);
             writeThroughAll(leader);
         }
@@ -270,47 +323,28 @@ class MixedVersionsIT {
         }
     }
 
-    private String[] options(String durability, boolean sealed) {
-        final List<String> options = new ArrayList<>(List.of(SHORT_LOG));
-        options.addAll(List.of("--durability", durability));
-        if (sealed) {
-            ClusterKey.generate().write(dir.resolve("key"));
-            options.addAll(List.of("--cluster-key-file", dir.resolve("key").toString()));
+    /** Starts all nodes, of which {@code older} run the last release, and notes the data that the store begins with. */
+    private void startWithTheLastRelease(int level, int... older) throws IOException {
+        for (final int node : older) {
+            cluster.runs(node, release.storeJar());
         }
-        return options.toArray(String[]::new);
-    }
-
-    /** Node 0 runs the last release, so the group rises only to its level. */
-    private void foundWithTheLastRelease() throws IOException {
-        cluster.runs(0, release.storeJar());
         for (int node = 0; node < 3; node++) {
             cluster.start(node, PATIENT);
         }
-        for (int node = 0; node < 3; node++) {
-            assertEquals(LEVEL, cluster.awaitNumber(node, "level", LEVEL, PATIENCE));
+        assertLevel(level);
+        cluster.awaitLeader(PATIENCE);
+        try (RespSocket client = new RespSocket(cluster.respPort(0))) {
+            session = client.ask("BALSA.OPEN").toString();
+            for (final String key : keys(client)) {
+                expected.put(key, client.ask("GET", key).toString());
+            }
         }
-        open();
     }
 
-    /** Ends with today's version on all nodes, and node 0 as the leader. */
-    private void serveTogether() throws Exception {
-        foundWithTheLastRelease();
-        leadsAndRebuilds(0, 1); // the last release, of which there is one
-        assertSuppliesScripts(2, 0);
-
-        cluster.runs(2, release.storeJar());
-        restart(2, PATIENT); // on a directory of today's
-        leadsAndRebuilds(1, 2); // today's, of which there is one
-
-        handOver(2);
-        cluster.runsTodays(0);
-        restart(0, PATIENT); // on a directory of the last release
-        writeThroughAll(2);
-
-        cluster.runsTodays(2);
-        restart(2, PATIENT);
-        handOver(0);
-        assertEquals(LEVEL, cluster.awaitNumber(0, "level", LEVEL, PATIENCE), "nobody has asked for more");
+    private void assertLevel(int level) {
+        for (int node = 0; node < 3; node++) {
+            assertEquals(level, cluster.awaitNumber(node, "level", level, PATIENCE));
+        }
     }
 
     /** Checks that a follower's script runs at a leader that has lost it, in a pipeline and in a transaction. */
@@ -329,7 +363,6 @@ class MixedVersionsIT {
     }
 
     private void leadsAndRebuilds(int leader, int follower) throws Exception {
-        handOver(leader);
         final ProcessCluster.Leader before = cluster.awaitLeader(PATIENCE);
         final Random random = new Random(leader);
         for (int node = 0; node < 3; node++) {
@@ -355,26 +388,10 @@ class MixedVersionsIT {
     }
 
     private void handOver(int wanted) throws Exception {
-        final Exit moved = cluster.run("leader", "move", "" + wanted, "--cluster", respAddresses());
+        final Exit moved = cluster.run(Stream.concat(
+            Stream.of("leader", "move", "" + wanted, "--cluster", String.join(",", cluster.respAddresses())),
+            login.stream()).toArray(String[]::new));
         assertEquals(ExitStatus.OK, moved.status(), moved::output);
-    }
-
-    private void upgrade() throws Exception {
-        final Exit done = cluster.run("member", "upgrade", "--cluster", respAddresses());
-        assertTrue(done.status() == ExitStatus.OK && done.output().endsWith("level " + Levels.newest() + "\n"),
-            done.toString());
-        cluster.awaitNewestLevel(PATIENCE);
-    }
-
-    private String respAddresses() {
-        return String.join(",", cluster.respAddresses());
-    }
-
-    private void open() throws IOException {
-        cluster.awaitLeader(PATIENCE);
-        try (RespSocket client = new RespSocket(cluster.respPort(0))) {
-            session = client.ask("BALSA.OPEN").toString();
-        }
     }
 
     private void writeThroughAll(int wanted) throws IOException {
@@ -415,11 +432,15 @@ class MixedVersionsIT {
     }
 
     private void assertHolds(int node, RespSocket client) throws IOException {
-        assertEquals(List.copyOf(expected.keySet()), ((List<?>) client.ask("KEYS", "*")).stream()
-            .map(Object::toString).filter(key -> !key.equals("zeros")).sorted().toList(), "node " + node);
+        assertEquals(List.copyOf(expected.keySet()), keys(client), "node " + node);
         for (final String key : expected.keySet()) {
             assertTrue(expected.get(key).equals(client.ask("GET", key)), () -> key + " differs at node " + node);
         }
+    }
+
+    private static List<String> keys(RespSocket client) throws IOException {
+        return ((List<?>) client.ask("KEYS", "*")).stream().map(Object::toString).filter(key -> !key.equals("zeros"))
+            .sorted().toList();
     }
 
     /** Writes more than a segment through a node, and has all nodes take a snapshot. */
@@ -442,8 +463,10 @@ class MixedVersionsIT {
     /** Empties a node's directory where the others' logs do not reach back: whoever leads sends a snapshot. */
     private void rebuild(int node) throws Exception {
         compactAllLogs(node);
+        final String clusterId = NodeStatus.parse(cluster.status(node).orElseThrow()).clusterId();
         wipe(node);
-        start(node, Stream.concat(Stream.of("--rebuild"), Stream.of(PATIENT)).toArray(String[]::new));
+        start(node, Stream.concat(Stream.of("--rebuild", "--cluster-id", clusterId), Stream.of(PATIENT))
+            .toArray(String[]::new));
         assertTrue(cluster.awaitNumber(node, "snapshotsInstalled", 1, PATIENCE) >= 1);
         assertHolds(node);
     }

@@ -31,8 +31,8 @@ import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
- * Takes an open store of the last release through the steps of {@code docs/upgrading.md}, and back. Each node has a
- * network namespace of its own, and the clients and the operator share a fourth.
+ * Locks an open store of the last release by the rounds of {@code SECURITY.md}, while two of its three nodes run this
+ * version. Each node has a network namespace of its own, and the clients and the operator share a fourth.
  */
 @Tag("processes")
 @Timeout(900)
@@ -82,56 +82,18 @@ class UpgradeToCredentialsIT {
     }
 
     @Test
-    void aRolloutWithoutPasswordsStopsAtItsFirstNodeUntilTheClientsHaveOne() throws Exception {
-        final Map<String, String> keyed = Map.of(ClusterKey.FILE_VARIABLE, key.toString());
-        found(keyed);
-        restart(2, todays, keyed);
-        Poll.await("the node says why it is unready", () -> probe(2).contains("a user that has no password"));
-        for (final Path tool : List.of(release, todays)) {
-            Poll.await("the check names the user", () -> {
-                final Exit check = balsa(tool, "status", "--check", "--all");
-                return check.status() == ExitStatus.NEGATIVE && check.output().contains("as user 'default'");
-            });
-        }
-        assertRefusesStrangers(2);
-        balsa(release, "leader", "move", 2, "--cluster-key-file", key).expect(ExitStatus.OK);
-        write(0, ANONYMOUS);
-        write(1, ANONYMOUS);
-
-        givePasswords(release);
-        awaitHealth(2, keyed);
-        for (final int node : List.of(1, 0)) {
-            roll(node, todays, keyed, LOGIN);
-        }
-        for (final int node : NODES) {
-            roll(node, release, keyed, LOGIN);
-        }
-    }
-
-    @Test
-    void aStoreWithoutAKeyIsUpgradedInsecureAndLockedAfterwards() throws Exception {
-        found(Map.of());
-        restart(2, todays, Map.of());
-        assertEquals(ExitStatus.USAGE, nodes.get(name(2)).awaitExit());
-        assertTrue(nodes.log(name(2)).contains("keygen"));
-
-        final Map<String, String> insecure = Map.of(INSECURE, "true");
-        for (final int node : NODES) {
-            roll(node, todays, insecure, ANONYMOUS);
-        }
-        roll(2, release, insecure, ANONYMOUS);
-
+    void aStoreOfMixedVersionsGetsAKeyAndPasswordsWhileItServes() throws Exception {
+        found(Map.of(INSECURE, "true"));
         final String secret = Files.readString(key).strip();
         for (final String ring : List.of("none," + secret, secret + ",none", secret)) {
             for (final int node : NODES) {
-                roll(node, todays, Map.of(INSECURE, "true", ClusterKey.VARIABLE, ring), ANONYMOUS);
+                roll(node, Map.of(INSECURE, "true", ClusterKey.VARIABLE, ring), ANONYMOUS);
             }
         }
-        givePasswords(todays);
+        givePasswords();
         for (final int node : NODES) {
-            roll(node, todays, Map.of(ClusterKey.VARIABLE, secret), LOGIN);
+            roll(node, Map.of(ClusterKey.VARIABLE, secret), LOGIN);
         }
-        balsa(todays, "member", "upgrade", "--cluster-key-file", key).expect(ExitStatus.OK);
         balsa(todays, "user", "set", "default", "--on", "--cluster-key-file", key).expect(ExitStatus.OK);
         for (final int node : NODES) {
             write(node, LOGIN);
@@ -149,29 +111,25 @@ class UpgradeToCredentialsIT {
         }
     }
 
-    private void givePasswords(Path tool) throws Exception {
+    private void givePasswords() throws Exception {
         final Path password = Files.writeString(dir.resolve("app.password"), "secret\n");
         Files.setPosixFilePermissions(password, PosixFilePermissions.fromString("rw-------"));
-        balsa(tool, "user", "set", "app", "--rights", "read,write", "--new-password-file", password,
+        balsa(todays, "user", "set", "app", "--rights", "read,write", "--new-password-file", password,
             "--cluster-key-file", key).expect(ExitStatus.OK);
         for (final int node : NODES) {
             write(node, LOGIN);
         }
-        balsa(tool, "user", "set", "default", "--off", "--cluster-key-file", key).expect(ExitStatus.OK);
+        balsa(release, "user", "set", "default", "--off", "--cluster-key-file", key).expect(ExitStatus.OK);
     }
 
     /** Restarts a node, waits as the manual says, and writes through all nodes. */
-    private void roll(int node, Path jar, Map<String, String> variables, String login) throws Exception {
-        restart(node, jar, variables);
+    private void roll(int node, Map<String, String> variables, String login) throws Exception {
+        nodes.get(name(node)).stop(PATIENCE);
+        nodes.start(name(node), node(node, node == 1 ? release : todays, variables));
         awaitHealth(node, login.equals(ANONYMOUS) ? Map.of() : variables);
         for (final int each : NODES) {
             write(each, login);
         }
-    }
-
-    private void restart(int node, Path jar, Map<String, String> variables) throws Exception {
-        nodes.get(name(node)).stop(PATIENCE);
-        nodes.start(name(node), node(node, jar, variables));
     }
 
     private void awaitHealth(int node, Map<String, String> credentials) {
