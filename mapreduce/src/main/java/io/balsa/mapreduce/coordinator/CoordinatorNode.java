@@ -277,7 +277,7 @@ public final class CoordinatorNode implements AutoCloseable {
 
     /** Lets another coordinator lead, if this one does and its group can. A stop then costs no election. */
     public void handOver() {
-        if (raft.leadership().level() >= Levels.MEMBERS && raft.status().role() == Role.LEADER) {
+        if (raft.status().role() == Role.LEADER) {
             raft.handOver(OptionalInt.empty(), CoordinatorParts.ELECTION_TIMEOUT);
         }
     }

@@ -16,7 +16,8 @@ import org.apache.spark.api.java.JavaSparkContext;
 
 /** Spark, started for one job. Settings are Spark's own, {@code spark.master} among them. */
 public final class SparkEngine implements Engine {
-    private static final String WANTED = "4.";
+    /** Matches Spark 4 from 4.2 on, which is the first to run on Java 25. */
+    private static final String WANTED = "4\\.(?![01]\\.).*";
     private static final String REMEDY = "; set SPARK_HOME to Spark 4.2 or newer, whose jars are in its folder jars"
         + (Boolean.getBoolean("mr.checkout")
             ? ", or fetch them with 'mvn -q -Pspark -pl mapreduce -am package -Dmaven.test.skip'" : "");
@@ -55,11 +56,11 @@ public final class SparkEngine implements Engine {
             throw new InvalidJobException("Spark does not start with a heap of less than " + (LEAST_HEAP >> 20)
                 + " MiB; give --memory 512m or more");
         }
+        final String version = org.apache.spark.package$.MODULE$.SPARK_VERSION();
+        if (!version.matches(WANTED)) {
+            throw new InvalidJobException("this is Spark " + version + "; set SPARK_HOME to a Spark 4, from 4.2 on");
+        }
         try (JavaSparkContext context = start(spec, settings)) {
-            if (!context.version().startsWith(WANTED)) {
-                throw new InvalidJobException("this is Spark " + context.version() + ", and not " + WANTED
-                    + "x; set SPARK_HOME to another one");
-            }
             return SparkMapReduce.run(spec, context);
         }
     }
