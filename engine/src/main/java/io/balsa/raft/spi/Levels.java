@@ -47,7 +47,7 @@ public final class Levels {
     public static final int RUNS = 9;
     /** A {@linkplain Versioned version} above 0 in the membership, which only members that declare it are sent. */
     public static final int VERSIONS = 9;
-    /** The store's forwarding under the cluster key, and the key that coordinators on loopback make themselves. */
+    /** The store's nodes refuse a login with the cluster key in the clear. */
     public static final int KEYED_LINKS = 10;
     /** The store's lifetimes count the time in which all nodes were down. */
     public static final int GAPS = 10;
@@ -58,7 +58,7 @@ public final class Levels {
 
     /**
      * The level to which an older group rises by itself. A member writes the forms up to it at any level, unless a
-     * replay reads them by the level. A level above it takes {@code Change.upgrade()}.
+     * replay reads them by the level. The store goes on to {@link #GAPS}; any other raise takes {@code Change.upgrade()}.
      */
     public static final int FLOOR = 9;
 

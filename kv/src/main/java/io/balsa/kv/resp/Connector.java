@@ -95,7 +95,8 @@ public record Connector(Optional<TlsContext> tls, Login login) {
      *     later round trip, except the check of a password
      * @param loginByNs the deadline for all those round trips. The check of a password, which is slow on purpose, may
      *     last until then, but at most 15 seconds beyond {@code answerByNs}
-     * @throws DeniedException when a certificate, the password or the key is refused, or the node requires TLS
+     * @throws DeniedException when a certificate, the password or the key is refused, when the node requires TLS, or
+     *     when it answers a holder of the key without TLS
      */
     public RespConnection open(HostPort address, long answerByNs, long loginByNs) throws IOException {
         return open(address, address.resolved(), answerByNs, loginByNs, Optional.empty(), OptionalLong.empty());

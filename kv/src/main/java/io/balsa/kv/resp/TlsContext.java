@@ -142,8 +142,7 @@ public final class TlsContext {
 
     /**
      * Reads the files, and puts them in force if they have changed or were deferred. A failure keeps the former
-     * context, and is logged unless the previous call had the same one. This uses a monitor, since the first in line
-     * for a lock may be a virtual thread that finds no carrier on JDK 21.
+     * context, and is logged unless the previous call had the same one.
      */
     private synchronized void reload() {
         try {

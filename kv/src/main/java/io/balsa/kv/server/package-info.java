@@ -16,8 +16,7 @@
  * </pre>
  *
  * <h2>Threads</h2>
- * Virtual threads share a few carriers, and one gives its carrier up only when it waits. On JDK 21 it keeps it even
- * then, if it holds a monitor.
+ * Virtual threads share a few carriers, and one gives its carrier up only when it waits.
  * <table class="striped">
  * <tr><th>work <th>thread <th>why
  * <tr><td>the store's sockets <td>platform, in selector loops <td>a virtual thread for each connection costs several
