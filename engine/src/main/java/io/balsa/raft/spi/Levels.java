@@ -58,7 +58,8 @@ public final class Levels {
 
     /**
      * The level to which an older group rises by itself. A member writes the forms up to it at any level, unless a
-     * replay reads them by the level. The store goes on to {@link #GAPS}; any other raise takes {@code Change.upgrade()}.
+     * replay reads them by the level. The store goes on to {@link #GAPS}; any other raise takes
+     * {@code Change.upgrade()}.
      */
     public static final int FLOOR = 9;
 
