@@ -87,10 +87,12 @@
     <test.fork.count>1</test.fork.count>
     <!-- most tests end before the optimising compiler has done its work; a module that needs it empties this -->
     <test.compiler>-XX:TieredStopAtLevel=1</test.compiler>
-    <!-- emptied for named tests and planted bugs, which can play so many seeds that the optimising compiler pays -->
+    <!-- emptied for -Psystem, named tests and planted bugs, which can play so many seeds that the optimising compiler pays -->
     <test.simulator.compiler>-XX:TieredStopAtLevel=1</test.simulator.compiler>
+    <!-- .ci/run asks for huge pages here, where the system has them -->
+    <test.pages/>
     <!-- emptied by the profiles of long runs, so no module may set it -->
-    <test.jvm>-XX:+UseSerialGC ${test.compiler}</test.jvm>
+    <test.jvm>-XX:+UseSerialGC ${test.compiler} ${test.pages}</test.jvm>
     <!-- the seconds that the JVM of a module's tests may take; 0 for no limit -->
     <test.seconds>3600</test.seconds>
     <!-- the seconds that a test waits for one event; properties.bsh derives test.timeout, the limit of a whole test -->
@@ -639,6 +641,7 @@
       <!-- the tests in real time and the slow ones, which "mvn verify" leaves out: -Psystem verify -->
       <id>system</id>
       <properties>
+        <test.simulator.compiler/>
         <test.fork.count>${test.forks}</test.fork.count>
         <test.groups>system,slow</test.groups>
         <test.excluded>${test.long}</test.excluded>
