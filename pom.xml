@@ -345,6 +345,10 @@
         <groupId>net.revelc.code</groupId>
         <artifactId>impsort-maven-plugin</artifactId>
         <version>1.13.0</version>
+        <dependencies>
+          <!-- the plugin's own parser refuses "yield" in Java 25 -->
+          <dependency><groupId>com.github.javaparser</groupId><artifactId>javaparser-core</artifactId><version>3.29.0</version></dependency>
+        </dependencies>
         <executions>
           <execution>
             <id>sort-imports</id>
