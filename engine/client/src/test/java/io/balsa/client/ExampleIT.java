@@ -1,6 +1,5 @@
 package io.balsa.client;
 
-import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertNotNull;
 import static org.junit.jupiter.api.Assertions.assertTrue;
@@ -138,8 +137,7 @@ class ExampleIT {
         } else {
             final String said = maven("test", "-DforkCount=2", "-Dtest=" + String.join(",", tests)
                 + breaks.stream().map(test -> ",!" + test).collect(Collectors.joining())).expect(0).output();
-            assertTrue(said.contains("Failures: 0, Errors: 0, Skipped: 0
-"), said);
+            assertTrue(said.contains("Failures: 0, Errors: 0, Skipped: 0\n"), said);
         }
         for (final String test : breaks) {
             assertBroken(test, release.resolve(example));
