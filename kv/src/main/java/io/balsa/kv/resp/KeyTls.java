@@ -107,9 +107,9 @@ public final class KeyTls {
             socket.startHandshake();
         } catch (SSLException e) {
             if (connected instanceof RecordSocket records && records.hasPlainError("")) {
-                throw new DeniedException("it answers without TLS, as a node without a cluster key does; give the node "
-                    + "the key, or if it is meant to have none, connect without --cluster-key-file, "
-                    + ClusterKey.FILE_VARIABLE + " and " + ClusterKey.VARIABLE, false, e);
+                throw new DeniedException("it answers without TLS, as a node without a cluster key does, or one before "
+                    + "2.0.0; upgrade the node or give it the key, or if it is meant to have none, connect without "
+                    + "--cluster-key-file, " + ClusterKey.FILE_VARIABLE + " and " + ClusterKey.VARIABLE, false, e);
             }
             throw e;
         }

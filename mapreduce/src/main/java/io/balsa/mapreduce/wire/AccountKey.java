@@ -96,8 +96,8 @@ public final class AccountKey {
 
     /** Says what this key may have to do with the silence of a service on loopback. */
     String advice() {
-        return "This process uses " + file() + "; give it --insecure for a service without a key, or a copy of another "
-            + "account's ~/" + FOLDER + "/" + KEY + " as --cluster-key-file";
+        return "If the service runs, it may lack the key " + file() + ": give --insecure for a service without a "
+            + "key, or a copy of another account's ~/" + FOLDER + "/" + KEY + " as --cluster-key-file";
     }
 
     /** Returns whether the key exists, and a process with {@code ring} accepts it. */

@@ -177,7 +177,7 @@ final class CoordinatorsTest {
             final String address = keyless.address().toString();
             final Said refused = Said.at(address, "status", "--json", "--timeout", "300ms");
             assertEquals(ExitStatus.UNAVAILABLE, refused.status(), refused.err());
-            assertTrue(refused.err().contains("give it --insecure") && refused.err().lines().count() == 1,
+            assertTrue(refused.err().contains("give --insecure") && refused.err().lines().count() == 1,
                 refused.err());
             assertEquals(ExitStatus.OK, Said.at(address, "status", "--json", "--insecure").status());
         }
