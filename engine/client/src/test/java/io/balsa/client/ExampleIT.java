@@ -59,7 +59,7 @@ class ExampleIT {
     void aPlainMavenProjectBuildsAndRuns() throws IOException, InterruptedException {
         final String said =
             build("engine/example", Stream.concat(LIBRARIES.stream(), Stream.of("engine/client")).toList(), "test");
-        assertTrue(said.contains("Tests run: 156, Failures: 0, Errors: 0, Skipped: 0"), said);
+        assertTrue(said.contains("Tests run: 158, Failures: 0, Errors: 0, Skipped: 0"), said);
     }
 
     /** The project imports no BOM of JUnit, so nothing aligns the versions of JUnit's parts. */
