@@ -57,8 +57,8 @@ class ExampleIT {
     @Test
     @Tag("slow")
     void aPlainMavenProjectBuildsAndRuns() throws IOException, InterruptedException {
-        final String said =
-            build("engine/example", Stream.concat(LIBRARIES.stream(), Stream.of("engine/client")).toList(), "test");
+        final String said = build("engine/example",
+            Stream.concat(LIBRARIES.stream(), Stream.of("engine/client")).toList(), "test", "-DforkCount=2");
         assertTrue(said.contains("Tests run: 158, Failures: 0, Errors: 0, Skipped: 0"), said);
     }
 
